@@ -25,7 +25,7 @@ use super::statements::Digest;
 /// How nodes authenticate their statements.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Auth {
+pub enum AuthenticationScheme {
     /// Signatures, as simulated by the engine.
     #[default]
     Signed,
@@ -42,117 +42,128 @@ pub trait Statement: Hash {
 /// A statement together with its seal: the signature or authenticator that proves its authorship.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{statement:?} signed {seal}")]
-pub struct Sealed<T> {
+pub struct SignedStatement<T> {
     statement: T,
-    seal: Seal,
+    seal: AuthenticationTag,
 }
 
+/// The proof of who made a statement: either a signature or one MAC per node.
 #[derive(Clone, PartialEq, Eq, Display)]
-enum Seal {
+enum AuthenticationTag {
     #[display("{}", _0.by())]
     Signed(Signed<u64>),
     #[display("{by}")]
     Authenticator { by: NodeId, codes: Rc<[Code]> },
 }
 
-/// Seals a node's own statements and verifies those of other nodes.
+/// Signs a node's outgoing statements, with a signature or with MACs, and verifies the statements of other nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Authenticator {
     /// The MAC keys, or `None` if the node uses signatures.
     keyring: Option<Keyring>,
-    /// Whether a proof covers only the digest.
+    /// Whether signatures cover only a statement's digest instead of the whole statement. This simulates a bug.
     digest_only: bool,
 }
 
-/// The part of a statement that the proof covers.
-enum SealedContent<'a, T> {
+/// The part of a statement that its signature or MACs cover.
+enum SignedContent<'a, T> {
     All(&'a T),
     Digest(Digest),
 }
 
 impl Authenticator {
-    pub(super) fn new(me: NodeId, nodes: usize, auth: Auth, digest_only: bool) -> Self {
+    pub(super) fn new(
+        me: NodeId,
+        nodes: usize,
+        auth: AuthenticationScheme,
+        digest_only: bool,
+    ) -> Self {
         let keyring = match auth {
-            Auth::Signed => None,
-            Auth::Hmac => Some(Keyring::of(me, nodes)),
+            AuthenticationScheme::Signed => None,
+            AuthenticationScheme::Hmac => Some(Keyring::of(me, nodes)),
         };
         Self { keyring, digest_only }
     }
 
-    /// Seals `statement` on behalf of the node that `cx` belongs to.
+    /// Attaches the current node's signature or MACs to `statement`.
     pub(super) fn seal<P: Protocol, T: Statement>(
         &self,
         cx: &Context<P>,
         statement: T,
-    ) -> Sealed<T> {
+    ) -> SignedStatement<T> {
         let covered = self.covered(&statement);
         let seal = match &self.keyring {
-            None => Seal::Signed(cx.sign(content(&covered))),
-            Some(keyring) => {
-                Seal::Authenticator { by: keyring.owner(), codes: keyring.codes(&covered) }
-            }
+            None => AuthenticationTag::Signed(cx.sign(content(&covered))),
+            Some(keyring) => AuthenticationTag::Authenticator {
+                by: keyring.owner(),
+                codes: keyring.codes(&covered),
+            },
         };
-        Sealed { statement, seal }
+        SignedStatement { statement, seal }
     }
 
     /// Verifies the seal and returns the author, or `None` if the seal does not match the statement.
-    pub(super) fn author<T: Statement>(&self, sealed: &Sealed<T>) -> Option<NodeId> {
+    pub(super) fn author<T: Statement>(&self, sealed: &SignedStatement<T>) -> Option<NodeId> {
         let covered = self.covered(&sealed.statement);
         match (&sealed.seal, &self.keyring) {
-            (Seal::Signed(signed), None) => (**signed == content(&covered)).then(|| signed.by()),
-            (Seal::Authenticator { by, codes }, Some(keyring)) => {
+            (AuthenticationTag::Signed(signed), None) => {
+                (**signed == content(&covered)).then(|| signed.by())
+            }
+            (AuthenticationTag::Authenticator { by, codes }, Some(keyring)) => {
                 keyring.verify(*by, codes, &covered).then_some(*by)
             }
             _ => None,
         }
     }
 
-    fn covered<'a, T: Statement>(&self, statement: &'a T) -> SealedContent<'a, T> {
+    fn covered<'a, T: Statement>(&self, statement: &'a T) -> SignedContent<'a, T> {
         if self.digest_only {
-            return SealedContent::Digest(statement.digest());
+            return SignedContent::Digest(statement.digest());
         }
-        SealedContent::All(statement)
+        SignedContent::All(statement)
     }
 }
 
 /// Helpers for forging messages.
-impl<T> Sealed<T> {
-    /// Seals `statement` with the same mechanism, on behalf of the node that `cx` belongs to. A Byzantine node has only
-    /// its own keys.
+impl<T> SignedStatement<T> {
+    /// Signs `statement` as the current node, using the same mechanism (signature or MACs) as `self`. A Byzantine node
+    /// has only its own keys, so it cannot sign as the original author.
     pub(super) fn reseal<P: Protocol, U: Statement>(
         &self,
         cx: &Context<P>,
         statement: U,
-    ) -> Sealed<U> {
+    ) -> SignedStatement<U> {
         let keyring = match &self.seal {
-            Seal::Signed(_) => None,
-            Seal::Authenticator { codes, .. } => Some(Keyring::of(cx.me(), codes.len())),
+            AuthenticationTag::Signed(_) => None,
+            AuthenticationTag::Authenticator { codes, .. } => {
+                Some(Keyring::of(cx.me(), codes.len()))
+            }
         };
         Authenticator { keyring, digest_only: false }.seal(cx, statement)
     }
 
     /// Returns a copy that only the nodes selected by `can_verify` can verify. Returns `None` for a signature, which
     /// every node can verify.
-    pub(super) fn proved_to(&self, can_verify: impl Fn(NodeId) -> bool) -> Option<Self>
+    pub(super) fn verifiable_only_by(&self, can_verify: impl Fn(NodeId) -> bool) -> Option<Self>
     where
         T: Clone,
     {
-        let Seal::Authenticator { by, codes } = &self.seal else { return None };
+        let AuthenticationTag::Authenticator { by, codes } = &self.seal else { return None };
         let nodes = (0..).map(NodeId);
         let code =
             |(node, code): (_, &Code)| if can_verify(node) { *code } else { Code::default() };
         let codes = nodes.zip(&**codes).map(code).collect();
         let (statement, by) = (self.statement.clone(), *by);
-        Some(Self { statement, seal: Seal::Authenticator { by, codes } })
+        Some(Self { statement, seal: AuthenticationTag::Authenticator { by, codes } })
     }
 
     /// Attaches this seal to a different statement.
-    pub(super) fn with_statement<U>(&self, statement: U) -> Sealed<U> {
-        Sealed { statement, seal: self.seal.clone() }
+    pub(super) fn with_statement<U>(&self, statement: U) -> SignedStatement<U> {
+        SignedStatement { statement, seal: self.seal.clone() }
     }
 }
 
-impl<T> Deref for Sealed<T> {
+impl<T> Deref for SignedStatement<T> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -161,7 +172,7 @@ impl<T> Deref for Sealed<T> {
 }
 
 /// All nodes in a cluster use the same kind of seal, so the discriminant is not hashed.
-impl Hash for Seal {
+impl Hash for AuthenticationTag {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Signed(signed) => signed.hash(state),
@@ -170,7 +181,7 @@ impl Hash for Seal {
     }
 }
 
-impl<T: Hash> Hash for SealedContent<'_, T> {
+impl<T: Hash> Hash for SignedContent<'_, T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::All(statement) => statement.hash(state),
@@ -181,18 +192,19 @@ impl<T: Hash> Hash for SealedContent<'_, T> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Pbft, Phase, Sequence, View, Vote};
+    use super::super::{Pbft, Phase, SequenceNumber, View, Vote};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
-    const BOTH: [Auth; 2] = [Auth::Signed, Auth::Hmac];
+    const BOTH: [AuthenticationScheme; 2] =
+        [AuthenticationScheme::Signed, AuthenticationScheme::Hmac];
 
-    fn of_four(me: u32, auth: Auth) -> (Authenticator, Context<Pbft<Kv>>) {
+    fn of_four(me: u32, auth: AuthenticationScheme) -> (Authenticator, Context<Pbft<Kv>>) {
         (Authenticator::new(NodeId(me), 4, auth, false), Context::bare(NodeId(me), 4))
     }
 
     fn prepare() -> Vote {
-        let (view, sequence, digest) = (View(0), Sequence(1), Digest(7));
+        let (view, sequence, digest) = (View(0), SequenceNumber(1), Digest(7));
         Vote { phase: Phase::Prepare, view, sequence, digest }
     }
 
@@ -204,7 +216,7 @@ mod tests {
             let others = [
                 Vote { phase: Phase::Commit, ..prepare() },
                 Vote { view: View(1), ..prepare() },
-                Vote { sequence: Sequence(2), ..prepare() },
+                Vote { sequence: SequenceNumber(2), ..prepare() },
                 Vote { digest: Digest(8), ..prepare() },
             ];
             for verifier in 0..4 {
@@ -230,28 +242,28 @@ mod tests {
             let resealed = signed.reseal(&of_four(3, auth).1, commit);
             assert_eq!(verifier.author(&resealed), Some(NodeId(3)), "{auth:?}");
         }
-        let (byzantine, cx) = of_four(3, Auth::Hmac);
-        let Seal::Authenticator { codes, .. } = byzantine.seal(&cx, prepare()).seal else {
-            unreachable!("HMAC seals with authenticators")
+
+        let codes = Keyring::of(NodeId(3), 4).codes(&prepare());
+        let forged = SignedStatement {
+            statement: prepare(),
+            seal: AuthenticationTag::Authenticator { by: NodeId(2), codes },
         };
-        let forged =
-            Sealed { statement: prepare(), seal: Seal::Authenticator { by: NodeId(2), codes } };
         for verifier in 0..3 {
-            assert_eq!(of_four(verifier, Auth::Hmac).0.author(&forged), None);
+            assert_eq!(of_four(verifier, AuthenticationScheme::Hmac).0.author(&forged), None);
         }
     }
 
     #[test]
     fn an_authenticator_may_convince_only_some_nodes_and_a_signature_convinces_all() {
-        let (author, cx) = of_four(3, Auth::Hmac);
+        let (author, cx) = of_four(3, AuthenticationScheme::Hmac);
         let signed = author
             .seal(&cx, prepare())
-            .proved_to(|node| node == NodeId(0))
+            .verifiable_only_by(|node| node == NodeId(0))
             .expect("the seal is an authenticator");
-        assert_eq!(of_four(0, Auth::Hmac).0.author(&signed), Some(NodeId(3)));
-        assert_eq!(of_four(1, Auth::Hmac).0.author(&signed), None);
-        let (author, cx) = of_four(3, Auth::Signed);
-        assert!(author.seal(&cx, prepare()).proved_to(|node| node == NodeId(0)).is_none());
+        assert_eq!(of_four(0, AuthenticationScheme::Hmac).0.author(&signed), Some(NodeId(3)));
+        assert_eq!(of_four(1, AuthenticationScheme::Hmac).0.author(&signed), None);
+        let (author, cx) = of_four(3, AuthenticationScheme::Signed);
+        assert!(author.seal(&cx, prepare()).verifiable_only_by(|node| node == NodeId(0)).is_none());
     }
 
     #[test]

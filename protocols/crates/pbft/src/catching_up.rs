@@ -5,17 +5,22 @@ use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::statements::Certificate;
-use super::wire::{Message, Status, Timer};
+use super::wire::{Message, ReplicaStatus, Timer};
 
 impl<M: Machine> Pbft<M> {
     pub(super) fn broadcast_status(&mut self, cx: &mut Context<Self>) {
         let (executed, stable) = (self.state.executed(), self.stable.sequence());
-        let status = Status { view: self.view, entered: self.entered, executed, stable };
+        let status = ReplicaStatus { view: self.view, entered: self.entered, executed, stable };
         cx.broadcast(Message::Status(status));
         cx.set_timer(Timer::Status, self.config.status);
     }
 
-    pub(super) fn on_status(&mut self, cx: &mut Context<Self>, from: NodeId, status: Status) {
+    pub(super) fn on_status(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        status: ReplicaStatus,
+    ) {
         let is_stuck = self.statuses.insert(from, status) == Some(status);
         if (status.view, status.entered) < (self.view, true) {
             match (&self.new_view, self.changes.get(&self.me)) {
@@ -29,7 +34,8 @@ impl<M: Machine> Pbft<M> {
         if status.stable > self.state.executed() {
             return cx.send(from, Message::Fetch);
         }
-        // If the sender is still making progress, the messages that it lacks may simply be in flight.
+        // Retransmit only if the sender's status has not changed. While it is making progress, the messages that it
+        // lacks may simply be in flight.
         if is_stuck {
             self.retransmit(cx, from, status);
         }
@@ -37,7 +43,7 @@ impl<M: Machine> Pbft<M> {
 
     /// Resends what a stuck replica appears to be missing: committed batches, this replica's proposals and votes for
     /// uncommitted batches, and checkpoint messages.
-    fn retransmit(&self, cx: &mut Context<Self>, stuck: NodeId, status: Status) {
+    fn retransmit(&self, cx: &mut Context<Self>, stuck: NodeId, status: ReplicaStatus) {
         for (_, slot) in self.slots.range(status.executed.next()..) {
             if let Some(certificate) = &slot.committed {
                 cx.send(stuck, Message::Committed(Rc::clone(certificate)));
@@ -52,9 +58,9 @@ impl<M: Machine> Pbft<M> {
                 cx.send(stuck, Message::Vote(vote.clone()));
             }
         }
-        let mine = self.marks.iter().filter(|((_, node), _)| *node == self.me);
-        let marks = self.stable.proof.iter().chain(mine.map(|(_, mark)| mark));
-        for mark in marks.filter(|mark| mark.sequence > status.stable) {
+        let mine = self.checkpoint_votes.iter().filter(|((_, node), _)| *node == self.me);
+        let checkpoint_votes = self.stable.proof.iter().chain(mine.map(|(_, mark)| mark));
+        for mark in checkpoint_votes.filter(|mark| mark.sequence > status.stable) {
             cx.send(stuck, Message::Checkpoint(mark.clone()));
         }
     }
@@ -66,7 +72,7 @@ impl<M: Machine> Pbft<M> {
         certificate: Rc<Certificate<M::Command>>,
     ) {
         let Some(about) = certificate.about() else { return };
-        if about.sequence <= self.state.executed() || !self.is_within(about.sequence) {
+        if about.sequence <= self.state.executed() || !self.is_in_window(about.sequence) {
             return;
         }
         if !self.is_committed(&certificate) {

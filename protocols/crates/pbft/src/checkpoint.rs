@@ -4,10 +4,10 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::Sealed;
-use super::execution::{Executions, State};
-use super::ordering::Slot;
-use super::statements::{CheckpointVote, Sequence};
+use super::authenticator::SignedStatement;
+use super::execution::{ExecutionHistory, ReplicatedState};
+use super::ordering::LogSlot;
+use super::statements::{CheckpointVote, SequenceNumber};
 use super::wire::{Message, Record};
 
 /// A stable checkpoint: a state that a quorum vouches for.
@@ -15,15 +15,15 @@ use super::wire::{Message, Record};
 #[debug("checkpoint {}", self.sequence())]
 pub struct StableCheckpoint<M: Machine> {
     /// The checkpoint messages of the quorum. The initial state needs none.
-    pub proof: Rc<[Sealed<CheckpointVote>]>,
-    /// The state.
-    pub state: Rc<State<M>>,
+    pub proof: Rc<[SignedStatement<CheckpointVote>]>,
+    /// The replicated state at the checkpoint.
+    pub state: Rc<ReplicatedState<M>>,
 }
 
 impl<M: Machine> StableCheckpoint<M> {
     /// Returns the last sequence number that the checkpoint includes.
     #[must_use]
-    pub fn sequence(&self) -> Sequence {
+    pub fn sequence(&self) -> SequenceNumber {
         self.state.executed()
     }
 }
@@ -39,28 +39,34 @@ impl<M: Machine> Pbft<M> {
         let state = Rc::new(self.state.clone());
         let mark = CheckpointVote { sequence: state.executed(), digest: state.digest() };
         let sealed = self.authenticator.seal(cx, mark);
-        self.taken.insert(mark.sequence, (mark, state));
-        self.marks.insert((mark.sequence, self.me), sealed.clone());
+        self.unstable_checkpoints.insert(mark.sequence, (mark, state));
+        self.checkpoint_votes.insert((mark.sequence, self.me), sealed.clone());
         cx.broadcast(Message::Checkpoint(sealed));
         self.stabilise(cx, mark.sequence);
     }
 
-    pub(super) fn on_checkpoint(&mut self, cx: &mut Context<Self>, mark: Sealed<CheckpointVote>) {
+    pub(super) fn on_checkpoint(
+        &mut self,
+        cx: &mut Context<Self>,
+        mark: SignedStatement<CheckpointVote>,
+    ) {
         let Some(author) = self.authenticator.author(&mark) else { return };
         let (low, high) = self.water_marks();
         if low < mark.sequence && mark.sequence <= high {
             let sequence = mark.sequence;
-            self.marks.entry((sequence, author)).or_insert(mark);
+            self.checkpoint_votes.entry((sequence, author)).or_insert(mark);
             self.stabilise(cx, sequence);
         }
     }
 
     /// Makes a checkpoint stable if a quorum has the same state as this replica.
-    fn stabilise(&mut self, cx: &mut Context<Self>, sequence: Sequence) {
-        let Some((mark, state)) = self.taken.get(&sequence) else { return };
-        let marks =
-            self.marks.iter().filter(|((of, _), signed)| *of == sequence && ***signed == *mark);
-        let proof: Rc<[_]> = marks.map(|(_, signed)| signed.clone()).collect();
+    fn stabilise(&mut self, cx: &mut Context<Self>, sequence: SequenceNumber) {
+        let Some((mark, state)) = self.unstable_checkpoints.get(&sequence) else { return };
+        let checkpoint_votes = self
+            .checkpoint_votes
+            .iter()
+            .filter(|((of, _), signed)| *of == sequence && ***signed == *mark);
+        let proof: Rc<[_]> = checkpoint_votes.map(|(_, signed)| signed.clone()).collect();
         if self.is_stable(*mark, &proof) {
             let state = Rc::clone(state);
             self.store_checkpoint(cx, Rc::new(StableCheckpoint { proof, state }));
@@ -74,8 +80,8 @@ impl<M: Machine> Pbft<M> {
         let sequence = stable.sequence();
         self.stable = stable;
         self.slots.retain(|number, _| *number > sequence);
-        self.taken.retain(|number, _| *number > sequence);
-        self.marks.retain(|(number, _), _| *number > sequence);
+        self.unstable_checkpoints.retain(|number, _| *number > sequence);
+        self.checkpoint_votes.retain(|(number, _), _| *number > sequence);
         cx.checkpoint(self.records());
     }
 
@@ -95,18 +101,18 @@ impl<M: Machine> Pbft<M> {
 
     /// Replaces the replicated state with that of a stable checkpoint.
     pub(super) fn adopt(&mut self, stable: Rc<StableCheckpoint<M>>) {
-        self.state = State::clone(&stable.state);
-        self.executions = Executions { after: stable.sequence(), done: Vec::new() };
+        self.state = ReplicatedState::clone(&stable.state);
+        self.executions = ExecutionHistory { after: stable.sequence(), done: Vec::new() };
         self.stable = stable;
     }
 
     /// Restores an accepted proposal or a prepared batch from the disk.
     pub(super) fn restore_slot(
         &mut self,
-        sequence: Sequence,
-        restore: impl FnOnce(&mut Slot<M::Command>),
+        sequence: SequenceNumber,
+        restore: impl FnOnce(&mut LogSlot<M::Command>),
     ) {
-        if self.is_within(sequence) {
+        if self.is_in_window(sequence) {
             restore(self.slots.entry(sequence).or_default());
         }
     }
@@ -131,7 +137,7 @@ impl<M: Machine> Pbft<M> {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{batch_of, deliver, node, pre_prepare, signed, vote};
-    use super::super::{Phase, Sequence};
+    use super::super::{Phase, SequenceNumber};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
@@ -143,7 +149,7 @@ mod tests {
             deliver(&mut other, vote(by, Phase::Commit, 0, 1, &batch));
         }
         let state = Rc::new(other.state().clone());
-        let mark = CheckpointVote { sequence: Sequence(1), digest: state.digest() };
+        let mark = CheckpointVote { sequence: SequenceNumber(1), digest: state.digest() };
         StableCheckpoint { proof: by.iter().map(|by| signed(*by, mark)).collect(), state }
     }
 
@@ -156,6 +162,6 @@ mod tests {
         assert!(deliver(&mut node, Message::State(Rc::new(another))).is_empty());
         let effects = deliver(&mut node, Message::State(Rc::new(checkpoint(&[0, 1, 2]))));
         assert_eq!(effects[0], "reached state_transferred");
-        assert_eq!(node.state().executed(), Sequence(1));
+        assert_eq!(node.state().executed(), SequenceNumber(1));
     }
 }

@@ -3,19 +3,19 @@
 use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{Replica, Seen};
+use sim_protocol_parts::replica::{LastSeen, Replica};
 use sim_protocol_parts::rows::grow_to;
 
 use super::Pbft;
-use super::ordering::Slot;
-use super::statements::{Digest, Phase, Sequence, View, Vote};
+use super::ordering::LogSlot;
+use super::statements::{Digest, Phase, SequenceNumber, View, Vote};
 use super::view_change::AwaitedEvent;
 use super::wire::{Message, Timer};
 
 /// Tracks which executions have already been checked. For each replica, it holds the incarnation, the starting sequence
 /// number and the number of batches executed since.
 #[derive(Clone, Default, Hash, Debug)]
-struct ExecutionCursor(Seen<(u32, Sequence, usize)>);
+struct ExecutionCursor(LastSeen<(u32, SequenceNumber, usize)>);
 
 impl ExecutionCursor {
     /// Returns the number of batches that the replica had executed since it started or adopted a checkpoint, and the
@@ -24,7 +24,7 @@ impl ExecutionCursor {
     fn new_executions<'a, M: Machine>(
         &mut self,
         step: &'a Step<'_, Pbft<M>>,
-    ) -> (usize, &'a [(Sequence, Digest)]) {
+    ) -> (usize, &'a [(SequenceNumber, Digest)]) {
         let Some(state) = step.state else { return (0, &[]) };
         let executions = state.executions();
         let now = (step.incarnation, executions.after, executions.done.len());
@@ -50,7 +50,7 @@ fn votes<'a, M: Machine>(
 /// `agreement`: no two honest replicas execute different batches at the same sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
-    executed: SortedMap<Sequence, (NodeId, Digest)>,
+    executed: SortedMap<SequenceNumber, (NodeId, Digest)>,
     progress: ExecutionCursor,
 }
 
@@ -76,9 +76,9 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
 
 /// `in_order`: each replica executes the sequence numbers in order, and each only once.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InOrder(ExecutionCursor);
+pub struct InOrderExecution(ExecutionCursor);
 
-impl<M: Machine> Invariant<Pbft<M>> for InOrder {
+impl<M: Machine> Invariant<Pbft<M>> for InOrderExecution {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let (before, new_executions) = self.0.new_executions(step);
         let Some(state) = step.state else { return Ok(()) };
@@ -109,11 +109,11 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
 ///
 /// See §4.2. A replica's `Commit` message shows that it has prepared the batch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneCertificate {
-    prepared: SortedMap<(View, Sequence), (NodeId, Digest)>,
+pub struct UniquePreparedBatch {
+    prepared: SortedMap<(View, SequenceNumber), (NodeId, Digest)>,
 }
 
-impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
+impl<M: Machine> Invariant<Pbft<M>> for UniquePreparedBatch {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         for Vote { view, sequence, digest, .. } in votes(step, Phase::Commit) {
             let new = (step.node, digest);
@@ -136,11 +136,11 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
 
 /// `one_proposal`: no honest primary proposes two batches for the same view and sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneProposal {
-    proposed: SortedMap<(View, Sequence), Digest>,
+pub struct NoEquivocation {
+    proposed: SortedMap<(View, SequenceNumber), Digest>,
 }
 
-impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
+impl<M: Machine> Invariant<Pbft<M>> for NoEquivocation {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         for Vote { view, sequence, digest, .. } in votes(step, Phase::PrePrepare) {
             let first = *self.proposed.entry((view, sequence)).or_insert(digest);
@@ -161,9 +161,9 @@ impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
 ///
 /// See §4.2 for voting, and §4.3 for garbage collection.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WaterMarks;
+pub struct WaterMarkBounds;
 
-impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
+impl<M: Machine> Invariant<Pbft<M>> for WaterMarkBounds {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (low, high) = state.water_marks();
@@ -174,15 +174,15 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
                 "{node} voted for sequence number {sequence}, above its high water mark {high}"
             ));
         }
-        let outside = |sequence: Option<&Sequence>| {
+        let outside = |sequence: Option<&SequenceNumber>| {
             sequence.copied().filter(|&sequence| sequence <= low || sequence > high)
         };
-        let marks = || state.marks.keys().map(|(sequence, _)| sequence);
+        let checkpoint_votes = || state.checkpoint_votes.keys().map(|(sequence, _)| sequence);
         let retained = outside(state.slots.keys().next())
             .or_else(|| outside(state.slots.keys().next_back()))
-            .or_else(|| outside(state.taken.keys().next()))
-            .or_else(|| outside(marks().next()))
-            .or_else(|| outside(marks().next_back()));
+            .or_else(|| outside(state.unstable_checkpoints.keys().next()))
+            .or_else(|| outside(checkpoint_votes().next()))
+            .or_else(|| outside(checkpoint_votes().next_back()));
         retained.map_or(Ok(()), |sequence| {
             Err(format!(
                 "{node} retained sequence number {sequence}, which was outside its water marks \
@@ -198,12 +198,9 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
 /// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
 /// slow down the recovery from the next.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ViewChangeTimeoutResets(Seen<(View, Option<AwaitedEvent>)>);
+pub struct TimeoutResetCheck(LastSeen<(View, Option<AwaitedEvent>)>);
 
-/// The former name of [`ViewChangeTimeoutResets`], kept for backward compatibility.
-pub use self::ViewChangeTimeoutResets as PatienceReturns;
-
-impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimeoutResets {
+impl<M: Machine> Invariant<Pbft<M>> for TimeoutResetCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (state.view, state.awaited);
@@ -232,15 +229,15 @@ impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimeoutResets {
 /// `requests_are_timed`: a backup's view-change timer runs whenever it is waiting for a request to
 /// be executed.
 ///
-/// See §4.4.
+/// Without the timer, the backup would never detect a faulty primary (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct RequestsAreTimed;
+pub(super) struct ViewChangeTimerCheck;
 
-impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
+impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
-        let idle = step
-            .state
-            .filter(|state| state.awaited.is_none() && state.suspects() && !state.is_primary());
+        let idle = step.state.filter(|state| {
+            state.awaited.is_none() && state.times_requests() && !state.is_primary()
+        });
         idle.and_then(|state| state.waiting.first()).map_or(Ok(()), |request| {
             Err(format!(
                 "{} waited for {} without a running view-change timer",
@@ -255,9 +252,9 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
 ///
 /// A vote in an earlier view could prepare a batch that the replica's view-change message did not report (§4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct VotesInItsView;
+pub(super) struct NoStaleViewVotes;
 
-impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
+impl<M: Machine> Invariant<Pbft<M>> for NoStaleViewVotes {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let mut votes = votes(step, Phase::Prepare).chain(votes(step, Phase::Commit));
@@ -273,9 +270,9 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
 ///
 /// The checker maintains a shadow copy of each replica, which it restores from the records that the replica writes.
 #[derive(Clone, Default, Hash, Described)]
-pub(super) struct PromisesAreDurable<M: Machine>(Vec<Option<(u32, Pbft<M>)>>);
+pub(super) struct VoteDurability<M: Machine>(Vec<Option<(u32, Pbft<M>)>>);
 
-impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
+impl<M: Machine> Invariant<Pbft<M>> for VoteDurability<M> {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
         let row = grow_to(&mut self.0, node.index());
@@ -319,7 +316,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
 
 /// Returns the first proposal that `live` has accepted or prepared, but `restored` has not.
 fn lost_vote<M: Machine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
-    let empty = Slot::default();
+    let empty = LogSlot::default();
     // Both maps are sorted, so a single pass pairs up their slots.
     let mut remaining = restored.slots.iter();
     let mut next = remaining.next();
@@ -328,7 +325,7 @@ fn lost_vote<M: Machine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
             next = remaining.next();
         }
         let durable = next.filter(|(other, _)| *other == sequence).map_or(&empty, |(_, slot)| slot);
-        // A primary's own proposals are checked by `one_proposal`.
+        // Skip a primary's own proposals, because the `one_proposal` invariant covers them.
         if let Some(proposal) = &slot.proposal
             && durable.proposal.as_ref().is_none_or(|other| *other.vote != *proposal.vote)
             && proposal.vote.view.primary(live.nodes) != live.me
@@ -375,7 +372,7 @@ mod tests {
 
     #[test]
     fn every_number_is_executed_in_its_turn() {
-        let mut check = InOrder::default();
+        let mut check = InOrderExecution::default();
         let first = executes(node(1), 1, &batch_of(1));
         assert_eq!(check.observe(&step(1, &first, &[])), Ok(()));
         assert_eq!(check.observe(&step(1, &executes(first, 2, &batch_of(2)), &[])), Ok(()));
@@ -388,9 +385,9 @@ mod tests {
     fn a_backup_waits_for_a_request_with_a_timer() {
         let mut backup = node(1);
         deliver(&mut backup, pre_prepare(0, 1, &batch_of(1)));
-        assert_eq!(RequestsAreTimed.observe(&step(1, &backup, &[])), Ok(()));
+        assert_eq!(ViewChangeTimerCheck.observe(&step(1, &backup, &[])), Ok(()));
         backup.awaited = None;
-        let error = RequestsAreTimed.observe(&step(1, &backup, &[]));
+        let error = ViewChangeTimerCheck.observe(&step(1, &backup, &[]));
         assert_eq!(error, Err("n1 waited for c1#1 without a running view-change timer".into()));
     }
 
@@ -398,18 +395,18 @@ mod tests {
     fn a_replica_votes_only_in_the_view_that_it_has_entered() {
         let (mut backup, batch) = (node(2), batch_of(1));
         let votes = effects(&mut backup, pre_prepare(0, 1, &batch));
-        assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Ok(()));
+        assert_eq!(NoStaleViewVotes.observe(&step(2, &backup, &votes)), Ok(()));
         let vote = format!("Prepare(view 0, seq 1: {})", batch.digest());
         for (view, entered, place) in [(1, true, "view 1"), (0, false, "before view 0")] {
             (backup.view, backup.entered) = (View(view), entered);
             let error = format!("n2 sent {vote} while in state backup, {place}, executed 0");
-            assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Err(error));
+            assert_eq!(NoStaleViewVotes.observe(&step(2, &backup, &votes)), Err(error));
         }
     }
 
     #[test]
     fn a_replica_persists_the_proposal_that_it_votes_for() {
-        let (mut check, mut backup, batch) = (PromisesAreDurable::default(), node(1), batch_of(1));
+        let (mut check, mut backup, batch) = (VoteDurability::default(), node(1), batch_of(1));
         assert_eq!(check.observe(&step(1, &backup, &[])), Ok(()));
         let mut votes = effects(&mut backup, pre_prepare(0, 1, &batch));
         assert_eq!(check.clone().observe(&step(1, &backup, &votes)), Ok(()));

@@ -11,7 +11,7 @@ use super::{Pbft, tolerated};
 
 /// A client that waits for f + 1 matching replies. It sends each request to the primary, and retries with all replicas.
 #[derive(Clone, Debug)]
-pub struct EqualReplies<M: Machine> {
+pub struct PbftClient<M: Machine> {
     /// The view of the last accepted reply, which identifies the primary.
     view: View,
     operations: u32,
@@ -26,7 +26,7 @@ struct PendingRequest<M: Machine> {
     deadline: Time,
 }
 
-impl<M: Machine> Client<Pbft<M>> for EqualReplies<M> {
+impl<M: Machine> Client<Pbft<M>> for PbftClient<M> {
     type Task = M::Command;
     type Asked = M::Command;
     type Told = M::Output;

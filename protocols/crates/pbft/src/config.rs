@@ -4,7 +4,7 @@ use std::num::{NonZeroU64, NonZeroUsize};
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Auth, Flaw};
+use super::{AuthenticationScheme, Flaw};
 
 /// The configuration of a node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -23,7 +23,7 @@ pub struct Config {
     /// The number of sequence numbers between checkpoints. The water marks are twice this far apart.
     pub checkpoint_after: NonZeroU64,
     /// How nodes authenticate their statements.
-    pub auth: Auth,
+    pub auth: AuthenticationScheme,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -36,7 +36,7 @@ impl Default for Config {
             max_batch: const { NonZeroUsize::new(64).expect("64 is not zero") },
             max_in_flight: const { NonZeroU64::new(8).expect("8 is not zero") },
             checkpoint_after: const { NonZeroU64::new(16).expect("16 is not zero") },
-            auth: Auth::default(),
+            auth: AuthenticationScheme::default(),
             flaw: None,
         }
     }

@@ -5,14 +5,14 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::Pbft;
-use super::statements::{Batch, Digest, Sequence};
+use super::statements::{Batch, Digest, SequenceNumber};
 use super::wire::Reply;
 
 /// The replicated state. It is identical on all replicas that have executed the same number of batches.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("after {executed}: {machine:?}")]
-pub struct State<M: Machine> {
-    executed: Sequence,
+pub struct ReplicatedState<M: Machine> {
+    executed: SequenceNumber,
     /// A running digest of all executed batches.
     history: Digest,
     machine: M,
@@ -20,17 +20,17 @@ pub struct State<M: Machine> {
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Default for State<M> {
+impl<M: Machine> Default for ReplicatedState<M> {
     fn default() -> Self {
         let (executed, history) = Default::default();
         Self { executed, history, machine: M::default(), sessions: Sessions::default() }
     }
 }
 
-impl<M: Machine> State<M> {
+impl<M: Machine> ReplicatedState<M> {
     /// The last sequence number that was executed.
     #[must_use]
-    pub const fn executed(&self) -> Sequence {
+    pub const fn executed(&self) -> SequenceNumber {
         self.executed
     }
 
@@ -40,7 +40,7 @@ impl<M: Machine> State<M> {
         self.history
     }
 
-    /// The state machine.
+    /// Returns the state machine that the batches were applied to.
     #[must_use]
     pub const fn machine(&self) -> &M {
         &self.machine
@@ -60,7 +60,7 @@ impl<M: Machine> State<M> {
         self.sessions.is_past(id)
     }
 
-    fn apply(&mut self, sequence: Sequence, batch: &Batch<M::Command>, once: bool) {
+    fn apply(&mut self, sequence: SequenceNumber, batch: &Batch<M::Command>, once: bool) {
         self.executed = sequence;
         self.history = Digest(content(&(self.history, batch)));
         for request in batch.requests() {
@@ -74,11 +74,11 @@ impl<M: Machine> State<M> {
 
 /// The batches that a replica has executed since it started or adopted a checkpoint. Only the invariants use this.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Executions {
+pub struct ExecutionHistory {
     /// The last sequence number included in the replica's starting state.
-    pub after: Sequence,
+    pub after: SequenceNumber,
     /// The sequence number and digest of each batch, in the order of execution.
-    pub done: Vec<(Sequence, Digest)>,
+    pub done: Vec<(SequenceNumber, Digest)>,
 }
 
 impl<M: Machine> Pbft<M> {

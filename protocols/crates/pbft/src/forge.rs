@@ -5,7 +5,7 @@ use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::Sealed;
+use super::authenticator::SignedStatement;
 use super::statements::{Batch, Certificate, NewView, Phase, Proposal, ViewChange, Vote};
 use super::subject::PbftKv;
 use super::wire::Message;
@@ -51,7 +51,8 @@ pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     },
 ];
 
-/// Substitutes the null request. All Byzantine nodes forge the same batch, which is as harmful as if they colluded.
+/// Replaces the batch in a proposal or vote with the null request (a no-op). All Byzantine nodes substitute the same
+/// batch, which has the same effect as collusion.
 fn null_request(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let batch = Batch::null();
     let digest = batch.digest();
@@ -112,7 +113,7 @@ fn relabels(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message
 }
 
 fn relabelled(certificate: &Certificate<Command>) -> Rc<Certificate<Command>> {
-    let relabel = |vote: &Sealed<Vote>| {
+    let relabel = |vote: &SignedStatement<Vote>| {
         vote.with_statement(Vote { sequence: vote.sequence.next(), ..**vote })
     };
     let votes = certificate.votes.iter().map(relabel).collect();
@@ -123,8 +124,8 @@ fn relabelled(certificate: &Certificate<Command>) -> Rc<Certificate<Command>> {
 fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let can_verify = |node: NodeId| node.0.is_multiple_of(2);
     match message {
-        Message::Vote(vote) => vote.proved_to(can_verify).map(Message::Vote),
-        Message::Checkpoint(mark) => mark.proved_to(can_verify).map(Message::Checkpoint),
+        Message::Vote(vote) => vote.verifiable_only_by(can_verify).map(Message::Vote),
+        Message::Checkpoint(mark) => mark.verifiable_only_by(can_verify).map(Message::Checkpoint),
         _ => None,
     }
 }

@@ -5,24 +5,24 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::Sealed;
-use super::statements::{Batch, Certificate, Phase, Proposal, Request, Sequence, Vote};
+use super::authenticator::SignedStatement;
+use super::statements::{Batch, Certificate, Phase, Proposal, Request, SequenceNumber, Vote};
 use super::wire::{Message, Record, Reply};
 
 /// The proposal, votes and certificates for one sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Slot<C> {
+pub(super) struct LogSlot<C> {
     /// The latest proposal accepted from a primary.
     pub(super) proposal: Option<Proposal<C>>,
     /// Each replica's vote in each phase, from the highest view in which it voted.
-    votes: SortedMap<(Phase, NodeId), Sealed<Vote>>,
+    votes: SortedMap<(Phase, NodeId), SignedStatement<Vote>>,
     /// The prepare certificate from the latest view in which a batch was prepared.
     pub(super) prepared: Option<Rc<Certificate<C>>>,
     /// The commit certificate.
     pub(super) committed: Option<Rc<Certificate<C>>>,
 }
 
-impl<C> Default for Slot<C> {
+impl<C> Default for LogSlot<C> {
     fn default() -> Self {
         Self { proposal: None, votes: SortedMap::new(), prepared: None, committed: None }
     }
@@ -64,7 +64,7 @@ impl<M: Machine> Pbft<M> {
     pub(super) fn propose(&mut self, cx: &mut Context<Self>) {
         while let Some(batch) = self.next_batch() {
             let sequence = self.last_assigned().next();
-            if !self.is_within(sequence) {
+            if !self.is_in_window(sequence) {
                 return cx.reached("window_full");
             }
             let (phase, view, digest) = (Phase::PrePrepare, self.view, batch.digest());
@@ -99,9 +99,11 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Returns the highest sequence number that is in use in this view.
-    fn last_assigned(&self) -> Sequence {
-        let carried = self.new_view.as_ref().map_or(Sequence(0), |new_view| new_view.reaches());
-        let proposed = self.proposals().next_back().map_or(Sequence(0), |last| last.vote.sequence);
+    fn last_assigned(&self) -> SequenceNumber {
+        let carried =
+            self.new_view.as_ref().map_or(SequenceNumber(0), |new_view| new_view.reaches());
+        let proposed =
+            self.proposals().next_back().map_or(SequenceNumber(0), |last| last.vote.sequence);
         self.state.executed().max(carried).max(proposed)
     }
 
@@ -111,13 +113,13 @@ impl<M: Machine> Pbft<M> {
         proposal: Proposal<M::Command>,
     ) {
         let vote = *proposal.vote;
-        let is_primarys = vote.phase == Phase::PrePrepare
+        let is_from_primary = vote.phase == Phase::PrePrepare
             && self.authenticator.author(&proposal.vote) == Some(vote.view.primary(self.nodes))
             && vote.digest == proposal.batch.digest();
-        if !is_primarys || !self.entered || vote.view != self.view {
+        if !is_from_primary || !self.entered || vote.view != self.view {
             return;
         }
-        if !self.is_within(vote.sequence) {
+        if !self.is_in_window(vote.sequence) {
             return cx.reached("beyond_water_marks");
         }
         let known = self.slots.get(&vote.sequence).and_then(|slot| slot.proposal.as_ref());
@@ -156,10 +158,10 @@ impl<M: Machine> Pbft<M> {
 
     /// Counts a vote. Only the vote from each replica's latest view is kept, so a Byzantine node cannot exhaust the
     /// memory.
-    pub(super) fn on_vote(&mut self, cx: &mut Context<Self>, vote: Sealed<Vote>) {
+    pub(super) fn on_vote(&mut self, cx: &mut Context<Self>, vote: SignedStatement<Vote>) {
         let Some(author) = self.authenticator.author(&vote) else { return };
         let sequence = vote.sequence;
-        if !self.is_within(sequence) {
+        if !self.is_in_window(sequence) {
             return;
         }
         let votes = &mut self.slots.entry(sequence).or_default().votes;
@@ -171,7 +173,7 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Prepares and commits the proposal for `sequence`, if it has enough votes.
-    fn advance(&mut self, cx: &mut Context<Self>, sequence: Sequence) {
+    fn advance(&mut self, cx: &mut Context<Self>, sequence: SequenceNumber) {
         let Some(slot) = self.slots.get(&sequence) else { return };
         let Some(proposal) = &slot.proposal else { return };
         let about = *proposal.vote;
@@ -194,7 +196,8 @@ impl<M: Machine> Pbft<M> {
         if preparers.len() < self.prepare_quorum() {
             return;
         }
-        let certificate = slot.prove(proposal, Phase::Prepare, |node| preparers.contains(node));
+        let certificate =
+            slot.build_certificate(proposal, Phase::Prepare, |node| preparers.contains(node));
         // Without this record, a quorum could commit a batch that a later primary does not find.
         cx.persist(Record::Prepared(Rc::clone(&certificate)));
         self.slots.entry(about.sequence).or_default().prepared = Some(certificate);
@@ -207,7 +210,8 @@ impl<M: Machine> Pbft<M> {
         let Some(proposal) = &slot.proposal else { return };
         let voters = self.voters(slot.votes_in(Phase::Commit), Phase::Commit, about);
         if voters.len() >= self.commit_quorum() {
-            let certificate = slot.prove(proposal, Phase::Commit, |node| voters.contains(node));
+            let certificate =
+                slot.build_certificate(proposal, Phase::Commit, |node| voters.contains(node));
             self.slots.entry(about.sequence).or_default().committed = Some(certificate);
             if about.sequence > self.state.executed().next() {
                 cx.reached("committed_early");
@@ -232,15 +236,15 @@ impl<M: Machine> Pbft<M> {
     }
 }
 
-impl<C: Clone> Slot<C> {
-    /// Returns the votes in `phase` with their authors. The seals were verified on arrival.
+impl<C: Clone> LogSlot<C> {
+    /// Returns the votes in `phase` with their authors. Their signatures were already verified on arrival.
     fn votes_in(&self, phase: Phase) -> impl Iterator<Item = (NodeId, &Vote)> {
         let votes = self.votes.iter().filter(move |((of, _), _)| *of == phase);
         votes.map(|((_, node), vote)| (*node, &**vote))
     }
 
     /// Builds a certificate from the votes of the nodes selected by `counts`.
-    fn prove(
+    fn build_certificate(
         &self,
         proposal: &Proposal<C>,
         phase: Phase,
@@ -254,7 +258,7 @@ impl<C: Clone> Slot<C> {
     }
 
     /// Returns the votes that `node` has cast.
-    pub(super) fn votes_of(&self, node: NodeId) -> impl Iterator<Item = &Sealed<Vote>> {
+    pub(super) fn votes_of(&self, node: NodeId) -> impl Iterator<Item = &SignedStatement<Vote>> {
         self.votes.iter().filter(move |((_, of), _)| *of == node).map(|(_, vote)| vote)
     }
 }
@@ -281,11 +285,11 @@ mod tests {
     fn neither_votes_for_another_batch_count_nor_those_of_the_primary() {
         let (batch, other) = (batch_of(1), Batch::null());
         let other_vote = || vote(2, Phase::Prepare, 0, 1, &other);
-        let primarys = || vote(0, Phase::Prepare, 0, 1, &batch);
+        let primary_vote = || vote(0, Phase::Prepare, 0, 1, &batch);
         let mut correct = node(1);
         deliver(&mut correct, pre_prepare(0, 1, &batch));
         assert!(deliver(&mut correct, other_vote()).is_empty());
-        assert!(deliver(&mut correct, primarys()).is_empty());
+        assert!(deliver(&mut correct, primary_vote()).is_empty());
         let mut with_flaw = flawed(1, Flaw::VotesNotPerDigest);
         deliver(&mut with_flaw, pre_prepare(0, 1, &batch));
         assert_eq!(deliver(&mut with_flaw, other_vote())[0], "write Prepared");

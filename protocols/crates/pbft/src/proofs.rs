@@ -4,9 +4,9 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::{Sealed, Statement};
+use super::authenticator::{SignedStatement, Statement};
 use super::statements::{
-    Batch, Certificate, CheckpointVote, NewView, Phase, Proposal, Sequence, ViewChange, Vote,
+    Batch, Certificate, CheckpointVote, NewView, Phase, Proposal, SequenceNumber, ViewChange, Vote,
 };
 
 impl<M: Machine> Pbft<M> {
@@ -18,7 +18,10 @@ impl<M: Machine> Pbft<M> {
         about: Vote,
     ) -> NodeSet {
         let expected = Vote { phase, ..about };
-        votes.filter(|(_, vote)| self.is_for(**vote, expected)).map(|(voter, _)| voter).collect()
+        votes
+            .filter(|(_, vote)| self.vote_matches(**vote, expected))
+            .map(|(voter, _)| voter)
+            .collect()
     }
 
     /// Returns the backups that sent a `Prepare` matching `about`.
@@ -42,25 +45,29 @@ impl<M: Machine> Pbft<M> {
         first.phase == Phase::PrePrepare
             && first.digest == certificate.batch.digest()
             && self.authenticator.author(first) == Some(first.view.primary(self.nodes))
-            && self.preparers(self.proved(prepares), **first).len() >= self.prepare_quorum()
+            && self.preparers(self.verified(prepares), **first).len() >= self.prepare_quorum()
     }
 
     /// Whether a certificate proves that its batch is committed.
     pub(super) fn is_committed(&self, certificate: &Certificate<M::Command>) -> bool {
         certificate.about().is_some_and(|about| {
-            let voters = self.voters(self.proved(&certificate.votes), Phase::Commit, about);
+            let voters = self.voters(self.verified(&certificate.votes), Phase::Commit, about);
             about.digest == certificate.batch.digest() && voters.len() >= self.commit_quorum()
         })
     }
 
     /// Whether these messages prove that a checkpoint is stable.
-    pub(super) fn is_stable(&self, mark: CheckpointVote, proof: &[Sealed<CheckpointVote>]) -> bool {
-        let same = self.proved(proof).filter(|(_, signed)| **signed == mark);
+    pub(super) fn is_stable(
+        &self,
+        mark: CheckpointVote,
+        proof: &[SignedStatement<CheckpointVote>],
+    ) -> bool {
+        let same = self.verified(proof).filter(|(_, signed)| **signed == mark);
         same.map(|(author, _)| author).collect::<NodeSet>().len() >= self.quorum()
     }
 
     /// Returns whether the checkpoint and all certificates in a view-change message are valid (§4.4).
-    pub(super) fn is_sound(&self, change: &ViewChange<M::Command>) -> bool {
+    pub(super) fn is_valid_view_change(&self, change: &ViewChange<M::Command>) -> bool {
         let low = change.stable();
         let is_stable =
             change.stable.first().is_none_or(|mark| self.is_stable(**mark, &change.stable));
@@ -77,40 +84,50 @@ impl<M: Machine> Pbft<M> {
     /// it (§4.5.1).
     pub(super) fn carried_over(
         &self,
-        changes: &[Rc<Sealed<ViewChange<M::Command>>>],
-    ) -> Vec<(Sequence, Batch<M::Command>)> {
+        changes: &[Rc<SignedStatement<ViewChange<M::Command>>>],
+    ) -> Vec<(SequenceNumber, Batch<M::Command>)> {
         let begins = changes.iter().map(|change| change.stable()).max().unwrap_or_default();
         let latest = self.may_be_executed(changes, begins);
         let reaches = latest.keys().next_back().copied().unwrap_or(begins);
         let batch = |sequence| {
             latest.get(&sequence).map_or_else(Batch::null, |prepared| prepared.1.clone())
         };
-        (begins.0 + 1..=reaches.0).map(Sequence).map(|number| (number, batch(number))).collect()
+        (begins.0 + 1..=reaches.0)
+            .map(SequenceNumber)
+            .map(|number| (number, batch(number)))
+            .collect()
     }
 
     /// Returns whether a quorum requested the new view, and its primary proposes exactly the required batches.
-    pub(super) fn is_valid_new_view(&self, new_view: &Sealed<NewView<M::Command>>) -> bool {
+    pub(super) fn is_valid_new_view(
+        &self,
+        new_view: &SignedStatement<NewView<M::Command>>,
+    ) -> bool {
         let view = new_view.view;
         let primary = Some(view.primary(self.nodes));
-        let by = self.proved(new_view.changes.iter().map(|change| &**change));
+        let by = self.verified(new_view.changes.iter().map(|change| &**change));
         let by: NodeSet = by.map(|(author, _)| author).collect();
-        let are_sound =
-            || new_view.changes.iter().all(|change| change.view == view && self.is_sound(change));
+        let are_valid = || {
+            new_view
+                .changes
+                .iter()
+                .all(|change| change.view == view && self.is_valid_view_change(change))
+        };
         if self.authenticator.author(new_view) != primary
             || by.len() < self.quorum()
-            || !are_sound()
+            || !are_valid()
         {
             return false;
         }
         // The view changes must be validated first, or a Byzantine node could make this list arbitrarily long.
         let carried = self.carried_over(&new_view.changes);
-        let is_expected = |proposal: &Proposal<M::Command>,
-                           (sequence, batch): &(Sequence, Batch<_>)| {
-            let (sequence, digest) = (*sequence, batch.digest());
-            *proposal.vote == Vote { phase: Phase::PrePrepare, view, sequence, digest }
-                && proposal.batch.digest() == digest
-                && self.authenticator.author(&proposal.vote) == primary
-        };
+        let is_expected =
+            |proposal: &Proposal<M::Command>, (sequence, batch): &(SequenceNumber, Batch<_>)| {
+                let (sequence, digest) = (*sequence, batch.digest());
+                *proposal.vote == Vote { phase: Phase::PrePrepare, view, sequence, digest }
+                    && proposal.batch.digest() == digest
+                    && self.authenticator.author(&proposal.vote) == primary
+            };
         new_view.proposals.len() == carried.len()
             && new_view
                 .proposals
@@ -119,10 +136,10 @@ impl<M: Machine> Pbft<M> {
                 .all(|(proposal, carried)| is_expected(proposal, carried))
     }
 
-    /// Returns the statements that have a valid seal, with their authors.
-    fn proved<'a, T: Statement + 'a>(
+    /// Returns the statements whose signature or MAC is valid, each with its author.
+    fn verified<'a, T: Statement + 'a>(
         &self,
-        signed: impl IntoIterator<Item = &'a Sealed<T>>,
+        signed: impl IntoIterator<Item = &'a SignedStatement<T>>,
     ) -> impl Iterator<Item = (NodeId, &'a T)> {
         signed
             .into_iter()

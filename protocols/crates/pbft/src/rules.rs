@@ -1,14 +1,15 @@
 //! The rules that the correctness of PBFT depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{
-    Batch, Certificate, Pbft, Proposal, Record, Sealed, Sequence, View, ViewChange, Vote, quorum,
-    tolerated,
+    Batch, Certificate, Pbft, Proposal, Record, SequenceNumber, SignedStatement, View, ViewChange,
+    Vote, quorum, tolerated,
 };
 
 /// Quorums and votes.
@@ -21,11 +22,12 @@ impl<M: Machine> Pbft<M> {
         if is_fixed { 2 * tolerated(self.nodes) + 1 } else { quorum }
     }
 
-    /// A vote counts only for the batch that it names.
-    pub(super) fn is_for(&self, vote: Vote, meant: Vote) -> bool {
-        vote == meant
+    /// Returns whether `vote` matches the expected vote. The digests must match too, so that a vote for one batch never
+    /// counts for another.
+    pub(super) fn vote_matches(&self, vote: Vote, expected: Vote) -> bool {
+        vote == expected
             || self.flaw == Some(Flaw::VotesNotPerDigest)
-                && Vote { digest: meant.digest, ..vote } == meant
+                && Vote { digest: expected.digest, ..vote } == expected
     }
 
     /// Removes the primary from `preparers`. Its proposal already counts as its vote, so it must not be counted twice
@@ -47,18 +49,19 @@ impl<M: Machine> Pbft<M> {
 
     /// Returns whether `sequence` is in the window that starts after `low`. Without this bound, a Byzantine primary
     /// could exhaust the sequence numbers and the replicas' memory (§4.2).
-    pub(super) fn is_between(&self, low: Sequence, sequence: Sequence) -> bool {
+    pub(super) fn is_between(&self, low: SequenceNumber, sequence: SequenceNumber) -> bool {
         let is_between = low < sequence && sequence <= self.high_mark(low);
         is_between || self.flaw == Some(Flaw::NoWaterMarks)
     }
 }
 
-/// A seal must cover the whole statement. Otherwise, a vote could be reused for a different phase or sequence number.
-pub(super) fn covers_digest_alone(flaw: Option<Flaw>) -> bool {
+/// Returns whether signatures wrongly cover only the digest. They must cover the whole statement, or a vote could be
+/// reused for a different phase or sequence number.
+pub(super) fn signs_digest_only(flaw: Option<Flaw>) -> bool {
     flaw == Some(Flaw::SignsDigestOnly)
 }
 
-/// The order of batches.
+/// Rules for ordering and executing batches.
 impl<M: Machine> Pbft<M> {
     /// Persists a proposal before it is sent, so that the primary does not reuse its sequence number after a crash.
     #[track_caller]
@@ -75,9 +78,9 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Returns the next batch to execute, if it is committed. All replicas must execute batches in sequence order.
-    pub(super) fn next_committed(&self) -> Option<(Sequence, Rc<Certificate<M::Command>>)> {
+    pub(super) fn next_committed(&self) -> Option<(SequenceNumber, Rc<Certificate<M::Command>>)> {
         let next = self.state.executed().next();
-        let committed = |sequence: Sequence| {
+        let committed = |sequence: SequenceNumber| {
             let certificate = self.slots.get(&sequence)?.committed.as_ref()?;
             Some((sequence, Rc::clone(certificate)))
         };
@@ -96,8 +99,9 @@ impl<M: Machine> Pbft<M> {
         self.entered && view.primary(self.nodes) == self.me
     }
 
-    /// Returns whether the replica times its pending requests, which it must do to detect a crashed primary.
-    pub(super) fn suspects(&self) -> bool {
+    /// Returns whether the replica runs a timer for its pending requests, which it needs in order to detect a crashed
+    /// primary.
+    pub(super) fn times_requests(&self) -> bool {
         self.entered && self.flaw != Some(Flaw::NeverSuspects)
     }
 
@@ -123,9 +127,9 @@ impl<M: Machine> Pbft<M> {
     /// number, the batch prepared in the highest view wins, because that view's primary knew about the earlier ones.
     pub(super) fn may_be_executed<'a>(
         &self,
-        changes: &'a [Rc<Sealed<ViewChange<M::Command>>>],
-        after: Sequence,
-    ) -> SortedMap<Sequence, (View, &'a Batch<M::Command>)> {
+        changes: &'a [Rc<SignedStatement<ViewChange<M::Command>>>],
+        after: SequenceNumber,
+    ) -> SortedMap<SequenceNumber, (View, &'a Batch<M::Command>)> {
         let mut latest = SortedMap::new();
         for certificate in changes.iter().flat_map(|change| &change.prepared) {
             let Some(about) = certificate.about().filter(|about| about.sequence > after) else {

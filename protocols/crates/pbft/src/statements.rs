@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::authenticator::{Sealed, Statement};
+use super::authenticator::{SignedStatement, Statement};
 
 /// A view number, starting at 0. Each view has one primary.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
@@ -12,7 +12,7 @@ pub struct View(pub u64);
 /// A sequence number: a position in the execution order, starting at 1.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
-pub struct Sequence(pub u64);
+pub struct SequenceNumber(pub u64);
 
 /// The digest of a batch or a state. Digests are assumed not to collide.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
@@ -49,12 +49,12 @@ pub enum Phase {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{phase:?}(view {view}, seq {sequence}: {digest})")]
 pub struct Vote {
-    /// The phase.
+    /// The phase in which the vote is cast.
     pub phase: Phase,
-    /// The view.
+    /// The view in which the vote is cast.
     pub view: View,
-    /// The sequence number.
-    pub sequence: Sequence,
+    /// The sequence number assigned to the batch.
+    pub sequence: SequenceNumber,
     /// The digest of the batch.
     pub digest: Digest,
 }
@@ -63,31 +63,31 @@ pub struct Vote {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("Checkpoint(seq {sequence}: {digest})")]
 pub struct CheckpointVote {
-    /// The sequence number.
-    pub sequence: Sequence,
+    /// The last sequence number that the checkpoint includes.
+    pub sequence: SequenceNumber,
     /// The digest of the state.
     pub digest: Digest,
 }
 
 /// A batch with the primary's `PrePrepare`.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-// Votes print only the digest, so print the batch here.
+// Traces show only a digest for each vote, so the proposal also prints the batch that the digest stands for.
 #[debug("(view {}, seq {}: {} = {batch:?})", vote.view, vote.sequence, vote.digest)]
 pub struct Proposal<C> {
     /// The primary's `PrePrepare`.
-    pub vote: Sealed<Vote>,
-    /// The batch.
+    pub vote: SignedStatement<Vote>,
+    /// The proposed batch of requests.
     pub batch: Batch<C>,
 }
 
 /// The proof that a batch is prepared, or that it is committed.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Certificate<C> {
-    /// The batch.
+    /// The batch that the votes are for.
     pub batch: Batch<C>,
     /// In a prepare certificate, the primary's `PrePrepare` followed by enough `Prepare` votes. In a commit
     /// certificate, a quorum of `Commit` votes.
-    pub votes: Vec<Sealed<Vote>>,
+    pub votes: Vec<SignedStatement<Vote>>,
 }
 
 /// A replica's request for a new view, with its stable checkpoint and prepared batches (§4.4).
@@ -97,7 +97,7 @@ pub struct ViewChange<C> {
     /// The requested view.
     pub view: View,
     /// The proof of the replica's stable checkpoint. It is empty for the initial state.
-    pub stable: Rc<[Sealed<CheckpointVote>]>,
+    pub stable: Rc<[SignedStatement<CheckpointVote>]>,
     /// The latest prepare certificate for each sequence number after the checkpoint.
     pub prepared: Vec<Rc<Certificate<C>>>,
 }
@@ -106,10 +106,10 @@ pub struct ViewChange<C> {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("NewView({view}, after {}, up to {})", self.begins(), self.reaches())]
 pub struct NewView<C> {
-    /// The view.
+    /// The view that is starting.
     pub view: View,
     /// The view changes of a quorum.
-    pub changes: Vec<Rc<Sealed<ViewChange<C>>>>,
+    pub changes: Vec<Rc<SignedStatement<ViewChange<C>>>>,
     /// New proposals for the batches that may have been executed, according to `changes`.
     pub proposals: Vec<Proposal<C>>,
 }
@@ -128,8 +128,8 @@ impl View {
     }
 }
 
-impl Sequence {
-    /// The number after this one.
+impl SequenceNumber {
+    /// Returns the next sequence number.
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
@@ -143,7 +143,7 @@ impl Sequence {
 }
 
 impl<C> Request<C> {
-    /// A request as it arrived from its client.
+    /// Creates a request that was received directly from its client.
     pub(super) const fn from_client(id: RequestId, command: C) -> Self {
         Self { id, command }
     }
@@ -198,21 +198,22 @@ impl<C> Certificate<C> {
 impl<C> ViewChange<C> {
     /// The sequence number of the replica's stable checkpoint.
     #[must_use]
-    pub fn stable(&self) -> Sequence {
-        self.stable.first().map_or(Sequence(0), |mark| mark.sequence)
+    pub fn stable(&self) -> SequenceNumber {
+        self.stable.first().map_or(SequenceNumber(0), |mark| mark.sequence)
     }
 }
 
 impl<C> NewView<C> {
-    /// The sequence number of the latest stable checkpoint that a view change proves (*min-s*).
+    /// Returns the sequence number of the latest stable checkpoint in any of the view-change messages. The paper calls
+    /// this *min-s*.
     #[must_use]
-    pub fn begins(&self) -> Sequence {
+    pub fn begins(&self) -> SequenceNumber {
         self.changes.iter().map(|change| change.stable()).max().unwrap_or_default()
     }
 
-    /// Returns the highest sequence number that the new view inherits (*max-s*).
+    /// Returns the highest sequence number that the new view inherits from earlier views. The paper calls this *max-s*.
     #[must_use]
-    pub fn reaches(&self) -> Sequence {
+    pub fn reaches(&self) -> SequenceNumber {
         self.proposals.last().map_or_else(|| self.begins(), |proposal| proposal.vote.sequence)
     }
 }

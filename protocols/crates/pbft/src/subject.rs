@@ -4,15 +4,15 @@ use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::SameLog;
 
-use super::checks::{PromisesAreDurable, RequestsAreTimed, VotesInItsView};
+use super::checks::{NoStaleViewVotes, ViewChangeTimerCheck, VoteDurability};
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
-    Agreement, Config, EqualReplies, InOrder, OneCertificate, OneProposal, Pbft,
-    ViewChangeTimeoutResets, WaterMarks, quorum, tolerated,
+    Agreement, Config, InOrderExecution, NoEquivocation, Pbft, PbftClient, TimeoutResetCheck,
+    UniquePreparedBatch, WaterMarkBounds, quorum, tolerated,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
@@ -21,7 +21,7 @@ pub struct PbftKv;
 
 impl Subject for PbftKv {
     type Protocol = Pbft<Kv>;
-    type Client = EqualReplies<Kv>;
+    type Client = PbftClient<Kv>;
 
     const NAME: &'static str = "pbft";
     const PROMISE: &'static str = "a linearizable replicated state machine, as long as fewer than a third of the \
@@ -35,7 +35,7 @@ impl Subject for PbftKv {
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[Hazard::SilentClients])
         .with(&[Hazard::Byzantine])
         .cluster_sizes(&[4, 5, 6, 7])
@@ -68,7 +68,7 @@ impl Subject for PbftKv {
         highlights.field("waiting", &node.waiting.len());
         let last = node.slots.keys().next_back().map_or(stable, |sequence| sequence.0);
         highlights.log(stable + 1..=last, Some(executed), &|index| {
-            let slot = node.slots.get(&super::statements::Sequence(index))?;
+            let slot = node.slots.get(&super::statements::SequenceNumber(index))?;
             match (&slot.committed, &slot.proposal) {
                 (Some(proof), _) => Some((proof.about()?.view.0, &proof.batch as _)),
                 (None, proposal) => {
@@ -84,7 +84,7 @@ impl Subject for PbftKv {
     }
 }
 
-/// The operations whose replies no property checks, each with the reason.
+/// The operations whose replies are not checked by any property, each with an explanation of why.
 const UNJUDGED: &[Point] = &[
     point("get", OUTVOTED),
     point("put", OUTVOTED),
@@ -121,14 +121,14 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<PbftKv>] = &[
     Property::invariant::<Agreement>(),
-    Property::invariant::<InOrder>(),
-    Property::invariant::<OneCertificate>(),
-    Property::invariant::<OneProposal>(),
-    Property::invariant::<WaterMarks>(),
-    Property::invariant::<ViewChangeTimeoutResets>(),
-    Property::invariant::<RequestsAreTimed>(),
-    Property::invariant::<VotesInItsView>(),
-    Property::invariant::<PromisesAreDurable<Kv>>(),
+    Property::invariant::<InOrderExecution>(),
+    Property::invariant::<UniquePreparedBatch>(),
+    Property::invariant::<NoEquivocation>(),
+    Property::invariant::<WaterMarkBounds>(),
+    Property::invariant::<TimeoutResetCheck>(),
+    Property::invariant::<ViewChangeTimerCheck>(),
+    Property::invariant::<NoStaleViewVotes>(),
+    Property::invariant::<VoteDurability<Kv>>(),
     linearizability(Kv::linearizable),
     Property::eventually::<SameLog<View>>(
         "same_log",

@@ -4,10 +4,11 @@ use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::request;
 
-use super::authenticator::{Authenticator, Sealed, Statement};
+use super::authenticator::{Authenticator, SignedStatement, Statement};
 use super::flaw::Flaw;
 use super::{
-    Auth, Batch, Certificate, Config, Message, Pbft, Phase, Proposal, Request, Sequence, View, Vote,
+    AuthenticationScheme, Batch, Certificate, Config, Message, Pbft, Phase, Proposal, Request,
+    SequenceNumber, View, Vote,
 };
 
 /// Returns node `me` of a four-node cluster.
@@ -15,7 +16,7 @@ pub(super) fn node(me: u32) -> Pbft<Kv> {
     Pbft::new(NodeId(me), &Cluster::new(vec![Config::default(); 4]))
 }
 
-/// A node with a flaw.
+/// Returns node `me` of a four-node cluster, with `flaw` enabled.
 pub(super) fn flawed(me: u32, flaw: Flaw) -> Pbft<Kv> {
     let (me, cluster) = (NodeId(me), Cluster::new(vec![Config::default(); 4]));
     Pbft::new(me, &cluster.with_mutant(me, flaw.name()))
@@ -47,9 +48,9 @@ pub(super) fn sent(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Message<Kv>
     effects(node, message).into_iter().filter_map(sent).collect()
 }
 
-/// A statement sealed by a node.
-pub(super) fn signed<T: Statement>(by: u32, statement: T) -> Sealed<T> {
-    let (by, auth) = (NodeId(by), Auth::default());
+/// Returns `statement` signed by node `by`.
+pub(super) fn signed<T: Statement>(by: u32, statement: T) -> SignedStatement<T> {
+    let (by, auth) = (NodeId(by), AuthenticationScheme::default());
     Authenticator::new(by, 4, auth, false).seal(&Context::<Pbft<Kv>>::bare(by, 4), statement)
 }
 
@@ -58,8 +59,14 @@ pub(super) fn batch_of(number: u32) -> Batch<Command> {
     Batch::new(vec![Request::from_client(request(number), Command::Put { key: Key(0), value: 1 })])
 }
 
-fn sealed(by: u32, phase: Phase, view: u64, at: u64, batch: &Batch<Command>) -> Sealed<Vote> {
-    let (view, sequence, digest) = (View(view), Sequence(at), batch.digest());
+fn sealed(
+    by: u32,
+    phase: Phase,
+    view: u64,
+    at: u64,
+    batch: &Batch<Command>,
+) -> SignedStatement<Vote> {
+    let (view, sequence, digest) = (View(view), SequenceNumber(at), batch.digest());
     signed(by, Vote { phase, view, sequence, digest })
 }
 

@@ -4,8 +4,8 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::Sealed;
-use super::statements::{Batch, NewView, Phase, Proposal, Sequence, View, ViewChange, Vote};
+use super::authenticator::SignedStatement;
+use super::statements::{Batch, NewView, Phase, Proposal, SequenceNumber, View, ViewChange, Vote};
 use super::wire::{Message, Record, Timer};
 
 /// The event that the view-change timer is waiting for.
@@ -21,7 +21,7 @@ impl<M: Machine> Pbft<M> {
     /// Keeps a backup's view-change timer running for its oldest pending request. Executing other requests, including
     /// null requests, does not restart the timer (§4.5.2).
     pub(super) fn update_timer(&mut self, cx: &mut Context<Self>) {
-        if !self.suspects() {
+        if !self.times_requests() {
             return;
         }
         if let Some(AwaitedEvent::Execution(id)) = self.awaited {
@@ -85,7 +85,7 @@ impl<M: Machine> Pbft<M> {
     pub(super) fn on_view_change(
         &mut self,
         cx: &mut Context<Self>,
-        change: Rc<Sealed<ViewChange<M::Command>>>,
+        change: Rc<SignedStatement<ViewChange<M::Command>>>,
     ) {
         let Some(author) = self.authenticator.author(&change) else { return };
         let known = self.changes.get(&author).map(|known| known.view);
@@ -93,7 +93,7 @@ impl<M: Machine> Pbft<M> {
         if !is_new {
             return;
         }
-        if !self.is_sound(&change) {
+        if !self.is_valid_view_change(&change) {
             return cx.reached("unsound_view_change");
         }
         self.changes.insert(author, change);
@@ -104,7 +104,7 @@ impl<M: Machine> Pbft<M> {
         let wanted = || self.changes.values().map(|change| change.view);
         let ahead = || wanted().filter(|view| *view > self.view);
         // At least one of f + 1 replicas is honest, so join them even if the local timer has not expired.
-        if ahead().count() >= self.one_honest()
+        if ahead().count() >= self.weak_quorum()
             && let Some(first) = ahead().min()
         {
             cx.reached("joined_view_change");
@@ -130,7 +130,7 @@ impl<M: Machine> Pbft<M> {
         let changes = self.changes.values().filter(|change| change.view == view);
         let changes: Vec<_> = changes.cloned().collect();
         let carried = self.carried_over(&changes);
-        let propose = |(sequence, batch): (Sequence, Batch<M::Command>)| {
+        let propose = |(sequence, batch): (SequenceNumber, Batch<M::Command>)| {
             let vote = Vote { phase: Phase::PrePrepare, view, sequence, digest: batch.digest() };
             Proposal { vote: self.authenticator.seal(cx, vote), batch }
         };
@@ -143,7 +143,7 @@ impl<M: Machine> Pbft<M> {
     pub(super) fn on_new_view(
         &mut self,
         cx: &mut Context<Self>,
-        new_view: Rc<Sealed<NewView<M::Command>>>,
+        new_view: Rc<SignedStatement<NewView<M::Command>>>,
     ) {
         if (new_view.view, true) <= (self.view, self.entered) {
             return;
@@ -155,7 +155,11 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    fn enter(&mut self, cx: &mut Context<Self>, new_view: &Rc<Sealed<NewView<M::Command>>>) {
+    fn enter(
+        &mut self,
+        cx: &mut Context<Self>,
+        new_view: &Rc<SignedStatement<NewView<M::Command>>>,
+    ) {
         (self.view, self.entered) = (new_view.view, true);
         self.new_view = Some(Rc::clone(new_view));
         self.changes.retain(|_, change| change.view > new_view.view);
@@ -170,7 +174,7 @@ impl<M: Machine> Pbft<M> {
             if !proposal.batch.requests().is_empty() {
                 cx.reached("carried_over");
             }
-            if self.is_within(proposal.vote.sequence) {
+            if self.is_in_window(proposal.vote.sequence) {
                 self.accept(cx, proposal.clone());
             }
         }

@@ -3,16 +3,17 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::authenticator::Sealed;
+use super::authenticator::SignedStatement;
 use super::checkpoint::StableCheckpoint;
 use super::statements::{
-    Certificate, CheckpointVote, NewView, Phase, Proposal, Request, Sequence, View, ViewChange,
-    Vote,
+    Certificate, CheckpointVote, NewView, Phase, Proposal, Request, SequenceNumber, View,
+    ViewChange, Vote,
 };
 
 /// A message between nodes. A signed statement is valid regardless of which node forwards it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-// Votes, checkpoints, view changes and new views print their own names, and are shown without their seals.
+// The `Debug` output of votes, checkpoints, view changes and new views already includes their name. These variants are
+// dereferenced to leave their signatures out of traces.
 pub enum Message<M: Machine> {
     /// A client's request, forwarded to the primary.
     #[debug("Request({_0:?})")]
@@ -22,19 +23,19 @@ pub enum Message<M: Machine> {
     PrePrepare(Proposal<M::Command>),
     /// A replica votes for a batch: `Prepare` or `Commit`.
     #[debug("{:?}", **_0)]
-    Vote(Sealed<Vote>),
+    Vote(SignedStatement<Vote>),
     /// A replica took a checkpoint.
     #[debug("{:?}", **_0)]
-    Checkpoint(Sealed<CheckpointVote>),
+    Checkpoint(SignedStatement<CheckpointVote>),
     /// A replica requests a new view.
     #[debug("{:?}", ***_0)]
-    ViewChange(Rc<Sealed<ViewChange<M::Command>>>),
+    ViewChange(Rc<SignedStatement<ViewChange<M::Command>>>),
     /// A primary begins its view.
     #[debug("{:?}", ***_0)]
-    NewView(Rc<Sealed<NewView<M::Command>>>),
+    NewView(Rc<SignedStatement<NewView<M::Command>>>),
     /// A replica reports its progress, so that peers can resend what it has missed.
     #[debug("Status({_0:?})")]
-    Status(Status),
+    Status(ReplicaStatus),
     /// The proof that a batch is committed.
     #[debug("Committed{_0:?}")]
     Committed(Rc<Certificate<M::Command>>),
@@ -51,15 +52,15 @@ pub enum Message<M: Machine> {
     "{}view {view}, executed {executed}, stable {stable}",
     if *entered { "" } else { "before " }
 )]
-pub struct Status {
+pub struct ReplicaStatus {
     /// The replica's current or requested view.
     pub view: View,
     /// Whether that view has begun.
     pub entered: bool,
     /// The last sequence number that the replica has executed.
-    pub executed: Sequence,
+    pub executed: SequenceNumber,
     /// The sequence number of the replica's stable checkpoint.
-    pub stable: Sequence,
+    pub stable: SequenceNumber,
 }
 
 /// A replica's reply to a client.
@@ -80,7 +81,7 @@ pub enum Record<M: Machine> {
     Wanted(View),
     /// The replica entered a view.
     #[debug("Entered(view {})", _0.view)]
-    Entered(Rc<Sealed<NewView<M::Command>>>),
+    Entered(Rc<SignedStatement<NewView<M::Command>>>),
     /// The replica made or accepted a proposal.
     #[debug("Accepted{_0:?}")]
     Accepted(Proposal<M::Command>),

@@ -106,7 +106,8 @@ impl Hash for Keyring {
 mod tests {
     use super::*;
 
-    /// Python: `hmac.new(b"\1\0\0\0\2\0\0\0", b"\1\3\2\4\0\0\0\5" + bytes(7), "sha256")`.
+    /// The expected MAC was computed in Python with `hmac.new(b"\1\0\0\0\2\0\0\0", b"\1\3\2\4\0\0\0\5" + bytes(7),
+    /// "sha256")`.
     #[test]
     fn a_code_equals_that_of_python() {
         let codes = Keyring::of(NodeId(2), 4).codes(&(1_u8, 0x0203_u16, 4_u32, 5_u64));
