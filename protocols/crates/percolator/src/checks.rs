@@ -9,11 +9,11 @@ use super::wire::{Record, Reply, Timestamp, TransactionOutcome};
 
 /// `timestamps_grow`: the oracle hands out increasing timestamps.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TimestampsGrow {
+pub struct MonotonicTimestamps {
     latest: Timestamp,
 }
 
-impl Invariant<Percolator> for TimestampsGrow {
+impl Invariant<Percolator> for MonotonicTimestamps {
     fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
         for (id, reply) in step.replies() {
             let (&Reply::Start(now) | &Reply::End { end: now, .. }) = reply else { continue };
@@ -29,7 +29,7 @@ impl Invariant<Percolator> for TimestampsGrow {
     }
 }
 
-/// The outcomes that a node records in a step.
+/// Returns the transaction outcomes that were written to disk in `step`, each with the transaction's start timestamp.
 fn settled<'a>(
     step: &Step<'a, Percolator>,
 ) -> impl Iterator<Item = (Timestamp, TransactionOutcome)> + use<'a> {
@@ -46,9 +46,6 @@ fn settled<'a>(
 pub struct AtomicCommit {
     first: SortedMap<Timestamp, (NodeId, TransactionOutcome)>,
 }
-
-/// The former name of [`AtomicCommit`], kept for backward compatibility.
-pub use self::AtomicCommit as OneFate;
 
 impl Invariant<Percolator> for AtomicCommit {
     fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
@@ -70,15 +67,12 @@ impl Invariant<Percolator> for AtomicCommit {
 ///
 /// A node no longer needs the lock once it knows the transaction's outcome.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LocksAreDurable {
+pub struct LockDurability {
     /// For each node, its last observed incarnation and the transactions whose locks it has confirmed.
     held: SortedMap<NodeId, (u32, SortedSet<Timestamp>)>,
 }
 
-/// The former name of [`LocksAreDurable`], kept for backward compatibility.
-pub use self::LocksAreDurable as LocksLast;
-
-impl Invariant<Percolator> for LocksAreDurable {
+impl Invariant<Percolator> for LockDurability {
     fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
         let (incarnation, held) = self.held.entry(step.node).or_default();
         if let Some(state) = step.state
@@ -145,14 +139,11 @@ impl Invariant<Percolator> for FirstCommitterWins {
 
 /// `unlocked`: at some point, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LocksAreReleased {
+pub struct EventualLockRelease {
     waiting: Waiting<Timestamp>,
 }
 
-/// The former name of [`LocksAreReleased`], kept for backward compatibility.
-pub use self::LocksAreReleased as Unlocked;
-
-impl Goal<Percolator> for LocksAreReleased {
+impl Goal<Percolator> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, Percolator>) {
         if let Some(state) = step.state {
             self.waiting.see(step.time, step.node, state.locked().next());

@@ -3,16 +3,16 @@
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{Found, List, Transaction};
+use sim_protocol_parts::transactions::{List, ReadResults, Transaction};
 
 use super::locks::Lock;
-use super::reads::Read;
+use super::reads::SnapshotRead;
 use super::wire::{Reply, Request, Timestamp};
 use super::{ORACLE, Percolator, holder};
 
 /// A client that executes one transaction at a time.
 #[derive(Clone, Hash, Debug)]
-pub struct Transactor {
+pub struct TransactionClient {
     operations: u32,
     running: Option<ActiveTransaction>,
 }
@@ -22,7 +22,7 @@ struct ActiveTransaction {
     id: RequestId,
     transaction: Transaction,
     deadline: Time,
-    phase: Phase,
+    phase: TransactionPhase,
     /// The nodes that have not answered in this phase.
     awaited: NodeSet,
     start: Timestamp,
@@ -32,7 +32,7 @@ struct ActiveTransaction {
 
 /// The stage of a transaction, which determines the replies that the client is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Phase {
+enum TransactionPhase {
     Start,
     Reads,
     Locks,
@@ -42,10 +42,10 @@ enum Phase {
     Pause,
 }
 
-impl Client<Percolator> for Transactor {
+impl Client<Percolator> for TransactionClient {
     type Task = Transaction;
     type Asked = Transaction;
-    type Told = Found;
+    type Told = ReadResults;
     const OVERLAPS: bool = true;
 
     fn new(_: &ClientSetup) -> Self {
@@ -57,7 +57,7 @@ impl Client<Percolator> for Transactor {
         let id = RequestId { client: cx.setup().me, number: self.operations };
         let deadline = cx.now().saturating_add(cx.setup().timeout);
         cx.invoke(id, transaction.clone());
-        let (phase, awaited) = (Phase::Start, NodeSet::new());
+        let (phase, awaited) = (TransactionPhase::Start, NodeSet::new());
         let (start, found) = (Timestamp::default(), SortedMap::new());
         let running = ActiveTransaction { id, transaction, deadline, phase, awaited, start, found };
         self.running.insert(running).enter(cx, phase);
@@ -78,38 +78,38 @@ impl Client<Percolator> for Transactor {
         let this = running.start;
         let is_this = |start| start == this;
         match (running.phase, reply) {
-            (Phase::Start, Reply::Start(start)) if start > running.start => {
+            (TransactionPhase::Start, Reply::Start(start)) if start > running.start => {
                 running.start = start;
-                running.enter(cx, Phase::Reads);
+                running.enter(cx, TransactionPhase::Reads);
             }
-            (Phase::Reads, Reply::Found { at, found }) if is_this(at) => {
+            (TransactionPhase::Reads, Reply::Found { at, found }) if is_this(at) => {
                 running.found.extend(found.0);
                 if running.is_last_answer(from) {
                     match running.transaction.appends.is_empty() {
                         true => self.end(cx),
-                        false => running.enter(cx, Phase::Locks),
+                        false => running.enter(cx, TransactionPhase::Locks),
                     }
                 }
             }
-            (Phase::Locks, Reply::Prewritten { start })
+            (TransactionPhase::Locks, Reply::Prewritten { start })
                 if is_this(start) && running.is_last_answer(from) =>
             {
-                running.enter(cx, Phase::End);
+                running.enter(cx, TransactionPhase::End);
             }
-            (Phase::End, Reply::End { start, end }) if is_this(start) => {
-                running.enter(cx, Phase::Commits(end));
+            (TransactionPhase::End, Reply::End { start, end }) if is_this(start) => {
+                running.enter(cx, TransactionPhase::Commits(end));
             }
-            (Phase::Commits(end), Reply::Committed { start }) if is_this(start) => {
+            (TransactionPhase::Commits(end), Reply::Committed { start }) if is_this(start) => {
                 running.announce_outcome(cx, Some(from), &Request::Commit { start, end });
                 self.end(cx);
             }
-            (Phase::Reads, Reply::Forgotten { at: start })
-            | (Phase::Locks, Reply::Conflict { start })
-            | (Phase::Commits(_), Reply::TooLate { start })
+            (TransactionPhase::Reads, Reply::Forgotten { at: start })
+            | (TransactionPhase::Locks, Reply::Conflict { start })
+            | (TransactionPhase::Commits(_), Reply::TooLate { start })
                 if is_this(start) =>
             {
                 running.announce_outcome(cx, None, &Request::Undo { start });
-                running.enter(cx, Phase::Pause);
+                running.enter(cx, TransactionPhase::Pause);
             }
             _ => {}
         }
@@ -119,7 +119,7 @@ impl Client<Percolator> for Transactor {
         let Some(running) = &mut self.running else { return };
         if cx.now() >= running.deadline {
             // Only this client can commit the transaction, so a timeout before the commit phase is a definite failure.
-            let may_have_committed = matches!(running.phase, Phase::Commits(_));
+            let may_have_committed = matches!(running.phase, TransactionPhase::Commits(_));
             self.running = None;
             return cx.complete(if may_have_committed {
                 Outcome::Unknown
@@ -128,62 +128,71 @@ impl Client<Percolator> for Transactor {
             });
         }
         match running.phase {
-            Phase::Pause => running.enter(cx, Phase::Start),
+            TransactionPhase::Pause => running.enter(cx, TransactionPhase::Start),
             _ => running.send_requests(cx),
         }
     }
 }
 
-impl Transactor {
+impl TransactionClient {
     fn end(&mut self, cx: &mut ClientContext<Percolator, Self>) {
         if let Some(running) = self.running.take() {
             cx.cancel_timer();
-            cx.complete(Outcome::Ok(Found(running.found.into_iter().collect())));
+            cx.complete(Outcome::Ok(ReadResults(running.found.into_iter().collect())));
         }
     }
 }
 
 impl ActiveTransaction {
     /// Enters a phase, and sends its requests.
-    fn enter(&mut self, cx: &mut ClientContext<Percolator, Transactor>, phase: Phase) {
+    fn enter(
+        &mut self,
+        cx: &mut ClientContext<Percolator, TransactionClient>,
+        phase: TransactionPhase,
+    ) {
         let nodes = cx.setup().nodes;
         self.phase = phase;
         self.awaited = match phase {
-            Phase::Start | Phase::End => NodeSet::from_iter([ORACLE]),
-            Phase::Reads => self.transaction.read().map(|key| holder(key, nodes)).collect(),
-            Phase::Locks => self.keys_to_lock().map(|key| holder(key, nodes)).collect(),
-            Phase::Commits(_) => NodeSet::from_iter([holder(self.primary(), nodes)]),
-            Phase::Pause => NodeSet::new(),
+            TransactionPhase::Start | TransactionPhase::End => NodeSet::from_iter([ORACLE]),
+            TransactionPhase::Reads => {
+                self.transaction.read().map(|key| holder(key, nodes)).collect()
+            }
+            TransactionPhase::Locks => self.keys_to_lock().map(|key| holder(key, nodes)).collect(),
+            TransactionPhase::Commits(_) => NodeSet::from_iter([holder(self.primary(), nodes)]),
+            TransactionPhase::Pause => NodeSet::new(),
         };
         self.send_requests(cx);
     }
 
     /// Sends the request of this phase to the nodes that have not answered.
-    fn send_requests(&self, cx: &mut ClientContext<Percolator, Transactor>) {
+    fn send_requests(&self, cx: &mut ClientContext<Percolator, TransactionClient>) {
         let start = self.start;
         for node in self.awaited.iter() {
             let is_there = |key: &Key| holder(*key, cx.setup().nodes) == node;
             let request = match self.phase {
-                Phase::Start => Request::Start,
-                Phase::Reads => Request::Read(Read {
+                TransactionPhase::Start => Request::Start,
+                TransactionPhase::Reads => Request::Read(SnapshotRead {
                     at: start,
                     keys: self.transaction.read().filter(is_there).collect(),
                 }),
-                Phase::Locks => {
+                TransactionPhase::Locks => {
                     let values =
                         self.keys_to_lock().filter(is_there).map(|key| (key, self.new_list(key)));
-                    let lock = Lock { primary: self.primary(), values: Found(values.collect()) };
+                    let lock =
+                        Lock { primary: self.primary(), values: ReadResults(values.collect()) };
                     Request::Prewrite { start, lock }
                 }
-                Phase::End => Request::End { start },
-                Phase::Commits(end) => Request::Commit { start, end },
-                Phase::Pause => continue,
+                TransactionPhase::End => Request::End { start },
+                TransactionPhase::Commits(end) => Request::Commit { start, end },
+                TransactionPhase::Pause => continue,
             };
             cx.send(node, self.id, request);
         }
         let after = match self.phase {
             // Stagger the retries, so that conflicting transactions do not collide again.
-            Phase::Pause => Duration::from_millis(5 * (1 + u64::from(self.id.client.0 % 4))),
+            TransactionPhase::Pause => {
+                Duration::from_millis(5 * (1 + u64::from(self.id.client.0 % 4)))
+            }
             _ => cx.setup().retry,
         };
         cx.set_timer(self.deadline.since(cx.now()).min(after));
@@ -193,7 +202,7 @@ impl ActiveTransaction {
     /// that misses it will ask.
     fn announce_outcome(
         &self,
-        cx: &mut ClientContext<Percolator, Transactor>,
+        cx: &mut ClientContext<Percolator, TransactionClient>,
         except: Option<NodeId>,
         request: &Request,
     ) {
@@ -210,13 +219,15 @@ impl ActiveTransaction {
         self.awaited.is_empty()
     }
 
-    /// The keys to lock.
+    /// Returns the keys that the transaction must lock: those that it appends to and, if it uses locking reads, those
+    /// that it reads.
     fn keys_to_lock(&self) -> impl Iterator<Item = Key> {
         let Transaction { appends, reads, locks } = &self.transaction;
         appends.iter().chain(reads.iter().filter(|_| *locks && !appends.is_empty())).copied()
     }
 
-    /// The primary key, which decides the outcome.
+    /// Returns the transaction's primary key, which is the first key that it writes. Committing this key commits the
+    /// whole transaction.
     fn primary(&self) -> Key {
         self.transaction.appends[0]
     }

@@ -1,4 +1,4 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 
@@ -8,7 +8,7 @@ impl Durable for Percolator {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("timestamp limit", &self.oracle.limit);
         state.part("locks", &self.locks);
-        state.part("transaction outcomes", &self.fates);
+        state.part("transaction outcomes", &self.outcomes);
         state.part("versions", &self.keys);
     }
 }

@@ -1,7 +1,7 @@
 //! Acquiring and releasing locks, and resolving those that a client has abandoned.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::Found;
+use sim_protocol_parts::transactions::ReadResults;
 
 use super::versions::Version;
 use super::wire::{Message, Record, Reply, Timer, Timestamp, TransactionOutcome};
@@ -14,7 +14,7 @@ pub struct Lock {
     /// The primary key, whose node decides the outcome of the transaction.
     pub primary: Key,
     /// The locked keys and the lists to write to them.
-    pub values: Found,
+    pub values: ReadResults,
 }
 
 impl Lock {
@@ -39,7 +39,7 @@ impl Percolator {
         if self.locks.contains_key(&start) {
             return cx.reply(id, Reply::Prewritten { start });
         }
-        if self.fates.contains_key(&start) {
+        if self.outcomes.contains_key(&start) {
             cx.reached("prewritten_too_late");
             return cx.reply(id, Reply::Conflict { start });
         }
@@ -64,7 +64,8 @@ impl Percolator {
         if self.locks.contains_key(&start) {
             self.settle(cx, start, TransactionOutcome::Committed(end));
         }
-        let is_committed = matches!(self.fates.get(&start), Some(TransactionOutcome::Committed(_)));
+        let is_committed =
+            matches!(self.outcomes.get(&start), Some(TransactionOutcome::Committed(_)));
         if !is_committed {
             cx.reached("committed_too_late");
         }
@@ -77,14 +78,14 @@ impl Percolator {
 
     /// Aborts a transaction at its client's request.
     pub(super) fn on_undo(&mut self, cx: &mut Context<Self>, start: Timestamp) {
-        if !self.fates.contains_key(&start) {
+        if !self.outcomes.contains_key(&start) {
             self.settle(cx, start, TransactionOutcome::Undone);
         }
     }
 
     /// Handles a lock timeout. Aborts the transaction if its primary key is on this node, and otherwise asks for the
     /// outcome.
-    pub(super) fn on_doubt(&mut self, cx: &mut Context<Self>, start: Timestamp) {
+    pub(super) fn on_lock_timeout(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         let Some(lock) = self.locks.get(&start) else { return };
         let primary_node = holder(lock.primary, self.nodes);
         if primary_node == self.me {
@@ -98,14 +99,14 @@ impl Percolator {
     /// Answers a query about the outcome of a transaction whose primary key is on this node.
     pub(super) fn on_inquire(&mut self, cx: &mut Context<Self>, from: NodeId, start: Timestamp) {
         if self.locks.contains_key(&start) {
-            // Not decided yet. The other node will ask again.
+            // The transaction is still undecided, so send no reply. The other node will ask again.
             return;
         }
-        if !self.fates.contains_key(&start) {
+        if !self.outcomes.contains_key(&start) {
             cx.reached("undone_unseen");
-            self.undo_unseen(cx, start);
+            self.abort_unknown(cx, start);
         }
-        let fate = self.fates.get(&start).copied().unwrap_or(TransactionOutcome::Undone);
+        let fate = self.outcomes.get(&start).copied().unwrap_or(TransactionOutcome::Undone);
         cx.send(from, Message::Became { start, fate });
     }
 
@@ -142,14 +143,14 @@ impl Percolator {
                 self.keys.entry(key).or_default().add(version, self.config.versions);
             }
         }
-        self.fates.insert(start, fate);
+        self.outcomes.insert(start, fate);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::flaw::Flaw;
-    use super::super::testing::{Node, commit, doubts, node, prewrite};
+    use super::super::testing::{Node, commit, fire_lock_timer, node, prewrite};
     use super::super::wire::Request;
     use super::*;
     use sim_protocol_parts::transactions::List;
@@ -161,7 +162,7 @@ mod tests {
         Request::Undo { start: Timestamp(start) }
     }
 
-    fn inquired(node: &mut Node, start: u64) -> Vec<String> {
+    fn query_outcome(node: &mut Node, start: u64) -> Vec<String> {
         node.deliver_message(1, Message::Inquire { start: Timestamp(start) })
     }
 
@@ -203,11 +204,11 @@ mod tests {
     fn a_transaction_that_does_not_commit_in_time_is_aborted_where_its_primary_key_is() {
         let mut node = node(0, None);
         node.deliver_request(1, prewrite(1, X, &[7]));
-        assert!(inquired(&mut node, 1).is_empty(), "it may still commit");
+        assert!(query_outcome(&mut node, 1).is_empty(), "it may still commit");
         let undone =
             ["reached client_undone", "write Settled(@1, undone)", "flush", "cancel Doubt(@1)"];
-        assert_eq!(doubts(&mut node, 1), undone);
-        assert_eq!(inquired(&mut node, 1), ["-> n1 Became(@1, undone)"]);
+        assert_eq!(fire_lock_timer(&mut node, 1), undone);
+        assert_eq!(query_outcome(&mut node, 1), ["-> n1 Became(@1, undone)"]);
         let late = ["reached committed_too_late", "=> c1#1 TooLate(@1)"];
         assert_eq!(node.deliver_request(1, commit(1, 3)), late);
         assert!(node.deliver_request(1, undo(1)).is_empty(), "it is aborted already");
@@ -218,7 +219,7 @@ mod tests {
         let mut node = node(1, None);
         node.deliver_request(1, prewrite(1, Y, &[7]));
         let asks = ["reached in_doubt", "-> n0 Inquire(@1)", "timer Doubt(@1) in 200ms"];
-        assert_eq!(doubts(&mut node, 1), asks);
+        assert_eq!(fire_lock_timer(&mut node, 1), asks);
         let fate = TransactionOutcome::Committed(Timestamp(3));
         let became = Message::Became { start: Timestamp(1), fate };
         let settles = ["write Settled(@1, committed @3)", "flush", "cancel Doubt(@1)"];
@@ -226,7 +227,7 @@ mod tests {
         assert!(node.deliver_message(0, became).is_empty(), "a duplicate");
         let mut flawed = super::super::testing::node(1, Some(Flaw::UndoesWhenInDoubt));
         flawed.deliver_request(1, prewrite(1, Y, &[7]));
-        assert_eq!(doubts(&mut flawed, 1)[1], "write Settled(@1, undone)");
+        assert_eq!(fire_lock_timer(&mut flawed, 1)[1], "write Settled(@1, undone)");
     }
 
     #[test]
@@ -234,17 +235,17 @@ mod tests {
         let undone = "-> n1 Became(@1, undone)";
         let mut correct = node(0, None);
         let settles = ["reached undone_unseen", "write Settled(@1, undone)", "flush"];
-        assert_eq!(inquired(&mut correct, 1)[..3], settles);
+        assert_eq!(query_outcome(&mut correct, 1)[..3], settles);
         let late = ["reached prewritten_too_late", "=> c1#1 Conflict(@1)"];
         assert_eq!(correct.deliver_request(1, prewrite(1, X, &[7])), late);
         let mut flawed = node(0, Some(Flaw::ForgetsWhatItUndid));
-        assert_eq!(inquired(&mut flawed, 1), ["reached undone_unseen", undone]);
+        assert_eq!(query_outcome(&mut flawed, 1), ["reached undone_unseen", undone]);
         assert_eq!(flawed.deliver_request(1, prewrite(1, X, &[7])).len(), 4);
     }
 
     #[test]
     fn locks_and_outcomes_survive_a_crash() {
-        let lock = |key| Lock { primary: X, values: Found(vec![(key, List::default())]) };
+        let lock = |key| Lock { primary: X, values: ReadResults(vec![(key, List::default())]) };
         let mut restarted = node(0, None);
         let (one, two) = (Timestamp(1), Timestamp(2));
         let starts = restarted.restart_from([
@@ -253,6 +254,6 @@ mod tests {
             Record::Locked { start: two, lock: lock(X) },
         ]);
         assert_eq!(starts, ["reached locks_kept", "timer Doubt(@2) in 200ms"]);
-        assert_eq!(inquired(&mut restarted, 1), ["-> n1 Became(@1, undone)"]);
+        assert_eq!(query_outcome(&mut restarted, 1), ["-> n1 Became(@1, undone)"]);
     }
 }

@@ -10,13 +10,13 @@ const RESERVED: u64 = 100;
 
 /// The state of the oracle.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Oracle {
+pub(super) struct TimestampOracle {
     latest: Timestamp,
     /// The last timestamp that is reserved on disk.
     pub(super) limit: Timestamp,
 }
 
-impl Oracle {
+impl TimestampOracle {
     /// Resumes after the reserved range, since a restarted oracle cannot know how much of it was used.
     pub(super) const fn restored(limit: Timestamp) -> Self {
         Self { latest: limit, limit }
@@ -34,10 +34,10 @@ impl Percolator {
         if self.me != ORACLE {
             return cx.redirect(id, Some(ORACLE));
         }
-        let Oracle { latest, limit } = self.oracle;
+        let TimestampOracle { latest, limit } = self.oracle;
         if latest == limit {
             self.oracle.limit = Timestamp(limit.0 + RESERVED);
-            cx.persist(Record::Limit(self.recorded(latest, self.oracle.limit)));
+            cx.persist(Record::Limit(self.limit_to_persist(latest, self.oracle.limit)));
         }
         self.oracle.latest = Timestamp(latest.0 + 1);
         cx.reply(id, reply(self.oracle.latest));

@@ -3,7 +3,7 @@
 use std::mem;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{Found, List};
+use sim_protocol_parts::transactions::{List, ReadResults};
 
 use super::Percolator;
 use super::versions::VersionLookup;
@@ -12,7 +12,7 @@ use super::wire::{Reply, Timestamp};
 /// A request to read from a snapshot.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{keys:?} at {at:?}")]
-pub struct Read {
+pub struct SnapshotRead {
     /// The snapshot to read, which is the transaction's start timestamp.
     pub at: Timestamp,
     /// The keys to read.
@@ -21,8 +21,8 @@ pub struct Read {
 
 impl Percolator {
     /// Answers a read, or queues it until the conflicting locks are released.
-    pub(super) fn on_read(&mut self, cx: &mut Context<Self>, id: RequestId, read: Read) {
-        if self.waits(&read) {
+    pub(super) fn on_read(&mut self, cx: &mut Context<Self>, id: RequestId, read: SnapshotRead) {
+        if self.must_wait(&read) {
             cx.reached("read_waited");
             self.waiting.insert(id, read);
             return;
@@ -32,7 +32,7 @@ impl Percolator {
         cx.reply(
             id,
             match found {
-                Some(found) => Reply::Found { at: read.at, found: Found(found) },
+                Some(found) => Reply::Found { at: read.at, found: ReadResults(found) },
                 None => Reply::Forgotten { at: read.at },
             },
         );
@@ -51,12 +51,12 @@ impl Percolator {
         if versions.latest().is_some_and(|latest| latest.end > at) {
             cx.reached("read_the_past");
         }
-        match versions.last_of(|version| self.is_visible(version, at)) {
+        match versions.latest_matching(|version| self.is_visible(version, at)) {
             VersionLookup::Visible(version) => Some(version.list.clone()),
             VersionLookup::Unwritten => Some(List::default()),
             VersionLookup::Forgotten => {
                 cx.reached("past_forgotten");
-                self.forgotten()
+                self.discarded_value()
             }
         }
     }
@@ -72,7 +72,10 @@ mod tests {
     const X: Key = Key(0);
 
     fn reads(node: &mut Node, number: u32, at: u64) -> Vec<String> {
-        node.deliver_request(number, Request::Read(Read { at: Timestamp(at), keys: vec![X] }))
+        node.deliver_request(
+            number,
+            Request::Read(SnapshotRead { at: Timestamp(at), keys: vec![X] }),
+        )
     }
 
     /// Returns a node on which an append to `x` started at `@1` and committed at `@3`.

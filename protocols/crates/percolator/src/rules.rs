@@ -1,13 +1,14 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
 use super::Percolator;
 use super::flaw::Flaw;
-use super::reads::Read;
+use super::reads::SnapshotRead;
 use super::versions::Version;
 use super::wire::{Message, Record, Timer, Timestamp, TransactionOutcome};
 
@@ -15,7 +16,7 @@ use super::wire::{Message, Record, Timer, Timestamp, TransactionOutcome};
 impl Percolator {
     /// Returns whether a read must wait for a lock that predates its snapshot. The lock's owner may still commit with a
     /// timestamp before the snapshot.
-    pub(super) fn waits(&self, read: &Read) -> bool {
+    pub(super) fn must_wait(&self, read: &SnapshotRead) -> bool {
         let is_blocked = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
         read.keys.iter().any(is_blocked) && self.flaw != Some(Flaw::ReadsPastLocks)
     }
@@ -28,14 +29,15 @@ impl Percolator {
         since <= at
     }
 
-    /// Returns the result of reading a discarded version. Its value is unknown, which is not the same as an empty list.
-    pub(super) fn forgotten(&self) -> Option<List> {
+    /// Returns the result of reading a version that has been discarded. This must be `None` (unknown), because an empty
+    /// list would claim that the key had never been written.
+    pub(super) fn discarded_value(&self) -> Option<List> {
         (self.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
     }
 
     /// Returns the timestamp to persist when reserving a range. This is the end of the range, because a restarted
     /// oracle continues after the persisted value.
-    pub(super) fn recorded(&self, latest: Timestamp, last: Timestamp) -> Timestamp {
+    pub(super) fn limit_to_persist(&self, latest: Timestamp, last: Timestamp) -> Timestamp {
         if self.flaw != Some(Flaw::ReusesTimestamps) { last } else { latest }
     }
 }
@@ -43,7 +45,7 @@ impl Percolator {
 /// Rules for locks and outcomes.
 impl Percolator {
     /// Returns whether another transaction has locked `key` or committed a write to it since `start`. In either case,
-    /// neither write would include the other.
+    /// letting this transaction write the key could lose the other's update.
     #[track_caller]
     pub(super) fn has_conflict(&self, cx: &mut Context<Self>, key: Key, start: Timestamp) -> bool {
         if self.lock_of(key).is_some() {
@@ -89,7 +91,7 @@ impl Percolator {
     /// Durably aborts an unknown transaction before reporting it as aborted, so that it cannot later lock its primary
     /// key and commit.
     #[track_caller]
-    pub(super) fn undo_unseen(&mut self, cx: &mut Context<Self>, start: Timestamp) {
+    pub(super) fn abort_unknown(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         if self.flaw != Some(Flaw::ForgetsWhatItUndid) {
             self.settle(cx, start, TransactionOutcome::Undone);
         }

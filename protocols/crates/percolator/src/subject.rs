@@ -9,17 +9,17 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AtomicCommit, Config, FirstCommitterWins, LocksAreDurable, LocksAreReleased, Percolator,
-    TimestampsGrow, Transactor,
+    AtomicCommit, Config, EventualLockRelease, FirstCommitterWins, LockDurability,
+    MonotonicTimestamps, Percolator, TransactionClient,
 };
 
 /// A store of lists that transactions read and append to under snapshot isolation.
 #[derive(Clone, Copy, Debug)]
-pub struct SnapshotStore;
+pub struct PercolatorSubject;
 
-impl Subject for SnapshotStore {
+impl Subject for PercolatorSubject {
     type Protocol = Percolator;
-    type Client = Transactor;
+    type Client = TransactionClient;
 
     const NAME: &'static str = "percolator";
     const PROMISE: &'static str =
@@ -33,7 +33,8 @@ impl Subject for SnapshotStore {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
-        // Conflicts are not resolved fairly: with slow disks, a transaction can keep losing them for over 2 s.
+        // Allow a long response time, because conflicts are not resolved fairly. With slow disks, one transaction can
+        // keep losing them for over 2 s.
         .answers_within(Duration::from_secs(5))
         .does_not_guarantee(&["serializable"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -45,7 +46,7 @@ impl Subject for SnapshotStore {
     }
 }
 
-/// The requests whose replies no property checks, each with the reason.
+/// The requests whose replies are not checked by any property, each with an explanation of why.
 const UNJUDGED: &[Point] = &[
     point("Commit", "a client ignores a reply that belongs to another transaction"),
     point("Read at", "a client ignores a reply that belongs to another transaction"),
@@ -69,10 +70,10 @@ const POINTS: &[Point] = &[
     point("oracle_back", "the timestamp oracle restarted after a crash"),
 ];
 
-const PROPERTIES: &[Property<SnapshotStore>] = &[
-    Property::invariant::<TimestampsGrow>(),
+const PROPERTIES: &[Property<PercolatorSubject>] = &[
+    Property::invariant::<MonotonicTimestamps>(),
     Property::invariant::<AtomicCommit>(),
-    Property::invariant::<LocksAreDurable>(),
+    Property::invariant::<LockDurability>(),
     Property::invariant::<FirstCommitterWins>(),
     Property::of_the_history(
         "snapshot_isolation",
@@ -86,6 +87,6 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
          keys that they read)",
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
-    Property::goal::<LocksAreReleased>(),
+    Property::goal::<EventualLockRelease>(),
     Property::invariant::<StateIsDurable<Percolator>>(),
 ];

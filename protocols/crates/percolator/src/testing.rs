@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
-use sim_protocol_parts::transactions::{Found, List};
+use sim_protocol_parts::transactions::{List, ReadResults};
 
 use super::flaw::Flaw;
 use super::locks::Lock;
@@ -17,7 +17,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
 }
 
 /// Fires the lock timer of the transaction that started at `start`.
-pub(super) fn doubts(node: &mut Node, start: u64) -> Vec<String> {
+pub(super) fn fire_lock_timer(node: &mut Node, start: u64) -> Vec<String> {
     node.fire_timer(Timer::Doubt(Timestamp(start)))
 }
 
@@ -25,7 +25,7 @@ pub(super) fn doubts(node: &mut Node, start: u64) -> Vec<String> {
 /// `numbers`.
 pub(super) fn prewrite(start: u64, key: Key, numbers: &[u32]) -> Request {
     let list = List(numbers.iter().map(|number| request(*number)).collect());
-    let lock = Lock { primary: Key(0), values: Found(vec![(key, list)]) };
+    let lock = Lock { primary: Key(0), values: ReadResults(vec![(key, list)]) };
     Request::Prewrite { start: Timestamp(start), lock }
 }
 

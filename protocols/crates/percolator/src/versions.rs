@@ -7,10 +7,10 @@ use sim_protocol_parts::transactions::List;
 
 /// The most recent versions of a key, oldest first.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Versions {
+pub(super) struct VersionHistory {
     kept: Vec<Version>,
     /// Whether any older versions have been discarded.
-    is_cut: bool,
+    has_discarded: bool,
 }
 
 /// A value that a transaction wrote to a key.
@@ -33,27 +33,30 @@ pub(super) enum VersionLookup<'a> {
     Forgotten,
 }
 
-impl Versions {
+impl VersionHistory {
     /// Adds a version, and discards the oldest if there are more than `keep`.
     pub(super) fn add(&mut self, version: Version, keep: NonZeroUsize) {
         let place = self.kept.partition_point(|other| other.end <= version.end);
         self.kept.insert(place, version);
         if self.kept.len() > keep.get() {
             self.kept.remove(0);
-            self.is_cut = true;
+            self.has_discarded = true;
         }
     }
 
-    /// The last version.
+    /// Returns the most recently committed version, if there is one.
     pub(super) fn latest(&self) -> Option<&Version> {
         self.kept.last()
     }
 
     /// Looks up the most recent version that satisfies `is_visible`.
-    pub(super) fn last_of(&self, is_visible: impl Fn(&Version) -> bool) -> VersionLookup<'_> {
+    pub(super) fn latest_matching(
+        &self,
+        is_visible: impl Fn(&Version) -> bool,
+    ) -> VersionLookup<'_> {
         match self.kept.iter().rfind(|version| is_visible(version)) {
             Some(version) => VersionLookup::Visible(version),
-            None if self.is_cut => VersionLookup::Forgotten,
+            None if self.has_discarded => VersionLookup::Forgotten,
             None => VersionLookup::Unwritten,
         }
     }

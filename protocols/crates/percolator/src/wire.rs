@@ -1,10 +1,10 @@
 //! Requests, replies, messages and disk records. A transaction is identified by its start timestamp.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::Found;
+use sim_protocol_parts::transactions::ReadResults;
 
 use super::locks::Lock;
-use super::reads::Read;
+use super::reads::SnapshotRead;
 
 /// A logical timestamp, which orders the starts and commits of all transactions.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
@@ -18,7 +18,7 @@ pub enum Request {
     Start,
     /// Reads keys from a snapshot.
     #[debug("Read({_0:?})")]
-    Read(Read),
+    Read(SnapshotRead),
     /// Locks the keys that a transaction writes.
     #[debug("Prewrite({start:?}, {lock:?})")]
     Prewrite {
@@ -61,7 +61,7 @@ pub enum Reply {
         /// The snapshot's timestamp.
         at: Timestamp,
         /// The value of each requested key.
-        found: Found,
+        found: ReadResults,
     },
     /// A requested version is no longer kept.
     #[debug("Forgotten({at:?})")]
@@ -128,7 +128,7 @@ pub enum Message {
     Became {
         /// The transaction's start timestamp.
         start: Timestamp,
-        /// The outcome.
+        /// Whether the transaction committed or aborted.
         fate: TransactionOutcome,
     },
 }
@@ -158,7 +158,7 @@ pub enum Record {
     Settled {
         /// The transaction's start timestamp.
         start: Timestamp,
-        /// The outcome.
+        /// Whether the transaction committed or aborted.
         fate: TransactionOutcome,
     },
 }
