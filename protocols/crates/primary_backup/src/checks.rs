@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::Held;
+use sim_protocol_parts::replica::LogSummary;
 
 use super::wire::{Record, View};
 use super::{PrimaryBackup, Server};
@@ -37,18 +37,15 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
 ///
 /// This is checked whenever a server becomes primary or restarts as primary.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive {
-    /// For each client, the numbers of the latest request written to disk and of the latest such request to be
-    /// answered.
+pub struct NoLostWrites {
+    /// Two request numbers for each client: its latest request that was written to disk, and its latest request that
+    /// was both written and acknowledged.
     requests: SortedMap<ClientId, (u32, u32)>,
     /// The view and incarnation of the last primary that was checked.
     last_checked: (u64, u32),
 }
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl<M: Machine> Invariant<PrimaryBackup<M>> for AcknowledgedWritesSurvive {
+impl<M: Machine> Invariant<PrimaryBackup<M>> for NoLostWrites {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) -> Result<(), String> {
         if let Some(server) = server(step).filter(|server| server.is_primary())
             && (server.view().number, step.incarnation) > self.last_checked
@@ -91,20 +88,17 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AcknowledgedWritesSurvive {
 /// The primary must also know that the states are equal. Under load this holds only briefly, between one reply and the
 /// next request.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct BackupIsInSync {
+pub struct BackupConvergence {
     /// The view service's current view.
     view: View,
     /// The view number and state summary of each running server.
-    servers: SortedMap<NodeId, (u64, Held)>,
+    servers: SortedMap<NodeId, (u64, LogSummary)>,
     since: Option<Time>,
 }
 
-/// The former name of [`BackupIsInSync`], kept for backward compatibility.
-pub use self::BackupIsInSync as InStep;
-
-impl BackupIsInSync {
+impl BackupConvergence {
     /// Returns the state summary of `server`, if it knows the current view.
-    fn held(&self, server: Option<NodeId>) -> Option<Held> {
+    fn held(&self, server: Option<NodeId>) -> Option<LogSummary> {
         let &(view, held) = self.servers.get(&server?)?;
         (view == self.view.number).then_some(held)
     }
@@ -116,7 +110,7 @@ impl BackupIsInSync {
     }
 }
 
-impl<M: Machine> Goal<PrimaryBackup<M>> for BackupIsInSync {
+impl<M: Machine> Goal<PrimaryBackup<M>> for BackupConvergence {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) {
         let has_changed = match step.state {
             Some(PrimaryBackup::ViewService(service)) => {
@@ -189,7 +183,7 @@ mod tests {
             Effect::Write { record: Record::Operation(operation) }
         };
         let answers = Effect::Reply { request: request(1), reply: Output::Done };
-        let mut check = AcknowledgedWritesSurvive::default();
+        let mut check = NoLostWrites::default();
         let first = server(1, view(1, 1, None));
         assert_eq!(check.observe(&step(1, &first, &[writes(1), answers, writes(2)])), Ok(()));
         let mut next = server(2, view(2, 2, None));
@@ -209,24 +203,24 @@ mod tests {
         let mut service = node(0, None);
         service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
-        let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut BackupIsInSync::default();
-        let mut lacks = |service: &Node, primary: &Node, backup: &Node| {
+        let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut BackupConvergence::default();
+        let mut missing = |service: &Node, primary: &Node, backup: &Node| {
             for (me, node) in (0..).zip([service, primary, backup]) {
                 goal.observe(&step(me, node, &[]));
             }
             goal.met_since().map_or_else(|| Some(goal.waiting_for()), |_| None)
         };
-        assert_eq!(lacks(&service, &primary, &backup), None);
+        assert_eq!(missing(&service, &primary, &backup), None);
         primary.deliver_request(1, PUT);
-        let reason = lacks(&service, &primary, &backup);
+        let reason = missing(&service, &primary, &backup);
         assert_eq!(reason.as_deref(), Some("n1 and n2 do not have the same state yet"));
         let PrimaryBackup::Server(has) = &*primary else { panic!("node 1 is a server") };
         let state = Box::new(has.state().clone());
         backup.deliver_message(1, Message::State { view: 1, state });
-        assert!(lacks(&service, &primary, &backup).is_some(), "not acknowledged yet");
+        assert!(missing(&service, &primary, &backup).is_some(), "not acknowledged yet");
         primary.deliver_message(2, Message::Acknowledge { view: 1, length: 1 });
-        assert_eq!(lacks(&service, &primary, &backup), None);
+        assert_eq!(missing(&service, &primary, &backup), None);
         primary.deliver_message(0, Message::View(view(2, 1, Some(2))));
-        assert!(lacks(&service, &primary, &backup).is_some(), "the others know an earlier view");
+        assert!(missing(&service, &primary, &backup).is_some(), "the others know an earlier view");
     }
 }

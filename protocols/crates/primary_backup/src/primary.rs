@@ -10,24 +10,25 @@ use super::wire::{Message, Record, Timer};
 
 /// The volatile state of a primary.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Primary<M: Machine> {
+pub(super) struct PrimaryState<M: Machine> {
     /// The number of operations that the backup has acknowledged, or `None` until the state transfer completes.
     acknowledged: Option<u64>,
     /// The operations that the backup has not acknowledged yet.
     pub(super) unacknowledged: VecDeque<Operation<M::Command>>,
     /// Replies that are held back until the backup acknowledges their operations.
-    waiting: VecDeque<Answer<M::Output>>,
+    waiting: VecDeque<PendingReply<M::Output>>,
 }
 
+/// A reply that may be sent once the backup has acknowledged the first `after` operations.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Answer<O> {
+struct PendingReply<O> {
     after: u64,
     id: RequestId,
     output: O,
 }
 
-impl<M: Machine> Primary<M> {
-    /// Whether the backup could replace this server.
+impl<M: Machine> PrimaryState<M> {
+    /// Returns whether the backup has acknowledged the state transfer, and could therefore take over.
     pub(super) const fn is_backed_up(&self) -> bool {
         self.acknowledged.is_some()
     }
@@ -39,7 +40,7 @@ impl<M: Machine> Server<M> {
     pub(super) fn become_primary(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         let waiting = self.primary.take().map(|before| before.waiting);
         let (waiting, unacknowledged) = (waiting.unwrap_or_default(), VecDeque::new());
-        self.primary = Some(Primary { acknowledged: None, unacknowledged, waiting });
+        self.primary = Some(PrimaryState { acknowledged: None, unacknowledged, waiting });
         self.answer(cx);
         self.update_backup(cx);
     }
@@ -70,10 +71,10 @@ impl<M: Machine> Server<M> {
         };
         let after = self.state.length();
         if let (Some(primary), Some(output)) = (&mut self.primary, output) {
-            primary.waiting.push_back(Answer { after, id, output });
+            primary.waiting.push_back(PendingReply { after, id, output });
         }
         self.answer(cx);
-        if self.primary.as_ref().is_some_and(Primary::is_backed_up) {
+        if self.primary.as_ref().is_some_and(PrimaryState::is_backed_up) {
             self.update_backup(cx);
         }
     }
@@ -110,15 +111,15 @@ impl<M: Machine> Server<M> {
         if primary.acknowledged.is_some_and(|before| length <= before) {
             return;
         }
-        let lacks =
+        let missing =
             usize::try_from(self.state.length().saturating_sub(length)).unwrap_or(usize::MAX);
         // Ignore an acknowledgement from before a crash: the operations after it are no longer buffered for forwarding.
-        let Some(has) = primary.unacknowledged.len().checked_sub(lacks) else { return };
+        let Some(confirmed) = primary.unacknowledged.len().checked_sub(missing) else { return };
         primary.acknowledged = Some(length);
-        primary.unacknowledged.drain(..has);
+        primary.unacknowledged.drain(..confirmed);
         self.answer(cx);
         if is_first {
-            // The view service may now make this backup the primary.
+            // The state transfer is complete, so tell the view service that the backup is ready to take over.
             self.ping(cx);
             self.update_backup(cx);
         }
@@ -126,9 +127,10 @@ impl<M: Machine> Server<M> {
 
     /// Sends the replies whose operations would survive a failure of this server.
     fn answer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
-        let safe = self.answerable();
+        let replicated_length = self.replyable_length();
         let Some(primary) = &mut self.primary else { return };
-        let ready = primary.waiting.iter().take_while(|answer| answer.after <= safe).count();
+        let ready =
+            primary.waiting.iter().take_while(|answer| answer.after <= replicated_length).count();
         for answer in primary.waiting.drain(..ready) {
             cx.reply(answer.id, answer.output);
         }
@@ -136,7 +138,7 @@ impl<M: Machine> Server<M> {
 
     /// Returns how many operations would survive a failure of this server: those that the backup has acknowledged. A
     /// primary without a backup is never replaced and recovers from its disk, so all of its operations count.
-    pub(super) fn safe(&self) -> u64 {
+    pub(super) fn replicated_length(&self) -> u64 {
         match (&self.primary, self.view.backup) {
             (Some(primary), Some(_)) => primary.acknowledged.unwrap_or(0),
             _ => self.state.length(),
@@ -152,15 +154,15 @@ mod tests {
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::testing::request;
 
-    const fn has(view: u64, length: u64) -> Message<Kv> {
+    const fn ack(view: u64, length: u64) -> Message<Kv> {
         Message::Acknowledge { view, length }
     }
 
-    /// The primary of view 1, whose backup n2 has the state.
+    /// Returns the primary of view 1, after its backup (node 2) has acknowledged the state transfer.
     fn primary(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         node.deliver_message(0, Message::View(view(1, 1, Some(2))));
-        node.deliver_message(2, has(1, 0));
+        node.deliver_message(2, ack(1, 0));
         node
     }
 
@@ -172,11 +174,11 @@ mod tests {
             node.deliver_request(1, PUT),
             ["write Operation(c1#1 put x 1)", "flush", forward, "timer Retry in 50ms"]
         );
-        assert_eq!(node.deliver_message(2, has(1, 1)), ["=> c1#1 done"]);
-        assert!(node.deliver_message(2, has(1, 1)).is_empty(), "a duplicate");
+        assert_eq!(node.deliver_message(2, ack(1, 1)), ["=> c1#1 done"]);
+        assert!(node.deliver_message(2, ack(1, 1)).is_empty(), "a duplicate");
         let reads = node.deliver_request(2, GET);
         assert_eq!(reads[2], "-> n2 Forward(view 1, after 1, [c1#2 get x])");
-        assert_eq!(node.deliver_message(2, has(1, 2)), ["=> c1#2 1"]);
+        assert_eq!(node.deliver_message(2, ack(1, 2)), ["=> c1#2 1"]);
         assert_eq!(node.deliver_request(2, GET), ["reached answered_again", "=> c1#2 1"]);
     }
 
@@ -188,7 +190,7 @@ mod tests {
         assert_eq!(begins[4], "-> n0 Ping(view 1)");
         assert_eq!(node.deliver_request(1, PUT).len(), 2, "the backup must have the state first");
         assert_eq!(
-            node.deliver_message(2, has(1, 0)),
+            node.deliver_message(2, ack(1, 0)),
             [
                 "-> n0 Ping(view 1, ready)",
                 "timer Ping in 50ms",
@@ -213,8 +215,8 @@ mod tests {
         let operation = Operation { id: request(1), command: PUT };
         let records = [Record::View(view(1, 1, Some(2))), Record::Operation(operation)];
         assert_eq!(node.restart_from(records)[0], "-> n2 State(view 1, after 1)");
-        assert!(node.deliver_message(2, has(1, 0)).is_empty());
-        assert_eq!(node.deliver_message(2, has(1, 1))[0], "-> n0 Ping(view 1, ready)");
+        assert!(node.deliver_message(2, ack(1, 0)).is_empty());
+        assert_eq!(node.deliver_message(2, ack(1, 1))[0], "-> n0 Ping(view 1, ready)");
     }
 
     #[test]

@@ -1,5 +1,10 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of `BackupConvergence`, kept for backward compatibility.
+pub use crate::BackupConvergence as InStep;
+/// The former name of `NoLostWrites`, kept for backward compatibility.
+pub use crate::NoLostWrites as AnsweredIsKept;
+
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:
     AnswersAlone, ReadsAlone, ObeysOldPrimary, PromotesItself, ReadyAtOnce, MovesOnUnacknowledged,

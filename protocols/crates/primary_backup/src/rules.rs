@@ -1,13 +1,14 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::PrimaryBackup;
 use super::flaw::Flaw;
-use super::primary::Primary;
+use super::primary::PrimaryState;
 use super::server::Server;
 use super::view_service::ViewService;
 use super::wire::{Message, Timer, View};
@@ -41,19 +42,24 @@ impl<M: Machine> Server<M> {
     }
 
     /// Returns how many operations may be answered: only those that would survive a failure of this server.
-    pub(super) fn answerable(&self) -> u64 {
-        if self.flaw != Some(Flaw::AnswersAlone) { self.safe() } else { self.state.length() }
+    pub(super) fn replyable_length(&self) -> u64 {
+        if self.flaw != Some(Flaw::AnswersAlone) {
+            self.replicated_length()
+        } else {
+            self.state.length()
+        }
     }
 
     /// Whether the backup, if there is one, has the state and could replace this server.
-    pub(super) fn is_replaceable(&self, primary: &Primary<M>) -> bool {
+    pub(super) fn is_replaceable(&self, primary: &PrimaryState<M>) -> bool {
         let is_replaceable = primary.is_backed_up() || self.view.backup.is_none();
         is_replaceable || self.flaw == Some(Flaw::ReadyAtOnce)
     }
 
     /// Returns whether the backup has all operations, so that there is nothing to send.
-    pub(super) fn is_up_to_date(&self, primary: &Primary<M>) -> bool {
-        // With `PromotesItself`, the backup monitors the primary and needs these messages as heartbeats.
+    pub(super) fn is_up_to_date(&self, primary: &PrimaryState<M>) -> bool {
+        // With the `PromotesItself` bug enabled, the backup treats updates as heartbeats, so the primary must keep
+        // sending them even when they are empty.
         primary.unacknowledged.is_empty() && self.flaw != Some(Flaw::PromotesItself)
     }
 }
@@ -67,7 +73,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Returns whether to install a state transfer. A delayed one must not overwrite newer operations.
-    pub(super) fn installs(&self, has_more: bool) -> bool {
+    pub(super) fn should_install(&self, has_more: bool) -> bool {
         !has_more || self.flaw == Some(Flaw::LateStateInstalled)
     }
 

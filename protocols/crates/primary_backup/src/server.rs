@@ -2,11 +2,11 @@
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::Held;
+use sim_protocol_parts::replica::LogSummary;
 use sim_protocol_parts::state::{Operation, State};
 
 use super::flaw::Flaw;
-use super::primary::Primary;
+use super::primary::PrimaryState;
 use super::wire::{Message, Record, Timer, View};
 use super::{Config, PrimaryBackup, VIEW_SERVICE};
 
@@ -22,7 +22,7 @@ pub struct Server<M: Machine> {
     /// The latest view in which this server received a state transfer.
     state_view: u64,
     /// The primary's volatile state, if this server is the primary.
-    pub(super) primary: Option<Primary<M>>,
+    pub(super) primary: Option<PrimaryState<M>>,
     /// The number of ping intervals since the last message arrived.
     silent: u32,
 }
@@ -56,9 +56,9 @@ impl<M: Machine> Server<M> {
     }
 
     /// Summarises the state, including how many operations would survive a failure of this server.
-    pub(super) fn held(&self) -> Held {
+    pub(super) fn held(&self) -> LogSummary {
         let (digest, last) = (self.state.digest(), self.state.length());
-        Held { digest, committed: self.safe(), last }
+        LogSummary { digest, committed: self.replicated_length(), last }
     }
 
     pub(super) fn role(&self) -> &'static str {
@@ -159,7 +159,7 @@ impl<M: Machine> Server<M> {
         if has_more {
             cx.reached("late_state");
         }
-        if self.installs(has_more) {
+        if self.should_install(has_more) {
             self.state_view = view;
             self.state = state;
             let state = Box::new(self.state.clone());
@@ -185,8 +185,9 @@ impl<M: Machine> Server<M> {
             return;
         }
         let known = self.state.length() - after;
-        let news = operations.into_iter().skip(usize::try_from(known).unwrap_or(usize::MAX));
-        for operation in news {
+        let new_operations =
+            operations.into_iter().skip(usize::try_from(known).unwrap_or(usize::MAX));
+        for operation in new_operations {
             self.state.apply(&operation);
             cx.write(Record::Operation(operation));
         }
@@ -218,7 +219,7 @@ mod tests {
         Message::Forward { view, after, operations: vec![Operation { id, command: PUT }] }
     }
 
-    /// The backup of view 1, which has the state.
+    /// Returns the backup of view 1, after it has received the primary's state.
     fn backup(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         node.deliver_message(0, Message::View(view(1, 2, Some(1))));

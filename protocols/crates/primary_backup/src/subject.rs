@@ -8,7 +8,7 @@ use sim_protocol_parts::replica::StableLeader;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{AcknowledgedWritesSurvive, BackupIsInSync, Config, OnePrimaryPerView, PrimaryBackup};
+use super::{BackupConvergence, Config, NoLostWrites, OnePrimaryPerView, PrimaryBackup};
 
 /// A key-value store replicated on a primary and a backup.
 #[derive(Clone, Copy, Debug)]
@@ -56,13 +56,13 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
     Property::invariant::<OnePrimaryPerView>(),
-    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::invariant::<NoLostWrites>(),
     linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<u64>>(
         "stable_leader",
         "there is exactly one primary, and it does not change",
     ),
-    Property::goal::<BackupIsInSync>(),
+    Property::goal::<BackupConvergence>(),
     Property::invariant::<StateIsDurable<PrimaryBackup<Kv>>>(),
     Property::invariant::<TimersAreSet<PrimaryBackup<Kv>>>(),
 ];
