@@ -3,24 +3,25 @@
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
-use super::{Attempt, ExecutionId, Message, Node, Record, RowRange, SumQuery, Total};
+use super::{ExecutionId, Message, Node, QueryResult, Record, RowRange, SumQuery, TaskAttempt};
 
 /// `outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OutputsExist {
-    stored: SortedMap<ExecutionId, SortedSet<Attempt>>,
+pub struct NoMissingOutputs {
+    stored: SortedMap<ExecutionId, SortedSet<TaskAttempt>>,
     /// The latest incarnation of the exchange that has finished a step.
     incarnation: u32,
 }
 
-impl Invariant<Node> for OutputsExist {
+impl Invariant<Node> for NoMissingOutputs {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         // A write interrupted by a crash may still have reached the disk, which only becomes visible after the restart.
         if let Some(Node::Exchange(exchange)) = step.state
             && std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation
         {
             for (&run, outputs) in &exchange.outputs {
-                let attempts = outputs.keys().map(|&(task, number)| Attempt { run, task, number });
+                let attempts =
+                    outputs.keys().map(|&(task, number)| TaskAttempt { run, task, number });
                 self.stored.entry(run).or_default().extend(attempts);
             }
         }
@@ -36,7 +37,7 @@ impl Invariant<Node> for OutputsExist {
             let Message::Collect(run, selected) = message else { continue };
             let stored = self.stored.get(run);
             let is_missing =
-                |attempt: &&Attempt| !stored.is_some_and(|stored| stored.contains(attempt));
+                |attempt: &&TaskAttempt| !stored.is_some_and(|stored| stored.contains(attempt));
             if let Some(attempt) = selected.iter().find(is_missing) {
                 return Err(format!(
                     "task attempt {attempt:?} was treated as finished, but its output had \
@@ -49,12 +50,12 @@ impl Invariant<Node> for OutputsExist {
 }
 
 /// `counted_once`: a result counts each row of its query exactly once.
-pub(super) struct CountedOnce;
+pub(super) struct ExactlyOnceChecker;
 
-impl Judge<SumQuery, Total> for CountedOnce {
-    fn judge(&mut self, history: &History<SumQuery, Total>) -> Judgement {
+impl Judge<SumQuery, QueryResult> for ExactlyOnceChecker {
+    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> Judgement {
         for operation in history.operations() {
-            let Outcome::Ok(Total(actual)) = operation.outcome else { continue };
+            let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
             let (SumQuery(rows), id) = (operation.asked, operation.id);
             let expected = RowRange { after: 0, to: rows }.sum();
             if actual != expected {
@@ -89,7 +90,7 @@ mod tests {
             message: Message::Collect(run(1), [attempt(0, 1)].into()),
         }];
         let stores = [Effect::Write { record: Record::Output(attempt(0, 1), 5) }];
-        let mut check = OutputsExist::default();
+        let mut check = NoMissingOutputs::default();
         assert!(check.observe(&step(0, &coordinator, &selects)).is_err());
         assert!(check.observe(&step(1, &exchange, &stores)).is_ok());
         assert!(check.observe(&step(0, &coordinator, &selects)).is_ok());

@@ -18,7 +18,7 @@ pub struct Config {
     /// How long the coordinator waits for a task before retrying.
     pub patience: Duration,
     /// What to rerun when a task times out.
-    pub retry: Retry,
+    pub retry: RetryPolicy,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
@@ -26,7 +26,7 @@ pub struct Config {
 /// What the coordinator reruns when a task times out.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Retry {
+pub enum RetryPolicy {
     /// Only the task that timed out.
     Task,
     /// The whole query.
@@ -37,7 +37,7 @@ impl Default for Config {
     fn default() -> Self {
         let [work, patience] = [100, 300].map(Duration::from_millis);
         let tasks = NonZeroU16::new(8).expect("8 is not zero");
-        Self { tasks, work, patience, retry: Retry::Task, flaw: None }
+        Self { tasks, work, patience, retry: RetryPolicy::Task, flaw: None }
     }
 }
 

@@ -6,7 +6,8 @@ use sim_protocol_parts::turns::in_turn;
 use super::flaw::Flaw;
 use super::rules::turn;
 use super::{
-    Attempt, Config, Cx, EXCHANGE, ExecutionId, Message, Retry, RowRange, SumQuery, Timer, Total,
+    Config, Cx, EXCHANGE, ExecutionId, Message, QueryResult, RetryPolicy, RowRange, SumQuery,
+    TaskAttempt, Timer,
 };
 
 /// The node that divides queries into tasks.
@@ -17,24 +18,24 @@ pub struct Coordinator {
     /// The number of the most recent query execution.
     latest: u64,
     /// The latest query of each client.
-    queries: SortedMap<ClientId, Query>,
+    queries: SortedMap<ClientId, QueryState>,
 }
 
 /// The latest query of a client.
 #[derive(Clone, Debug)]
-struct Query {
+struct QueryState {
     id: RequestId,
     rows: u32,
     run: ExecutionId,
-    tasks: Vec<Task>,
+    tasks: Vec<TaskState>,
     /// The number of tasks without an output.
     open: usize,
-    total: Option<Total>,
+    total: Option<QueryResult>,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
-struct Task {
-    /// The number of attempts.
+struct TaskState {
+    /// The number of times that the task has been assigned to a worker.
     attempts: u32,
     /// The attempt whose output is used in the result.
     selected: Option<u32>,
@@ -63,7 +64,7 @@ impl Coordinator {
             return;
         }
         let run = ExecutionId { client: id.client, number: 0 };
-        let query = Query { id, rows, run, tasks: Vec::new(), open: 0, total: None };
+        let query = QueryState { id, rows, run, tasks: Vec::new(), open: 0, total: None };
         self.queries.insert(id.client, query);
         self.execute(cx, id.client);
     }
@@ -74,20 +75,20 @@ impl Coordinator {
         self.latest += 1;
         query.run.number = self.latest;
         query.open = self.config.tasks() as usize;
-        query.tasks = vec![Task::default(); query.open];
+        query.tasks = vec![TaskState::default(); query.open];
         for task in 0..self.config.tasks() {
             query.attempt(cx, &self.config, task, self.flaw);
         }
     }
 
     /// Returns the query that `run` is executing, unless it has finished or been restarted.
-    fn open(&mut self, run: ExecutionId) -> Option<&mut Query> {
+    fn open(&mut self, run: ExecutionId) -> Option<&mut QueryState> {
         self.queries.get_mut(&run.client).filter(|query| query.run == run && query.total.is_none())
     }
 
     pub(super) fn on_message(&mut self, cx: &mut Cx, message: Message) {
         match message {
-            Message::Finished(Attempt { run, task, number }) => {
+            Message::Finished(TaskAttempt { run, task, number }) => {
                 let Some(query) = self.open(run) else { return };
                 let selected = &mut query.tasks[task as usize].selected;
                 if let Some(first) = *selected {
@@ -105,7 +106,7 @@ impl Coordinator {
             }
             Message::Collected(run, sum) => {
                 let Some(query) = self.open(run) else { return };
-                let total = Total(sum);
+                let total = QueryResult(sum);
                 query.total = Some(total);
                 cx.reply(query.id, total);
                 cx.cancel_timer(Timer::Collect(run));
@@ -130,11 +131,11 @@ impl Coordinator {
     pub(super) fn execute_again(&mut self, cx: &mut Cx, run: ExecutionId, task: u32) {
         let (config, flaw) = (self.config, self.flaw);
         match config.retry {
-            Retry::Task => {
+            RetryPolicy::Task => {
                 let Some(query) = self.open(run) else { return };
                 query.attempt(cx, &config, task, flaw);
             }
-            Retry::Query => self.execute(cx, run.client),
+            RetryPolicy::Query => self.execute(cx, run.client),
         }
     }
 
@@ -142,21 +143,21 @@ impl Coordinator {
     pub(super) fn collect(&mut self, cx: &mut Cx, run: ExecutionId) {
         let patience = self.config.patience;
         let Some(query) = self.open(run) else { return };
-        let selected = (0..)
-            .zip(&query.tasks)
-            .filter_map(|(task, state)| state.selected.map(|number| Attempt { run, task, number }));
+        let selected = (0..).zip(&query.tasks).filter_map(|(task, state)| {
+            state.selected.map(|number| TaskAttempt { run, task, number })
+        });
         cx.send(EXCHANGE, Message::Collect(run, selected.collect()));
         cx.set_timer(Timer::Collect(run), patience);
     }
 }
 
-impl Query {
+impl QueryState {
     /// Assigns a task to the next worker.
     fn attempt(&mut self, cx: &mut Cx, config: &Config, task: u32, flaw: Option<Flaw>) {
         let state = &mut self.tasks[task as usize];
         let before = state.attempts;
         state.attempts += 1;
-        let attempt = Attempt { run: self.run, task, number: state.attempts };
+        let attempt = TaskAttempt { run: self.run, task, number: state.attempts };
         if let Some(worker) = in_turn(cx, EXCHANGE, turn(task, before, flaw)) {
             let rows = RowRange::of_task(self.rows, task, config.tasks());
             cx.send(worker, Message::Execute(attempt, rows));
@@ -171,21 +172,21 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    fn asks(node: &mut TestNode<Node>, number: u32) -> Vec<String> {
+    fn send_query(node: &mut TestNode<Node>, number: u32) -> Vec<String> {
         node.call_handler(|node, cx| Protocol::on_request(node, cx, request(number), SumQuery(100)))
     }
 
     #[test]
     fn a_silent_worker_loses_its_task_and_the_first_output_counts() {
         let mut coordinator = node(0, None);
-        let effects = asks(&mut coordinator, 1);
-        let gives = [
+        let effects = send_query(&mut coordinator, 1);
+        let assignments = [
             "-> n2 Execute(c1:1/0.1, 1..=50)",
             "timer Task(c1:1, 0) in 300ms",
             "-> n3 Execute(c1:1/1.1, 51..=100)",
             "timer Task(c1:1, 1) in 300ms",
         ];
-        assert_eq!(effects, gives);
+        assert_eq!(effects, assignments);
         let again = coordinator.fire_timer(Timer::Task(run(1), 1));
         assert_eq!(again[..2], ["reached retried", "-> n2 Execute(c1:1/1.2, 51..=100)"]);
         coordinator.deliver_message(2, Message::Finished(attempt(1, 2)));
@@ -195,7 +196,7 @@ mod tests {
         assert_eq!(all[1], "-> n1 Collect(c1:1, [c1:1/0.1, c1:1/1.2])");
         let answers = coordinator.deliver_message(1, Message::Collected(run(1), 5_050));
         assert_eq!(answers[0], "=> c1#1 5050");
-        assert_eq!(asks(&mut coordinator, 1), ["=> c1#1 5050"], "a repeated request");
+        assert_eq!(send_query(&mut coordinator, 1), ["=> c1#1 5050"], "a repeated request");
     }
 
     #[test]
@@ -203,9 +204,9 @@ mod tests {
         let mut coordinator = node(0, None);
         coordinator.call_handler(|node, _| {
             let Node::Coordinator(state) = node else { panic!("node 0 is the coordinator") };
-            state.config.retry = Retry::Query;
+            state.config.retry = RetryPolicy::Query;
         });
-        asks(&mut coordinator, 1);
+        send_query(&mut coordinator, 1);
         coordinator.deliver_message(2, Message::Finished(attempt(0, 1)));
         let again = coordinator.fire_timer(Timer::Task(run(1), 1));
         assert_eq!(again[1], "-> n2 Execute(c1:2/0.1, 1..=50)");

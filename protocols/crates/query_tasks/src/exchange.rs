@@ -3,16 +3,16 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, Cx, ExecutionId, Message, Record};
+use super::{Cx, ExecutionId, Message, Record, TaskAttempt};
 
 /// The node that stores task outputs.
 #[derive(Clone, Debug)]
-pub struct Exchange {
+pub struct ExchangeNode {
     pub(super) flaw: Option<Flaw>,
     pub(super) outputs: SortedMap<ExecutionId, SortedMap<(u32, u32), u64>>,
 }
 
-impl Exchange {
+impl ExchangeNode {
     pub(super) const fn new(flaw: Option<Flaw>) -> Self {
         Self { flaw, outputs: SortedMap::new() }
     }
@@ -24,7 +24,7 @@ impl Exchange {
         }
     }
 
-    fn store(&mut self, Attempt { run, task, number }: Attempt, sum: u64) {
+    fn store(&mut self, TaskAttempt { run, task, number }: TaskAttempt, sum: u64) {
         self.outputs.entry(run).or_default().insert((task, number), sum);
     }
 
@@ -61,7 +61,7 @@ impl Exchange {
         }
     }
 
-    pub(super) fn output(&self, Attempt { run, task, number }: Attempt) -> Option<u64> {
+    pub(super) fn output(&self, TaskAttempt { run, task, number }: TaskAttempt) -> Option<u64> {
         self.outputs.get(&run)?.get(&(task, number)).copied()
     }
 }

@@ -54,20 +54,24 @@ mod worker;
 
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::OutputsExist;
-pub use self::config::{Config, Retry};
+pub use self::checks::NoMissingOutputs;
+pub use self::config::{Config, RetryPolicy};
 pub use self::coordinator::Coordinator;
-pub use self::exchange::Exchange;
-pub use self::released::{Flaw, Rows, Run, Sum};
-pub use self::subject::QueryTasks;
-pub use self::wire::{Attempt, ExecutionId, Message, Record, RowRange, SumQuery, Timer, Total};
+pub use self::exchange::ExchangeNode;
+pub use self::released::{
+    Attempt, Exchange, Flaw, OutputsExist, QueryTasks, Retry, Rows, Run, Sum, Total,
+};
+pub use self::subject::QueryTasksSubject;
+pub use self::wire::{
+    ExecutionId, Message, QueryResult, Record, RowRange, SumQuery, TaskAttempt, Timer,
+};
 pub use self::worker::Worker;
 
-sim_protocol_parts::engine!(QueryTasks);
+sim_protocol_parts::engine!(QueryTasksSubject);
 
 /// The coordinator: the first node.
 pub const COORDINATOR: NodeId = NodeId(0);
-/// The exchange: the second node. All others are workers.
+/// The node that stores task outputs, which Trino calls the exchange. All later nodes are workers.
 pub const EXCHANGE: NodeId = NodeId(1);
 
 type Cx = Context<Node>;
@@ -78,7 +82,7 @@ pub enum Node {
     /// Divides queries into tasks, and replies to clients.
     Coordinator(Coordinator),
     /// Stores task outputs.
-    Exchange(Exchange),
+    Exchange(ExchangeNode),
     /// Executes tasks.
     Worker(Worker),
 }
@@ -88,7 +92,7 @@ impl Protocol for Node {
     type Message = Message;
     type Timer = Timer;
     type Request = SumQuery;
-    type Reply = Total;
+    type Reply = QueryResult;
     type Record = Record;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -96,7 +100,7 @@ impl Protocol for Node {
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
             COORDINATOR => Self::Coordinator(Coordinator::new(config, flaw)),
-            EXCHANGE => Self::Exchange(Exchange::new(flaw)),
+            EXCHANGE => Self::Exchange(ExchangeNode::new(flaw)),
             _ => Self::Worker(Worker { config, flaw }),
         }
     }

@@ -1,11 +1,14 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, COORDINATOR, Coordinator, Cx, Exchange, ExecutionId, Message, Worker};
+use super::{
+    COORDINATOR, Coordinator, Cx, ExchangeNode, ExecutionId, Message, TaskAttempt, Worker,
+};
 
 impl Coordinator {
     /// Returns the initial value of the execution counter. It must exceed all numbers used before a crash, because the
@@ -36,7 +39,7 @@ pub(super) fn turn(task: u32, attempts: u32, flaw: Option<Flaw>) -> usize {
 impl Worker {
     /// Reports a task as finished only once its output is stored, because the message carrying the output may be lost.
     #[track_caller]
-    pub(super) fn report(&self, cx: &mut Cx, attempt: Attempt, is_stored: bool) {
+    pub(super) fn report(&self, cx: &mut Cx, attempt: TaskAttempt, is_stored: bool) {
         let is_finished = is_stored != (self.flaw == Some(Flaw::FinishesBeforeStoring));
         if is_finished {
             cx.send(COORDINATOR, Message::Finished(attempt));
@@ -44,7 +47,7 @@ impl Worker {
     }
 }
 
-impl Exchange {
+impl ExchangeNode {
     /// Syncs an output before it is acknowledged, because the coordinator relies on it even if the exchange crashes.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Cx) {
@@ -55,7 +58,7 @@ impl Exchange {
 
     /// Sums the selected outputs, or returns `None` if any is missing. Other outputs are ignored, since a task may have
     /// run twice.
-    pub(super) fn add(&self, run: ExecutionId, selected: &[Attempt]) -> Option<u64> {
+    pub(super) fn add(&self, run: ExecutionId, selected: &[TaskAttempt]) -> Option<u64> {
         if self.flaw != Some(Flaw::CountsEveryAttempt) {
             return selected.iter().map(|attempt| self.output(*attempt)).sum();
         }

@@ -5,17 +5,17 @@ use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
-use super::checks::CountedOnce;
+use super::checks::ExactlyOnceChecker;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, Node, OutputsExist, SumQuery, Total};
+use super::{Config, NoMissingOutputs, Node, QueryResult, SumQuery};
 
 /// A query engine that reruns lost tasks.
 #[derive(Clone, Copy, Debug)]
-pub struct QueryTasks;
+pub struct QueryTasksSubject;
 
-impl Subject for QueryTasks {
+impl Subject for QueryTasksSubject {
     type Protocol = Node;
     type Client = OneReply<Node>;
 
@@ -30,11 +30,12 @@ impl Subject for QueryTasks {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // The coordinator has no disk, so it derives execution IDs from its clock.
+        // Clocks must keep running, because the coordinator has no disk and derives unique execution IDs from its
+        // clock.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(PermanentFailures::OneAfter(2))
-        // With a shorter timeout or more tasks, retries overload an exchange that has a slow disk.
+        // Use a long task timeout and few tasks. Otherwise, retries overload the exchange node when its disk is slow.
         .configured(&[("patience", "1s")])
         .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
         .answers_within(Duration::from_secs(10));
@@ -57,8 +58,8 @@ fn parse(text: &str, _: NodeByName<'_>) -> Result<SumQuery, String> {
     rows.map(SumQuery).ok_or_else(|| "write `sum 100`, to add the rows 1 to 100".into())
 }
 
-fn parse_told(text: &str) -> Result<Total, String> {
-    text.trim().parse().map(Total).map_err(|_| "write the sum: `5050`".into())
+fn parse_told(text: &str) -> Result<QueryResult, String> {
+    text.trim().parse().map(QueryResult).map_err(|_| "write the sum: `5050`".into())
 }
 
 const POINTS: &[Point] = &[
@@ -71,12 +72,12 @@ const POINTS: &[Point] = &[
     point("coordinator_back", "the coordinator restarted and lost its queries"),
 ];
 
-const PROPERTIES: &[Property<QueryTasks>] = &[
-    Property::invariant::<OutputsExist>(),
+const PROPERTIES: &[Property<QueryTasksSubject>] = &[
+    Property::invariant::<NoMissingOutputs>(),
     Property::of_the_history(
         "counted_once",
         "a result counts each row of its query exactly once",
-        || Box::new(CountedOnce),
+        || Box::new(ExactlyOnceChecker),
     ),
     Property::invariant::<StateIsDurable<Node>>(),
 ];

@@ -5,12 +5,13 @@ use std::num::NonZeroU16;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, Config, ExecutionId};
+use super::{Config, ExecutionId, TaskAttempt};
 
 pub(super) use super::Node;
 pub(super) use sim_protocol_parts::testing::TestNode;
 
-/// The coordinator (node 0), the exchange (node 1) or one of two workers. A query has two tasks.
+/// Creates node `me` in a cluster that runs two tasks per query. Node 0 is the coordinator, node 1 is the exchange, and
+/// nodes 2 and 3 are workers.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     let tasks = NonZeroU16::new(2).expect("2 is not zero");
     TestNode::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
@@ -22,6 +23,6 @@ pub(super) const fn run(number: u64) -> ExecutionId {
 }
 
 /// A task attempt in the first client's first execution.
-pub(super) const fn attempt(task: u32, number: u32) -> Attempt {
-    Attempt { run: run(1), task, number }
+pub(super) const fn attempt(task: u32, number: u32) -> TaskAttempt {
+    TaskAttempt { run: run(1), task, number }
 }

@@ -10,7 +10,7 @@ pub struct SumQuery(pub u32);
 /// The result of a query.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_0}")]
-pub struct Total(pub u64);
+pub struct QueryResult(pub u64);
 
 /// The range of rows that a task processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
@@ -56,8 +56,8 @@ pub struct ExecutionId {
 /// Identifies one attempt to execute a task, and the output of that attempt.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{run:?}/{task}.{number}")]
-pub struct Attempt {
-    /// The execution of the query.
+pub struct TaskAttempt {
+    /// The query execution that the task belongs to.
     pub run: ExecutionId,
     /// The task's index.
     pub task: u32,
@@ -69,15 +69,15 @@ pub struct Attempt {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// The coordinator gives a worker a task.
-    Execute(Attempt, RowRange),
+    Execute(TaskAttempt, RowRange),
     /// A worker stores the output of a task in the exchange.
-    Store(Attempt, u64),
-    /// The output is on disk.
-    Stored(Attempt),
+    Store(TaskAttempt, u64),
+    /// The exchange confirms that this attempt's output is on disk.
+    Stored(TaskAttempt),
     /// A worker has executed a task.
-    Finished(Attempt),
+    Finished(TaskAttempt),
     /// The coordinator asks the exchange to sum these outputs.
-    Collect(ExecutionId, Rc<[Attempt]>),
+    Collect(ExecutionId, Rc<[TaskAttempt]>),
     /// The sum of the requested outputs.
     Collected(ExecutionId, u64),
     /// Tells the exchange to delete the outputs of this execution.
@@ -88,7 +88,7 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// A worker has finished computing a task.
-    Work(Attempt, RowRange),
+    Work(TaskAttempt, RowRange),
     /// A task has timed out.
     Task(ExecutionId, u32),
     /// The coordinator's request to the exchange has timed out.
@@ -99,8 +99,8 @@ pub enum Timer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
     /// The output of a task.
-    Output(Attempt, u64),
-    /// The outputs of a run were deleted.
+    Output(TaskAttempt, u64),
+    /// The outputs of this query execution were deleted.
     Forgotten(ExecutionId),
 }
 

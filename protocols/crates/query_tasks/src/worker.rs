@@ -1,7 +1,7 @@
 //! A worker, which executes tasks and is stateless apart from its timers.
 
 use super::flaw::Flaw;
-use super::{Attempt, Config, Cx, EXCHANGE, Message, RowRange, Timer};
+use super::{Config, Cx, EXCHANGE, Message, RowRange, TaskAttempt, Timer};
 
 /// A node that executes tasks.
 #[derive(Clone, Copy, Debug)]
@@ -23,7 +23,7 @@ impl Worker {
 
     /// Sends a finished task's output to the exchange. Nothing is retransmitted, so a lost message leads to another
     /// attempt.
-    pub(super) fn finish(&self, cx: &mut Cx, attempt: Attempt, rows: RowRange) {
+    pub(super) fn finish(&self, cx: &mut Cx, attempt: TaskAttempt, rows: RowRange) {
         cx.send(EXCHANGE, Message::Store(attempt, rows.sum()));
         self.report(cx, attempt, false);
     }
