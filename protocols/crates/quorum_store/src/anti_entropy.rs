@@ -22,7 +22,7 @@ impl QuorumStore {
     ) {
         let mut missed = false;
         for (&key, &stored) in copies {
-            if self.keep(key, stored) {
+            if self.update_if_newer(key, stored) {
                 cx.write(Record { key, stored, chosen_for: None });
                 missed = true;
             }
@@ -45,12 +45,12 @@ mod tests {
         let mut nodes = [0, 1].map(|me| node(me, None));
         let write = Message::Write { id: request(1), key: X, stored: stored(1, 2, 7) };
         nodes[0].deliver_message(2, write);
-        let tells = nodes[0].fire_timer(Timer::AntiEntropy);
-        assert_eq!(tells[0].split_once(' ').expect("the effect has a destination").0, "->");
-        assert!(tells[0].ends_with("Copies({x: 7 (1/n2)})"), "{tells:?}");
+        let sent = nodes[0].fire_timer(Timer::AntiEntropy);
+        assert_eq!(sent[0].split_once(' ').expect("the effect has a destination").0, "->");
+        assert!(sent[0].ends_with("Copies({x: 7 (1/n2)})"), "{sent:?}");
         let copies = Message::Copies(Rc::new(nodes[0].copies().clone()));
-        let hears_it = ["write Copy(x = 7 (1/n2))", "reached caught_up", "flush"];
-        assert_eq!(nodes[1].deliver_message(0, copies.clone()), hears_it);
+        let catch_up_effects = ["write Copy(x = 7 (1/n2))", "reached caught_up", "flush"];
+        assert_eq!(nodes[1].deliver_message(0, copies.clone()), catch_up_effects);
         assert!(nodes[1].deliver_message(0, copies).is_empty());
     }
 }

@@ -8,35 +8,32 @@ use super::{Config, QuorumStore};
 /// `answered_is_held`: a write quorum of replicas has each acknowledged write, or a newer one, on
 /// disk.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct AcknowledgedWritesAreStored {
+pub struct WriteQuorumDurability {
     quorum: usize,
-    disks: Vec<Disk>,
+    disks: Vec<DiskModel>,
     /// The request number, key and version of each client's latest write that has been assigned a version.
     chosen: SortedMap<ClientId, (u32, Key, Version)>,
 }
 
-/// The former name of [`AcknowledgedWritesAreStored`], kept for backward compatibility.
-pub use self::AcknowledgedWritesAreStored as AnsweredIsHeld;
-
 /// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
-struct Disk {
+struct DiskModel {
     incarnation: Option<u32>,
     durable: BTreeMap<Key, Version>,
     /// Records that have been written but not yet flushed.
     buffered: Vec<Record>,
 }
 
-impl AcknowledgedWritesAreStored {
+impl WriteQuorumDurability {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
         let quorum = cluster.config(NodeId(0)).quorums(cluster.len()).write;
-        Self { quorum, disks: vec![Disk::default(); cluster.len()], chosen: SortedMap::new() }
+        Self { quorum, disks: vec![DiskModel::default(); cluster.len()], chosen: SortedMap::new() }
     }
 }
 
-impl Invariant<QuorumStore> for AcknowledgedWritesAreStored {
+impl Invariant<QuorumStore> for WriteQuorumDurability {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         let disk = &mut self.disks[step.node.index()];
         if let Some(state) = step.state
@@ -45,7 +42,7 @@ impl Invariant<QuorumStore> for AcknowledgedWritesAreStored {
             // The node has just started, so its copies are exactly what it recovered from disk.
             let durable = state.copies().iter().map(|(&key, stored)| (key, stored.version));
             let (incarnation, buffered) = (Some(step.incarnation), Vec::new());
-            *disk = Disk { incarnation, durable: durable.collect(), buffered };
+            *disk = DiskModel { incarnation, durable: durable.collect(), buffered };
         }
         for effect in step.effects {
             let disk = &mut self.disks[step.node.index()];
@@ -67,8 +64,9 @@ impl Invariant<QuorumStore> for AcknowledgedWritesAreStored {
                     if number != request.number {
                         continue;
                     }
-                    let has =
-                        |disk: &&Disk| disk.durable.get(&key).is_some_and(|has| *has >= version);
+                    let has = |disk: &&DiskModel| {
+                        disk.durable.get(&key).is_some_and(|has| *has >= version)
+                    };
                     let held = self.disks.iter().filter(has).count();
                     if held < self.quorum {
                         let quorum = self.quorum;
@@ -90,7 +88,7 @@ impl Invariant<QuorumStore> for AcknowledgedWritesAreStored {
 ///
 /// This implies that ordering operations by version gives a valid linearization (Lynch 1996, Lemma 13.16).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnswersNeverRegress {
+pub struct NoStaleReads {
     /// The newest version of each key that a client received.
     answered: BTreeMap<Key, Version>,
     /// For each client, the number of its latest request, and the newest version that any client had received when the
@@ -98,7 +96,7 @@ pub struct AnswersNeverRegress {
     asked: SortedMap<ClientId, (u32, Option<Version>)>,
 }
 
-impl Invariant<QuorumStore> for AnswersNeverRegress {
+impl Invariant<QuorumStore> for NoStaleReads {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Read { id, key } = message else { continue };
@@ -130,11 +128,11 @@ impl Invariant<QuorumStore> for AnswersNeverRegress {
 
 /// `versions_never_regress`: no replica replaces a version with an older one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VersionsNeverRegress {
+pub struct MonotonicVersions {
     latest: BTreeMap<(NodeId, Key), Version>,
 }
 
-impl Invariant<QuorumStore> for VersionsNeverRegress {
+impl Invariant<QuorumStore> for MonotonicVersions {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         for &Record { key, stored: VersionedValue { version, .. }, .. } in step.records() {
             let latest = self.latest.entry((step.node, key)).or_insert(version);
@@ -193,15 +191,15 @@ mod tests {
     fn a_write_is_acknowledged_when_two_of_three_have_it_on_disk() {
         let nodes = [0, 1].map(|me| node(me, None));
         let answers = || [Effect::Reply { request: request(1), reply: Output::Done }];
-        let mut check = AcknowledgedWritesAreStored::new(&Cluster::new(vec![Config::default(); 3]));
+        let mut check = WriteQuorumDurability::new(&Cluster::new(vec![Config::default(); 3]));
         let chooses = [writes(stored(1, 0, 7), true), Effect::Flush];
         assert_eq!(check.observe(&step(0, &nodes[0], &chooses)), Ok(()));
         let buffers = [writes(stored(1, 0, 7), false)];
         assert_eq!(check.observe(&step(1, &nodes[1], &buffers)), Ok(()));
         let error = check.clone().observe(&step(0, &nodes[0], &answers())).expect_err("one");
-        let says =
+        let expected =
             "c1#1 was acknowledged when key x had been stored on only 1 of the required 2 disks";
-        assert_eq!(error, says);
+        assert_eq!(error, expected);
         assert_eq!(check.observe(&step(1, &nodes[1], &[Effect::Flush])), Ok(()));
         assert_eq!(check.observe(&step(0, &nodes[0], &answers())), Ok(()));
     }
@@ -224,7 +222,7 @@ mod tests {
         newer
             .deliver_message(1, Message::Write { id: request(9), key: X, stored: stored(1, 1, 7) });
         newer.deliver_request(1, GET);
-        let mut check = AnswersNeverRegress::default();
+        let mut check = NoStaleReads::default();
         assert_eq!(check.observe(&step(0, &newer, &asks(1))), Ok(()));
         assert_eq!(check.clone().observe(&step(0, &nodes[0], &answers(1))), Ok(()), "the first");
         assert_eq!(check.observe(&step(0, &newer, &answers(1))), Ok(()));
@@ -241,7 +239,7 @@ mod tests {
     #[test]
     fn versions_rise_and_each_has_one_value() {
         let node = node(0, None);
-        let (mut rise, mut one) = (VersionsNeverRegress::default(), OneValuePerVersion::default());
+        let (mut rise, mut one) = (MonotonicVersions::default(), OneValuePerVersion::default());
         let newer = [writes(stored(2, 1, 7), false)];
         assert_eq!(rise.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));

@@ -11,7 +11,7 @@ use super::Flaw;
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The consistency level.
-    pub level: Level,
+    pub level: ConsistencyLevel,
     /// The size of a read quorum. By default a majority, or more if that is needed to overlap with
     /// each write quorum.
     pub read: Option<NonZeroUsize>,
@@ -20,21 +20,21 @@ pub struct Config {
     pub write: Option<NonZeroUsize>,
     /// How often a node sends all of its copies to a random peer.
     pub anti_entropy: Duration,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let anti_entropy = Duration::from_millis(100);
-        Self { level: Level::Strong, read: None, write: None, anti_entropy, flaw: None }
+        Self { level: ConsistencyLevel::Strong, read: None, write: None, anti_entropy, flaw: None }
     }
 }
 
 /// Whether the store stays consistent or available during a partition. No store can do both (Gilbert and Lynch 2002).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Level {
+pub enum ConsistencyLevel {
     /// Consistency: operations are linearizable, and get no reply without a quorum.
     Strong,
     /// Availability: every operation gets a reply, but reads may be stale, and one of two
@@ -44,7 +44,7 @@ pub enum Level {
 
 /// The number of nodes that must reply, the coordinator included.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Quorums {
+pub struct QuorumSizes {
     /// The number of nodes that must report their version in the first phase.
     pub read: usize,
     /// The number of nodes that must store the version in the second phase.
@@ -57,15 +57,15 @@ impl Config {
     /// Reads are linearizable only if every read quorum overlaps every write quorum (Gifford 1979, §2). This is
     /// guaranteed unless both sizes are set explicitly.
     #[must_use]
-    pub fn quorums(&self, nodes: usize) -> Quorums {
-        if self.level == Level::Weak {
-            return Quorums { read: 1, write: 1 };
+    pub fn quorums(&self, nodes: usize) -> QuorumSizes {
+        if self.level == ConsistencyLevel::Weak {
+            return QuorumSizes { read: 1, write: 1 };
         }
         let majority = nodes / 2 + 1;
         let [read, write] = [self.read, self.write].map(|size| Some(size?.get().min(nodes)));
         let overlapping =
             |other: Option<usize>| majority.max(nodes + 1 - other.unwrap_or(majority));
-        Quorums {
+        QuorumSizes {
             read: read.unwrap_or_else(|| overlapping(write)),
             write: write.unwrap_or_else(|| overlapping(read)),
         }
@@ -94,8 +94,8 @@ mod tests {
 
     #[test]
     fn a_majority_of_four_is_three_and_the_weak_level_needs_one_node() {
-        assert_eq!(Config::default().quorums(4), Quorums { read: 3, write: 3 });
-        let weak = Config { level: Level::Weak, ..Config::default() };
-        assert_eq!(weak.quorums(4), Quorums { read: 1, write: 1 });
+        assert_eq!(Config::default().quorums(4), QuorumSizes { read: 3, write: 3 });
+        let weak = Config { level: ConsistencyLevel::Weak, ..Config::default() };
+        assert_eq!(weak.quorums(4), QuorumSizes { read: 1, write: 1 });
     }
 }

@@ -8,28 +8,28 @@ use super::wire::{Message, Record, Version, VersionedValue};
 
 /// A request that this node coordinates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Operation {
+pub(super) struct CoordinatedRequest {
     pub(super) id: RequestId,
     pub(super) key: Key,
-    pub(super) task: Task,
+    pub(super) task: OperationKind,
     /// The nodes that have reported their version.
     pub(super) replied: NodeSet,
     /// The newest copy reported so far. In the second phase, this is the operation's result.
     pub(super) newest: VersionedValue,
     /// The nodes that have `newest` or a later version on disk.
     pub(super) holders: NodeSet,
-    phase: Phase,
+    phase: RequestPhase,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Task {
+pub(super) enum OperationKind {
     Read,
     /// Writes a value, or deletes the key if the value is `None`.
     Write(Option<u64>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Phase {
+enum RequestPhase {
     /// Collecting versions from a read quorum.
     Query,
     /// Storing the result on a write quorum.
@@ -38,11 +38,11 @@ enum Phase {
     Done,
 }
 
-impl Operation {
+impl CoordinatedRequest {
     /// Creates the operation for a write that this node has assigned a version, possibly before a crash.
     pub(super) fn chosen(me: NodeId, id: RequestId, record: &Record) -> Self {
         let &Record { key, stored, .. } = record;
-        let (task, phase) = (Task::Write(stored.value), Phase::Propagate);
+        let (task, phase) = (OperationKind::Write(stored.value), RequestPhase::Propagate);
         let holders = NodeSet::from_iter([me]);
         Self { id, key, task, replied: NodeSet::new(), newest: stored, holders, phase }
     }
@@ -61,9 +61,9 @@ impl QuorumStore {
     pub(super) fn coordinate(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         let key = command.key();
         let task = match command {
-            Command::Get { .. } => Task::Read,
-            Command::Put { value, .. } => Task::Write(Some(value)),
-            Command::Delete { .. } => Task::Write(None),
+            Command::Get { .. } => OperationKind::Read,
+            Command::Put { value, .. } => OperationKind::Write(Some(value)),
+            Command::Delete { .. } => OperationKind::Write(None),
             Command::CompareAndSet { .. } => return cx.redirect(id, None),
         };
         if self.operations.get(&id.client).is_some_and(|last| last.id.number > id.number) {
@@ -74,8 +74,8 @@ impl QuorumStore {
         }
         // The coordinator's own copy counts as a reply.
         let (newest, replied) = (self.copy(key), NodeSet::from_iter([self.me]));
-        let (holders, phase) = (replied.clone(), Phase::Query);
-        let operation = Operation { id, key, task, replied, newest, holders, phase };
+        let (holders, phase) = (replied.clone(), RequestPhase::Query);
+        let operation = CoordinatedRequest { id, key, task, replied, newest, holders, phase };
         self.operations.insert(id.client, operation);
         self.query(cx, id);
     }
@@ -83,11 +83,11 @@ impl QuorumStore {
     /// Resumes a request that the client retried because a message was lost or a node is slow.
     fn resume(&mut self, cx: &mut Context<Self>, id: RequestId) {
         match self.operations.get(&id.client).map(|operation| operation.phase) {
-            Some(Phase::Propagate) => {
+            Some(RequestPhase::Propagate) => {
                 cx.reached("told_again");
                 self.keep_trying(cx, id);
             }
-            Some(Phase::Done) => {
+            Some(RequestPhase::Done) => {
                 cx.reached("answered_again");
                 self.answer(cx, id);
             }
@@ -115,7 +115,8 @@ impl QuorumStore {
         stored: VersionedValue,
     ) {
         let operation = self.operations.get_mut(&id.client);
-        let Some(operation) = operation.filter(|operation| operation.phase == Phase::Query) else {
+        let Some(operation) = operation.filter(|operation| operation.phase == RequestPhase::Query)
+        else {
             return;
         };
         if operation.id != id {
@@ -125,7 +126,7 @@ impl QuorumStore {
             return;
         }
         let id = operation.id;
-        operation.learn(from, stored, self.flaw);
+        operation.record_response(from, stored, self.flaw);
         if operation.replied.len() >= self.quorums.read {
             self.finish_query(cx, id);
         }
@@ -135,13 +136,13 @@ impl QuorumStore {
     /// returned before this request began.
     fn finish_query(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get_mut(&id.client) else { return };
-        let Operation { key, newest, task, .. } = *operation;
-        operation.phase = Phase::Propagate;
-        // This node stores the result before it sends it.
+        let CoordinatedRequest { key, newest, task, .. } = *operation;
+        operation.phase = RequestPhase::Propagate;
+        // Count this node towards the write quorum, because it stores the result before sending it to the others.
         operation.holders.insert(self.me);
         match task {
-            Task::Read => self.write_back(cx, id, key, newest),
-            Task::Write(value) => {
+            OperationKind::Read => self.write_back(cx, id, key, newest),
+            OperationKind::Write(value) => {
                 let stored =
                     VersionedValue { version: self.next_version(cx, key, newest.version), value };
                 self.assign_version(cx, id, key, stored);
@@ -160,8 +161,8 @@ impl QuorumStore {
     ) {
         let record = Record { key, stored, chosen_for: Some(id) };
         self.persist(cx, id, record);
-        self.keep(key, stored);
-        self.operations.insert(id.client, Operation::chosen(self.me, id, &record));
+        self.update_if_newer(key, stored);
+        self.operations.insert(id.client, CoordinatedRequest::chosen(self.me, id, &record));
     }
 
     /// Runs the second phase by sending the result to the nodes that are not known to have it. A read skips this if a
@@ -170,9 +171,9 @@ impl QuorumStore {
         let Some(operation) = self.operations.get(&id.client) else { return };
         let is_held = operation.holders.len() >= self.quorums.write;
         match operation.task {
-            Task::Read if is_held => return self.answer(cx, id),
-            Task::Read => cx.reached("wrote_back"),
-            Task::Write(_) => {}
+            OperationKind::Read if is_held => return self.answer(cx, id),
+            OperationKind::Read => cx.reached("wrote_back"),
+            OperationKind::Write(_) => {}
         }
         let others = cx.peers().into_iter().filter(|node| !operation.holders.contains(*node));
         let (key, stored) = (operation.key, operation.newest);
@@ -191,9 +192,9 @@ impl QuorumStore {
         version: Version,
     ) {
         let operation = self.operations.get_mut(&id.client);
-        let is_awaited = |operation: &&mut Operation| {
-            let is_meant = operation.id == id && operation.newest.version == version;
-            is_meant && operation.phase == Phase::Propagate
+        let is_awaited = |operation: &&mut CoordinatedRequest| {
+            let is_match = operation.id == id && operation.newest.version == version;
+            is_match && operation.phase == RequestPhase::Propagate
         };
         let Some(operation) = operation.filter(is_awaited) else { return };
         if !operation.count(cx, from, self.flaw) {
@@ -207,10 +208,10 @@ impl QuorumStore {
     /// Replies to the client once a write quorum has stored the result.
     pub(super) fn answer(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get_mut(&id.client) else { return };
-        operation.phase = Phase::Done;
+        operation.phase = RequestPhase::Done;
         let output = match operation.task {
-            Task::Read => operation.newest.value.map_or(Output::Absent, Output::Value),
-            Task::Write(_) => Output::Done,
+            OperationKind::Read => operation.newest.value.map_or(Output::Absent, Output::Value),
+            OperationKind::Write(_) => Output::Done,
         };
         cx.reply(id, output);
     }
@@ -223,7 +224,12 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    fn has(node: &mut Node, from: u32, number: u32, stored: VersionedValue) -> Vec<String> {
+    fn deliver_value(
+        node: &mut Node,
+        from: u32,
+        number: u32,
+        stored: VersionedValue,
+    ) -> Vec<String> {
         node.deliver_message(from, Message::Value { id: request(number), key: X, stored })
     }
 
@@ -235,11 +241,11 @@ mod tests {
     fn a_write_gets_a_higher_version_than_a_quorum_has_and_is_acknowledged_by_a_quorum() {
         let mut node = node(0, None);
         assert_eq!(node.deliver_request(1, PUT), ["-> {n1, n2} Read(c1#1, x)"]);
-        let tells =
+        let sent =
             ["write Chosen(c1#1, x = 1 (4/n0))", "flush", "-> {n1, n2} Write(c1#1, x = 1 (4/n0))"];
-        assert_eq!(has(&mut node, 2, 1, stored(3, 1, 7)), tells);
+        assert_eq!(deliver_value(&mut node, 2, 1, stored(3, 1, 7)), sent);
         assert!(
-            has(&mut node, 1, 1, VersionedValue::NOTHING).is_empty(),
+            deliver_value(&mut node, 1, 1, VersionedValue::NOTHING).is_empty(),
             "the read quorum is complete"
         );
         let version = stored(4, 0, 1).version;
@@ -253,23 +259,26 @@ mod tests {
     fn a_read_returns_the_newest_version_and_writes_it_back() {
         let mut reader = node(0, None);
         reader.deliver_request(1, GET);
-        assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["=> c1#1 absent"]);
+        assert_eq!(deliver_value(&mut reader, 1, 1, VersionedValue::NOTHING), ["=> c1#1 absent"]);
         reader.deliver_request(2, GET);
-        assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["reached late_answer"]);
+        assert_eq!(
+            deliver_value(&mut reader, 1, 1, VersionedValue::NOTHING),
+            ["reached late_answer"]
+        );
         // The coordinator was missing this version. Storing it completes a quorum of two.
         let catches_up = ["write Copy(x = 7 (1/n1))", "flush", "=> c1#2 7"];
-        assert_eq!(has(&mut reader, 1, 2, stored(1, 1, 7)), catches_up);
-        // No other node is known to have this version.
+        assert_eq!(deliver_value(&mut reader, 1, 2, stored(1, 1, 7)), catches_up);
+        // Give only the coordinator a newer version, so that the next read must write it back to a quorum.
         reader
             .deliver_message(1, Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) });
         let mut flawed = reader.clone();
         reader.deliver_request(3, GET);
         let writes_back = ["reached wrote_back", "-> {n1, n2} Write(c1#3, x = 8 (2/n1))"];
-        assert_eq!(has(&mut reader, 2, 3, stored(1, 1, 7)), writes_back);
+        assert_eq!(deliver_value(&mut reader, 2, 3, stored(1, 1, 7)), writes_back);
         assert_eq!(written(&mut reader, 2, 3, stored(2, 1, 8).version), ["=> c1#3 8"]);
         flawed.flaw = Some(Flaw::NoWriteBack);
         flawed.deliver_request(3, GET);
-        assert_eq!(has(&mut flawed, 2, 3, stored(1, 1, 7)), ["=> c1#3 8"]);
+        assert_eq!(deliver_value(&mut flawed, 2, 3, stored(1, 1, 7)), ["=> c1#3 8"]);
     }
 
     #[test]
@@ -284,7 +293,10 @@ mod tests {
             "its client has sent a later request"
         );
         restarted.deliver_request(6, PUT);
-        assert!(has(&mut restarted, 1, 6, VersionedValue::NOTHING)[0].ends_with("x = 1 (5/n0))"));
+        assert!(
+            deliver_value(&mut restarted, 1, 6, VersionedValue::NOTHING)[0]
+                .ends_with("x = 1 (5/n0))")
+        );
     }
 
     #[test]
@@ -296,7 +308,7 @@ mod tests {
                 Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) },
             );
             node.deliver_request(1, PUT);
-            has(&mut node, 2, 1, VersionedValue::NOTHING);
+            deliver_value(&mut node, 2, 1, VersionedValue::NOTHING);
             node.flaw = flaw;
             (node.deliver_request(1, PUT).remove(1), node.copy(X).value)
         };

@@ -72,19 +72,17 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use self::coordinator::Operation;
+use self::coordinator::CoordinatedRequest;
 
 pub use self::checks::{
-    AcknowledgedWritesAreStored, AnsweredIsHeld, AnswersNeverRegress, OneValuePerVersion,
-    VersionsNeverRegress,
+    MonotonicVersions, NoStaleReads, OneValuePerVersion, WriteQuorumDurability,
 };
-pub use self::config::{Config, Level, Quorums};
-pub use self::released::Flaw;
+pub use self::config::{Config, ConsistencyLevel, QuorumSizes};
+pub use self::released::{
+    AnsweredIsHeld, AnswersNeverRegress, Flaw, Level, Quorums, Stored, VersionsNeverRegress,
+};
 pub use self::subject::QuorumKv;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
-
-/// The former name of [`VersionedValue`], kept for backward compatibility.
-pub use self::wire::VersionedValue as Stored;
 
 sim_protocol_parts::engine!(QuorumKv);
 
@@ -93,13 +91,13 @@ sim_protocol_parts::engine!(QuorumKv);
 pub struct QuorumStore {
     me: NodeId,
     config: Config,
-    /// The flaw enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    quorums: Quorums,
+    quorums: QuorumSizes,
     /// This node's copy of each key, which is also stored on disk.
     copies: BTreeMap<Key, VersionedValue>,
     /// For each client, the latest request that this node has coordinated.
-    operations: SortedMap<ClientId, Operation>,
+    operations: SortedMap<ClientId, CoordinatedRequest>,
 }
 
 impl QuorumStore {
@@ -136,9 +134,9 @@ impl Protocol for QuorumStore {
 
     fn restore(&mut self, found: Recovered<Record>) {
         for record in found.records() {
-            self.keep(record.key, record.stored);
+            self.update_if_newer(record.key, record.stored);
             if let Some(id) = record.chosen_for {
-                self.operations.insert(id.client, Operation::chosen(self.me, id, &record));
+                self.operations.insert(id.client, CoordinatedRequest::chosen(self.me, id, &record));
             }
         }
     }

@@ -35,7 +35,7 @@ impl QuorumStore {
 
     /// Stores a version durably, unless the stored one is at least as new.
     pub(super) fn store(&mut self, cx: &mut Context<Self>, key: Key, stored: VersionedValue) {
-        if !self.keep(key, stored) {
+        if !self.update_if_newer(key, stored) {
             return;
         }
         cx.write(Record { key, stored, chosen_for: None });
@@ -43,7 +43,7 @@ impl QuorumStore {
     }
 
     /// Updates the in-memory copy if `stored` is newer, and returns whether it was.
-    pub(super) fn keep(&mut self, key: Key, stored: VersionedValue) -> bool {
+    pub(super) fn update_if_newer(&mut self, key: Key, stored: VersionedValue) -> bool {
         let is_newer = stored.version > self.copy(key).version;
         if is_newer {
             self.insert(key, stored);

@@ -6,21 +6,21 @@ use std::cmp::Ordering;
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
 
-use super::coordinator::{Operation, Task};
+use super::coordinator::{CoordinatedRequest, OperationKind};
 use super::flaw::Flaw;
 use super::wire::{Message, Record, Version, VersionedValue};
-use super::{Config, QuorumStore, Quorums};
+use super::{Config, QuorumSizes, QuorumStore};
 
 /// Returns the quorum sizes. Read and write quorums must overlap, so that a read always finds the latest write.
-pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> Quorums {
+pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> QuorumSizes {
     let quorums = config.quorums(nodes);
     match flaw {
-        // Two halves have no node in common.
+        // Bug: with an even number of nodes, two quorums of this size may not overlap.
         Some(Flaw::HalfQuorumOfEven) => {
-            Quorums { read: nodes.div_ceil(2), write: nodes.div_ceil(2) }
+            QuorumSizes { read: nodes.div_ceil(2), write: nodes.div_ceil(2) }
         }
-        // A single failed node makes the store unavailable.
-        Some(Flaw::WaitsForAll) => Quorums { read: nodes, write: nodes },
+        // Bug: requiring every node means that a single failure makes the store unavailable.
+        Some(Flaw::WaitsForAll) => QuorumSizes { read: nodes, write: nodes },
         _ => quorums,
     }
 }
@@ -48,11 +48,12 @@ impl QuorumStore {
         }
     }
 
-    /// Tells the client that its request had no effect, though other nodes may have the write.
+    /// Wrongly tells the client that its request had no effect, although other nodes may have stored the write. Only
+    /// called when a bug is enabled.
     #[track_caller]
     fn give_up(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let operation = self.operations.remove(&id.client);
-        if let Some(Operation { key, task: Task::Write(_), .. }) = operation
+        if let Some(CoordinatedRequest { key, task: OperationKind::Write(_), .. }) = operation
             && self.flaw == Some(Flaw::UndoesByDeleting)
         {
             self.copies.remove(&key);
@@ -83,7 +84,7 @@ impl QuorumStore {
     pub(super) fn next_version(&self, cx: &Context<Self>, key: Key, newest: Version) -> Version {
         let mut number = newest.max(self.copy(key).version).number + 1;
         if self.flaw == Some(Flaw::VersionByClock) {
-            // This clock may be behind that of an earlier writer.
+            // Bug: if this clock is behind that of an earlier writer, the new write gets an older version and is lost.
             number = cx.wall().as_nanos().max(1);
         }
         Version { number, by: self.me }
@@ -100,7 +101,7 @@ impl QuorumStore {
     }
 }
 
-impl Operation {
+impl CoordinatedRequest {
     /// Returns whether a response belongs to this request. A response to an earlier request may predate versions that
     /// other clients have since seen.
     pub(super) fn is_answered_by(&self, id: RequestId, key: Key, flaw: Option<Flaw>) -> bool {
@@ -108,7 +109,12 @@ impl Operation {
     }
 
     /// Records a replica's response, keeping track of the newest version and the nodes that have it.
-    pub(super) fn learn(&mut self, from: NodeId, stored: VersionedValue, flaw: Option<Flaw>) {
+    pub(super) fn record_response(
+        &mut self,
+        from: NodeId,
+        stored: VersionedValue,
+        flaw: Option<Flaw>,
+    ) {
         self.replied.insert(from);
         match stored.version.cmp(&self.newest.version) {
             Ordering::Less => return,

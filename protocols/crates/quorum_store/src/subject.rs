@@ -12,8 +12,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedWritesAreStored, AnswersNeverRegress, Config, Level, OneValuePerVersion,
-    QuorumStore, VersionsNeverRegress,
+    Config, ConsistencyLevel, MonotonicVersions, NoStaleReads, OneValuePerVersion, QuorumStore,
+    WriteQuorumDurability,
 };
 
 /// A quorum-replicated register per key.
@@ -52,9 +52,11 @@ impl Subject for QuorumKv {
             [("read", (|config| config.read) as fn(&Config) -> _), ("write", |config| config.write)]
         {
             let reason = "with `level: weak`, each node answers without consulting the others";
-            review.ignored(key, |config| config.level == Level::Weak, reason);
+            review.ignored(key, |config| config.level == ConsistencyLevel::Weak, reason);
             let size = |config: &Config| {
-                size(config).filter(|_| config.level == Level::Strong).map_or(0, NonZeroUsize::get)
+                size(config)
+                    .filter(|_| config.level == ConsistencyLevel::Strong)
+                    .map_or(0, NonZeroUsize::get)
             };
             review.at_most(key, size, nodes, "a quorum cannot exceed the number of nodes");
         }
@@ -81,11 +83,11 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<QuorumKv>] = &[
-    Property::of::<AcknowledgedWritesAreStored>(Check::Invariant(|cluster| {
-        Box::new(AcknowledgedWritesAreStored::new(cluster))
+    Property::of::<WriteQuorumDurability>(Check::Invariant(|cluster| {
+        Box::new(WriteQuorumDurability::new(cluster))
     })),
-    Property::invariant::<AnswersNeverRegress>(),
-    Property::invariant::<VersionsNeverRegress>(),
+    Property::invariant::<NoStaleReads>(),
+    Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
     Property::goal::<SameCopies<_>>(),

@@ -34,7 +34,7 @@ pub enum Message {
     Read {
         /// The ID of the client's request.
         id: RequestId,
-        /// The key.
+        /// The key to read.
         key: Key,
     },
     /// A replica's response to `Read`.
@@ -42,7 +42,7 @@ pub enum Message {
     Value {
         /// The ID of the client's request.
         id: RequestId,
-        /// The key.
+        /// The key that was read.
         key: Key,
         /// The replica's copy of the key.
         stored: VersionedValue,
@@ -52,7 +52,7 @@ pub enum Message {
     Write {
         /// The ID of the client's request.
         id: RequestId,
-        /// The key.
+        /// The key to write.
         key: Key,
         /// The copy to store.
         stored: VersionedValue,
@@ -79,7 +79,7 @@ pub enum Timer {
 /// A record on disk: a new copy of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// The key.
+    /// The key that was written.
     pub key: Key,
     /// The key's new value and version.
     pub stored: VersionedValue,
