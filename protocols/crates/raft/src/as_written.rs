@@ -58,11 +58,11 @@ mod tests {
 
     #[test]
     fn in_the_lab_two_nodes_lead_one_term() {
-        let lead = |seat| {
+        let lead = |first_vote| {
             let mut node = flawed(Flaw::LabAsWritten, node(&[]));
             let mut cx = cx();
             // Exactly one of the two peers grants its vote.
-            cx.script(vec![seat, 1 - seat]);
+            cx.script(vec![first_vote, 1 - first_vote]);
             node.on_timer(&mut cx, Timer::Election);
             let sent = cx.effects().iter().any(|effect| format!("{effect:?}").starts_with("->"));
             (node.role(), node.term(), sent)

@@ -4,7 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Index, Log};
 
-/// The last full batch, with the log's digest at its end. `Eq` and `Hash` ignore it, because it never affects behaviour.
+/// Caches the most recent full-size batch of entries. The log's digest at the batch's last entry shows whether it is
+/// still valid. `Eq` and `Hash` ignore the cache, because it never affects behaviour.
 #[derive(Clone, Eq)]
 pub(super) struct BatchCache<C> {
     batch: Batch<C>,

@@ -5,7 +5,7 @@ use std::num::{NonZeroU64, NonZeroUsize};
 use sim_core::units::Ppm;
 use sim_protocol_parts::prelude::*;
 
-use super::disk::Disk;
+use super::disk::DiskWriteMode;
 use super::released::Flaw;
 
 /// A node's settings. The defaults are those of the paper (Raft §9.3).
@@ -23,32 +23,32 @@ pub struct Config {
     /// the unacknowledged entries, and any number may be in flight.
     pub pipeline: Option<NonZeroUsize>,
     /// Whether a leader waits for its own disk before it sends entries (dissertation §10.2.1).
-    pub disk: Disk,
+    pub disk: DiskWriteMode,
     /// How many entries a node applies between snapshots. Each snapshot discards the entries covered by the previous
     /// one (Raft §7). If unset, logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// Which existing entries a new leader sends without being asked.
-    pub resend: Resend,
+    /// Which existing entries a newly elected leader includes in its first message to each follower.
+    pub resend: ResendPolicy,
     /// Whether a new leader begins with a no-op entry, which commits the entries before it without
     /// waiting for a client (Raft §8).
     pub noop: bool,
-    /// Whether a node asks for pre-votes before it starts an election, and ignores candidates while
-    /// it has a leader (dissertation §9.6 and §4.2.3). Not in the paper.
+    /// Whether a node asks for pre-votes before it starts an election, and ignores candidates while it has a leader.
+    /// This extension is from the Raft dissertation (§9.6 and §4.2.3), not the original paper.
     pub pre_vote: bool,
     /// How reads are served.
-    pub reads: Reads,
+    pub reads: ReadMode,
     /// The maximum drift rate of any clock. Leases rely on this bound.
     pub clock_bound: Ppm,
     /// The node's role in the initial configuration, which all nodes know.
-    pub standing: Standing,
-    /// The flaw to enable, if any.
+    pub standing: InitialRole,
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 /// How reads are served (dissertation §6.4).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reads {
+pub enum ReadMode {
     /// Reads go through the log, like writes.
     Log,
     /// The leader replies after a majority has confirmed its leadership.
@@ -57,10 +57,11 @@ pub enum Reads {
     Lease,
 }
 
-/// Which existing entries a new leader sends without being asked (`nextIndex` in Raft, Figure 2).
+/// Which existing entries a newly elected leader includes in its first message to each follower. This sets the initial
+/// value of `nextIndex` (Raft, Figure 2).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Resend {
+pub enum ResendPolicy {
     /// Send no existing entries until a follower reports that it is missing some.
     Nothing,
     /// Send all entries after the commit index.
@@ -70,7 +71,7 @@ pub enum Resend {
 /// A node's role in the initial configuration (dissertation §4.2.1).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum InitialRole {
     /// A voting member.
     Voter,
     /// A member that receives entries, but has no vote.
@@ -89,14 +90,14 @@ impl Default for Config {
             },
             max_batch: const { NonZeroUsize::new(64).expect("64 is not zero") },
             pipeline: None,
-            disk: Disk::Wait,
+            disk: DiskWriteMode::Wait,
             snapshot_after: None,
-            resend: Resend::Nothing,
+            resend: ResendPolicy::Nothing,
             noop: true,
             pre_vote: false,
-            reads: Reads::Log,
+            reads: ReadMode::Log,
             clock_bound: Ppm(0),
-            standing: Standing::Voter,
+            standing: InitialRole::Voter,
             flaw: None,
         }
     }

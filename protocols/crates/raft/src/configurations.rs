@@ -10,27 +10,27 @@ use super::members::Members;
 
 /// The configurations of one log, in order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Configurations {
+pub struct MembershipHistory {
     /// The oldest known configuration, with the index at which it took effect.
     first: (Index, Rc<Members>),
     /// The later configurations, with their indexes.
     later: Vec<(Index, Rc<Members>)>,
 }
 
-impl Configurations {
+impl MembershipHistory {
     /// Starts with `members` as the initial configuration.
     pub(super) fn new(members: Members) -> Self {
         Self { first: (Index(0), Rc::new(members)), later: Vec::new() }
     }
 
-    /// The configuration in force, with its index.
+    /// Returns the current configuration and the index of the log entry that introduced it.
     #[must_use]
     pub fn latest(&self) -> (Index, &Rc<Members>) {
         let (index, members) = self.later.last().unwrap_or(&self.first);
         (*index, members)
     }
 
-    /// The configuration that was in force at an index.
+    /// Returns the configuration that was in effect at log position `index`.
     #[must_use]
     pub fn at(&self, index: Index) -> &Rc<Members> {
         &self.in_force(index).1
@@ -43,7 +43,7 @@ impl Configurations {
         std::iter::once(self.at(committed)).chain(later.map(|(_, members)| members)).map(Rc::as_ref)
     }
 
-    /// The number of configurations after an index.
+    /// Returns the number of configuration entries in the log after `index`.
     #[must_use]
     pub fn after(&self, index: Index) -> usize {
         self.later.iter().rev().take_while(|(at, _)| *at > index).count()
@@ -56,7 +56,8 @@ impl Configurations {
         }
     }
 
-    /// The configuration that was in force at an index, with its own index.
+    /// Returns the configuration that was in effect at log position `index`, and the index of the entry that introduced
+    /// it.
     pub(super) fn in_force(&self, index: Index) -> &(Index, Rc<Members>) {
         let known = self.later.iter().rev().find(|(at, _)| *at <= index);
         known.unwrap_or(&self.first)
@@ -88,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_truncated_configuration_puts_the_one_before_it_in_force() {
-        let mut known = Configurations::new(Members::clone(&members(1)));
+        let mut known = MembershipHistory::new(Members::clone(&members(1)));
         known.append(Index(3), members(2));
         known.append(Index(5), members(3));
         assert_eq!(known.latest(), (Index(5), &members(3)));

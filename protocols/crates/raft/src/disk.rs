@@ -12,7 +12,7 @@ use super::{Raft, Role};
 /// Whether a leader waits for its disk before it sends entries: `config: { disk: parallel }`.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Disk {
+pub enum DiskWriteMode {
     /// The leader sends entries only after syncing them to its own disk.
     #[default]
     Wait,
@@ -97,10 +97,11 @@ impl<M: Machine> Raft<M> {
 
     /// Makes a leader's new entry durable, or starts a sync that will.
     pub(super) fn save(&mut self, cx: &mut Context<Self>) {
-        if self.config.disk == Disk::Wait {
+        if self.config.disk == DiskWriteMode::Wait {
             return self.flush(cx);
         }
-        // Only entries are unsynced: term and vote have been durable since the election.
+        // No blocking flush is needed. The term and vote have been durable since the election, and the entries are
+        // synced asynchronously below.
         self.unflushed = false;
         let last = self.log.last().index;
         self.tail.first.get_or_insert(last);
@@ -109,7 +110,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Starts one sync for all entries that arrived during the last one.
+    /// Starts a single sync for the entries after `upto`, which were appended while the previous sync was in progress.
     fn sync_rest(&mut self, cx: &mut Context<Self>, upto: Index) {
         let last = self.log.last().index;
         if upto < last {
@@ -145,9 +146,9 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Rewrites the whole state after a failed sync. If that fails too, the node crashes (rule 3 of the engine's
-    /// contract). Retrying the sync would not help, because the data is already lost (Rebello et al. 2020, *Can
-    /// Applications Recover from fsync Failures?*).
+    /// Rewrites the whole state after a failed sync. If that fails too, the engine crashes the node. Retrying the sync
+    /// would not help, because the data is already lost (Rebello et al. 2020, *Can Applications Recover from fsync
+    /// Failures?*).
     fn write_state_again(&mut self, cx: &mut Context<Self>) {
         cx.reached("disk_lost_entries");
         self.write_all(cx);
@@ -159,7 +160,7 @@ impl<M: Machine> Raft<M> {
         for found in found {
             match found {
                 RecoveredEntry::Record(record) => self.restore_record(record),
-                // A torn write was never flushed, so no other node relies on it.
+                // A torn write can be ignored: it was never flushed, so no other node relies on it.
                 RecoveredEntry::Torn => {}
                 RecoveredEntry::Corrupt => self.disk_is_corrupt = true,
             }
@@ -206,7 +207,7 @@ mod tests {
 
     fn parallel() -> Raft<Kv> {
         let mut node = leader(1, &[]);
-        node.config.disk = Disk::Parallel;
+        node.config.disk = DiskWriteMode::Parallel;
         node
     }
 
@@ -247,8 +248,8 @@ mod tests {
         send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         assert_eq!(node.commit, Index(0), "one of three");
-        let told = reports(&mut node, DiskDone::Synced(Tag(1)));
-        assert_eq!(told, ["reached entry_committed", "=> c1#1 done"]);
+        let effects = reports(&mut node, DiskDone::Synced(Tag(1)));
+        assert_eq!(effects, ["reached entry_committed", "=> c1#1 done"]);
 
         let mut node = parallel();
         send_request(&mut node, 1);
@@ -270,8 +271,8 @@ mod tests {
             node.save(&mut cx());
             assert_eq!((node.tail.syncs, node.durable()), (1, Index(0)), "entry {number}");
         }
-        let told = reports(&mut node, DiskDone::Synced(Tag(1)));
-        assert_eq!(told, ["reached entries_synced_together", "sync 2"]);
+        let effects = reports(&mut node, DiskDone::Synced(Tag(1)));
+        assert_eq!(effects, ["reached entries_synced_together", "sync 2"]);
         assert_eq!(node.durable(), Index(1));
         assert!(reports(&mut node, DiskDone::Synced(Tag(2))).is_empty());
         assert_eq!(node.durable(), Index(3));
@@ -291,7 +292,8 @@ mod tests {
             cx.effects()[last..],
             ["write Vote(term 2, no vote)", "flush", "-> n1 Appended(term 2, match 1)"]
         );
-        // The term is known already: nothing to write, but the unsynced entry must become durable.
+        // This node already knows term 2, so it has nothing new to write. It must still flush its unsynced entry before
+        // acknowledging it.
         let mut node = in_term(2, Raft { role: Role::Follower, ..parallel() });
         node.log.append(client_entry(1, 1));
         node.save(&mut cx);
@@ -341,15 +343,15 @@ mod tests {
             node.on_start(&mut cx);
             formatted_effects(&cx)
         };
-        let rotten = vec![vote.clone(), RecoveredEntry::Corrupt];
-        assert_eq!(started(rotten.clone(), None), ["reached corrupt_disk", "halt"]);
+        let corrupt = vec![vote.clone(), RecoveredEntry::Corrupt];
+        assert_eq!(started(corrupt.clone(), None), ["reached corrupt_disk", "halt"]);
         let goes_on = ["reached restarted_with_vote", "timer Election in 150ms..300ms"];
         assert_eq!(
             started(vec![vote, RecoveredEntry::Torn], None),
             goes_on,
             "a torn write was never acknowledged"
         );
-        let flawed = started(rotten, Some(Flaw::IgnoresCorruption));
+        let flawed = started(corrupt, Some(Flaw::IgnoresCorruption));
         assert_eq!(flawed[1..], goes_on);
     }
 

@@ -1,4 +1,5 @@
-//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart,
+//! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::machine::Machine;
@@ -20,8 +21,9 @@ impl<M: Machine> Durable for Raft<M> {
     /// A leader need not wait for its own disk (dissertation §10.2.1), so entries must be durable only before they are
     /// acknowledged.
     fn may_overtake(effect: &Effect<Self>, record: &Record<M>) -> bool {
-        let vouches = matches!(effect, Effect::Send { message: Message::Appended { .. }, .. });
-        matches!(record, Record::Append { .. }) && !vouches
+        let is_acknowledgement =
+            matches!(effect, Effect::Send { message: Message::Appended { .. }, .. });
+        matches!(record, Record::Append { .. }) && !is_acknowledgement
     }
 
     fn considers_synced(&self, record: &Record<M>) -> bool {
@@ -54,7 +56,8 @@ impl<M: Machine> Quorums for Raft<M> {
                 Some(Tally::new((self.term, 0), votes.len()))
             }
             (Role::Leader(_), Message::Confirmed { .. }) => {
-                // Each member counts once, for the latest round that it has confirmed.
+                // Track each member separately. Only a reply to a round later than the last one that it confirmed may
+                // change its confirmed round.
                 Some(Tally::new((self.term, self.reads.confirmed_by(from) + 1), 0))
             }
             _ => None,

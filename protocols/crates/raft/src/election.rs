@@ -3,31 +3,31 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::log::{Action, Entry, EntryId, Term};
-use super::progress::Leadership;
+use super::log::{Entry, EntryId, EntryPayload, Term};
+use super::progress::LeaderState;
 use super::reads::ReadState;
 use super::rules::count_vote;
 use super::wire::{Message, Timer};
-use super::{Raft, Resend, Role};
+use super::{Raft, ResendPolicy, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Starts an election for the next term. `told` is true for a leadership transfer, and false after an election
-    /// timeout.
-    pub(super) fn start_election(&mut self, cx: &mut Context<Self>, told: bool) {
+    /// Starts an election for the next term. `is_transfer` is true if the leader requested the election, and false
+    /// after an election timeout.
+    pub(super) fn start_election(&mut self, cx: &mut Context<Self>, is_transfer: bool) {
         self.term = self.term.next();
         self.vote = Some(self.me);
         self.vote_unwritten = true;
         self.leader = None;
         self.role = Role::Candidate { votes: self.first_votes(cx) };
         if self.is_elected() {
-            // This node is the only voter.
+            // This node is the only voter, so its own vote wins the election.
             return self.become_leader(cx);
         }
         self.flush(cx);
         cx.set_timer(Timer::Election, self.config.election_timeout);
         self.send_to_members(
             cx,
-            Message::RequestVote { term: self.term, last: self.log.last(), told },
+            Message::RequestVote { term: self.term, last: self.log.last(), told: is_transfer },
         );
     }
 
@@ -59,7 +59,7 @@ impl<M: Machine> Raft<M> {
         cx.send(candidate, Message::Vote { term: self.term, granted });
     }
 
-    /// Counts a vote.
+    /// Handles the reply to a vote request, and becomes the leader once a majority has granted its vote.
     pub(super) fn on_vote(
         &mut self,
         cx: &mut Context<Self>,
@@ -92,10 +92,10 @@ impl<M: Machine> Raft<M> {
         tracing::info!(node = %self.me, term = %self.term, "elected");
         cx.reached("leader_elected");
         let before = match self.config.resend {
-            Resend::Nothing => self.log.last().index,
-            Resend::Uncommitted => self.commit,
+            ResendPolicy::Nothing => self.log.last().index,
+            ResendPolicy::Uncommitted => self.commit,
         };
-        self.role = Role::Leader(Leadership::new(&self.members, before));
+        self.role = Role::Leader(LeaderState::new(&self.members, before));
         self.reads = ReadState::default();
         self.leader = Some(self.me);
         // Discard any transfer left over from an earlier term as leader.
@@ -103,7 +103,7 @@ impl<M: Machine> Raft<M> {
         if self.config.noop {
             // Entries from earlier terms cannot be committed by counting replicas. Committing this no-op commits them
             // indirectly (§5.4.2, §8).
-            self.append(cx, Entry::new(self.term, Action::Noop));
+            self.append(cx, Entry::new(self.term, EntryPayload::Noop));
         }
         self.flush(cx);
         cx.cancel_timer(Timer::Election);

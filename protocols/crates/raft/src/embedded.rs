@@ -1,16 +1,18 @@
 //! Support for embedding Raft in another protocol.
 //!
-//! The host implements [`Host<Raft<M>>`](sim_protocol_parts::embed::Host), and appends commands with
-//! [`Raft::propose`](crate::Raft::propose). Its subject takes over the invariants, coverage points and flaws that apply to
-//! a group with fixed members and pre-votes: see [`with_raft_invariants!`](crate::with_raft_invariants),
-//! [`with_raft_points!`](crate::with_raft_points) and [`FLAWS`].
+//! The embedding protocol implements [`Host<Raft<M>>`](sim_protocol_parts::embed::Host), and appends commands with
+//! [`Raft::propose`](crate::Raft::propose). Its [`Subject`] implementation can reuse the invariants, coverage points
+//! and known bugs that apply to a Raft group with fixed membership and pre-votes: see
+//! [`with_raft_invariants!`](crate::with_raft_invariants), [`with_raft_points!`](crate::with_raft_points) and
+//! [`FLAWS`].
 
 use sim_protocol_parts::prelude::*;
 
 use crate::flaw::Flaw;
 use crate::subject::POINTS;
 
-/// The flaws of Raft that a host lists in [`Subject::MUTANTS`].
+/// The names of the known bugs that can be enabled in an embedded Raft. The embedding protocol lists them in
+/// [`Subject::MUTANTS`].
 pub const FLAWS: &[&str] = &[
     Flaw::VoteNotDurable.name(),
     Flaw::CommitsOldTerms.name(),
@@ -41,7 +43,8 @@ pub const FLAWS: &[&str] = &[
 pub const fn point(name: &str) -> Point {
     let mut rest = POINTS;
     while let [point, others @ ..] = rest {
-        // `==` is not available in a constant, and the names are in lower case.
+        // Strings cannot be compared with `==` in a `const fn`. A case-insensitive comparison is equivalent here,
+        // because all names are lowercase.
         if point.name.as_bytes().eq_ignore_ascii_case(name.as_bytes()) {
             return *point;
         }
@@ -79,7 +82,8 @@ macro_rules! with_raft_invariants {
             $(::sim_core::subject::Property::invariant::<
                 ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::$invariant, false>,
             >(),)*
-            // Only this invariant reads the messages of completed steps.
+            // Unlike the invariants above, this one inspects the messages of every step, so it keeps message copying
+            // enabled.
             ::sim_core::subject::Property::invariant::<
                 ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::NoStaleTermReplies>,
             >(),
@@ -88,6 +92,6 @@ macro_rules! with_raft_invariants {
     ($machine:ty; $($property:expr),* $(,)?) => {
         $crate::with_raft_invariants!(@ $machine; $($property),*;
             OneLeaderPerTerm, OneVotePerTerm, LeaderAppendOnly, LogMatching, LeaderCompleteness,
-            StateMachineSafety, CommitMonotone)
+            StateMachineSafety, CommitMonotonicity)
     };
 }

@@ -54,7 +54,8 @@ impl<M: Machine> Raft<M> {
             return false;
         }
         if let Role::Leader(_) = self.role {
-            // There are two leaders in one term. Stepping down would hide the violation.
+            // Another node claims to be leader in the same term, which is a safety violation. Ignore it, because
+            // stepping down could hide the violation from the checkers.
             return false;
         }
         self.note_leader_contact(cx, leader);
@@ -188,8 +189,9 @@ mod tests {
         assert_eq!(node.role(), "leader");
     }
 
-    /// The terms in the log of a flawed node after a message, and the last effect.
-    fn left_by(flaw: Flaw, terms: &[u64], message: Message<Kv>) -> (Vec<u64>, String) {
+    /// Delivers `message` to a node with `flaw` enabled. Returns the terms of the entries in its resulting log, and its
+    /// last effect.
+    fn log_after(flaw: Flaw, terms: &[u64], message: Message<Kv>) -> (Vec<u64>, String) {
         let mut node = flawed(flaw, in_term(3, node(terms)));
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), message);
@@ -199,19 +201,19 @@ mod tests {
 
     #[test]
     fn flawed_a_delayed_message_removes_entries() {
-        let (left, _) = left_by(Flaw::TruncateAlways, &[1, 3, 3], append(3, id(1, 1), &[3], 0));
+        let (left, _) = log_after(Flaw::TruncateAlways, &[1, 3, 3], append(3, id(1, 1), &[3], 0));
         assert_eq!(left, [1, 3]);
     }
 
     #[test]
     fn flawed_entries_that_conflict_with_the_leader_stay() {
-        let (left, _) = left_by(Flaw::NeverTruncate, &[1, 2], append(3, id(1, 1), &[3, 3], 0));
+        let (left, _) = log_after(Flaw::NeverTruncate, &[1, 2], append(3, id(1, 1), &[3, 3], 0));
         assert_eq!(left, [1, 2, 3]);
     }
 
     #[test]
     fn flawed_entries_are_appended_at_the_wrong_index() {
-        let (left, _) = left_by(Flaw::NoPreviousCheck, &[1, 2], append(3, id(3, 2), &[3], 0));
+        let (left, _) = log_after(Flaw::NoPreviousCheck, &[1, 2], append(3, id(3, 2), &[3], 0));
         assert_eq!(left, [1, 2, 3]);
     }
 
@@ -224,7 +226,8 @@ mod tests {
 
     #[test]
     fn flawed_entries_of_an_earlier_leader_are_acknowledged() {
-        let (_, told) = left_by(Flaw::ReplyWithLogLength, &[1, 2], append(3, id(1, 1), &[], 0));
-        assert_eq!(told, "-> n1 Appended(term 3, match 2)");
+        let (_, last_effect) =
+            log_after(Flaw::ReplyWithLogLength, &[1, 2], append(3, id(1, 1), &[], 0));
+        assert_eq!(last_effect, "-> n1 Appended(term 3, match 2)");
     }
 }

@@ -75,15 +75,15 @@ pub struct Entry<C>(Rc<EntryContent<C>>);
 pub struct EntryContent<C> {
     /// The term in which the entry was created.
     pub term: Term,
-    /// What the entry does.
-    pub action: Action<C>,
+    /// The entry's payload: a command, a membership change or a no-op.
+    pub action: EntryPayload<C>,
     /// A hash of `term` and `action`.
     digest: u64,
 }
 
 /// The payload of a log entry.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Action<C> {
+pub enum EntryPayload<C> {
     /// No operation: a new leader's first entry, which commits those before it (Raft §8).
     #[debug("no-op")]
     Noop,
@@ -96,22 +96,22 @@ pub enum Action<C> {
         /// The client's request ID. Its number is 0 if the command was [proposed](crate::Raft::propose) without a
         /// client.
         id: RequestId,
-        /// The command.
+        /// The command to apply once the entry is committed.
         command: C,
     },
 }
 
 /// The ID of commands that no client sent. Clients number their requests from 1, so it cannot collide. A separate
-/// variant would break downstream code that matches on [`Action`].
+/// variant would break downstream code that matches on [`EntryPayload`].
 pub(super) const NO_REQUEST: RequestId = RequestId { client: ClientId(0), number: 0 };
 
 /// The entries of a message, shared by all receivers.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Batch<C>(Entries<C>);
+pub struct Batch<C>(BatchStorage<C>);
 
-/// Most messages have one entry or none, and need no allocation.
+/// The storage for a [`Batch`]. Most batches have at most one entry, which is stored inline to avoid an allocation.
 #[derive(Clone, PartialEq, Eq)]
-enum Entries<C> {
+enum BatchStorage<C> {
     AtMostOne(Option<Entry<C>>),
     Several(Rc<[Entry<C>]>),
 }
@@ -123,14 +123,14 @@ pub struct Log<C> {
     base: EntryId,
     /// The digest of the log up to `base`.
     base_digest: u64,
-    slots: Vec<Slot<C>>,
+    slots: Vec<LogSlot<C>>,
     /// The last entry's ID. It is read on nearly every step, so it is cached along with the digest of the whole log.
     last: EntryId,
     digest: u64,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Slot<C> {
+struct LogSlot<C> {
     entry: Entry<C>,
     /// A hash of the log up to this entry, which checkers use to compare logs. The protocol itself compares only terms
     /// and indexes, as in the paper.
@@ -174,7 +174,7 @@ impl Index {
 impl<C: Hash> Entry<C> {
     /// Creates an entry in the given term.
     #[must_use]
-    pub fn new(term: Term, action: Action<C>) -> Self {
+    pub fn new(term: Term, action: EntryPayload<C>) -> Self {
         let digest = content(&(term, &action));
         Self(Rc::new(EntryContent { term, action, digest }))
     }
@@ -200,8 +200,10 @@ impl<C> EntryContent<C> {
     #[must_use]
     pub const fn request(&self) -> Option<RequestId> {
         match self.action {
-            Action::Noop | Action::Members(_) | Action::Command { id: NO_REQUEST, .. } => None,
-            Action::Command { id, .. } => Some(id),
+            EntryPayload::Noop
+            | EntryPayload::Members(_)
+            | EntryPayload::Command { id: NO_REQUEST, .. } => None,
+            EntryPayload::Command { id, .. } => Some(id),
         }
     }
 
@@ -213,7 +215,7 @@ impl<C> EntryContent<C> {
         machine: &mut M,
         sessions: &mut Sessions<M::Output>,
     ) -> Option<(RequestId, M::Output)> {
-        let Action::Command { id, command } = &self.action else { return None };
+        let EntryPayload::Command { id, command } = &self.action else { return None };
         if *id == NO_REQUEST {
             machine.apply(command);
             return None;
@@ -324,7 +326,7 @@ impl<C: Clone + Hash> Log<C> {
     pub fn append(&mut self, entry: Entry<C>) -> Index {
         self.last = EntryId { term: entry.term, index: self.last.index.next() };
         self.digest = content(&(self.digest, &entry));
-        self.slots.push(Slot { entry, digest: self.digest });
+        self.slots.push(LogSlot { entry, digest: self.digest });
         self.last.index
     }
 
@@ -334,10 +336,10 @@ impl<C: Clone + Hash> Log<C> {
         let Some(rest) = self.row(from).and_then(|row| self.slots.get(row..)) else {
             return Batch::EMPTY;
         };
-        let entry = |slot: &Slot<C>| slot.entry.clone();
+        let entry = |slot: &LogSlot<C>| slot.entry.clone();
         Batch(match &rest[..rest.len().min(most)] {
-            few @ ([] | [_]) => Entries::AtMostOne(few.first().map(entry)),
-            several => Entries::Several(several.iter().map(entry).collect()),
+            few @ ([] | [_]) => BatchStorage::AtMostOne(few.first().map(entry)),
+            several => BatchStorage::Several(several.iter().map(entry).collect()),
         })
     }
 }
@@ -360,7 +362,7 @@ impl<C> Default for Log<C> {
 
 impl<C> Batch<C> {
     /// The empty batch.
-    pub const EMPTY: Self = Self(Entries::AtMostOne(None));
+    pub const EMPTY: Self = Self(BatchStorage::AtMostOne(None));
 }
 
 impl<C> Deref for Batch<C> {
@@ -368,8 +370,8 @@ impl<C> Deref for Batch<C> {
 
     fn deref(&self) -> &[Entry<C>] {
         match &self.0 {
-            Entries::AtMostOne(entry) => entry.as_slice(),
-            Entries::Several(entries) => entries,
+            BatchStorage::AtMostOne(entry) => entry.as_slice(),
+            BatchStorage::Several(entries) => entries,
         }
     }
 }
@@ -385,8 +387,8 @@ impl<C> FromIterator<Entry<C>> for Batch<C> {
     fn from_iter<I: IntoIterator<Item = Entry<C>>>(entries: I) -> Self {
         let mut entries: Vec<_> = entries.into_iter().collect();
         Self(match entries.len() {
-            0 | 1 => Entries::AtMostOne(entries.pop()),
-            _ => Entries::Several(entries.into()),
+            0 | 1 => BatchStorage::AtMostOne(entries.pop()),
+            _ => BatchStorage::Several(entries.into()),
         })
     }
 }
@@ -418,7 +420,7 @@ mod tests {
     fn log(terms: &[u64]) -> Log<u64> {
         let mut log = Log::new();
         for &term in terms {
-            log.append(Entry::new(Term(term), Action::Noop));
+            log.append(Entry::new(Term(term), EntryPayload::Noop));
         }
         log
     }
@@ -483,7 +485,7 @@ mod tests {
         assert_eq!(rest.last(), id(3, 4));
         rest.discard(Index(4));
         assert_eq!((rest.last(), Some(rest.digest())), (id(3, 4), whole.digest_at(Index(4))));
-        rest.append(Entry::new(Term(4), Action::Noop));
+        rest.append(Entry::new(Term(4), EntryPayload::Noop));
         assert_eq!((rest.last(), rest.digest()), (id(4, 5), whole.digest()));
     }
 

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::config::{Config, Standing};
+use super::config::{Config, InitialRole};
 
 /// A membership configuration. Electing a leader or committing an entry requires a majority of its voters.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -29,7 +29,7 @@ impl Members {
             let nodes = (0..cluster.size()).map(NodeId);
             nodes.filter(|&node| cluster.config(node).standing == standing).collect()
         };
-        Self { learners: with(Standing::Learner), ..Self::new(with(Standing::Voter)) }
+        Self { learners: with(InitialRole::Learner), ..Self::new(with(InitialRole::Voter)) }
     }
 
     /// Returns a copy in which `node` is a learner.
@@ -76,7 +76,7 @@ impl Members {
         Self { outgoing: NodeSet::new(), ..self.clone() }
     }
 
-    /// The number of nodes that have a vote in only one of two configurations.
+    /// Returns how many voters would have to be added or removed to turn this configuration into `other`.
     #[must_use]
     pub fn votes_changed(&self, other: &Self) -> usize {
         self.voters.len() + other.voters.len() - 2 * self.voters.overlap(&other.voters)
@@ -129,7 +129,8 @@ impl Members {
                     count += 1;
                     least = Some(least.map_or(mark, |least| mark.min(least)));
                 }
-                // If a majority is above `last`, it has reached at least the smallest value above `last`.
+                // `count` voters have a value of at least `least`. If they are a majority, `least` has been reached,
+                // and if they are more than a bare majority, a higher value may have been too.
                 match least {
                     Some(mark) if count > enough => (reached, last) = (least, mark),
                     Some(_) if count == enough => return least,
@@ -209,7 +210,8 @@ mod tests {
     #[test]
     fn the_first_members_follow_from_the_config() {
         let with = |standing| Config { standing, ..Config::default() };
-        let standings = [Standing::Voter, Standing::Learner, Standing::Outsider, Standing::Voter];
+        let standings =
+            [InitialRole::Voter, InitialRole::Learner, InitialRole::Outsider, InitialRole::Voter];
         let members = Members::initial(&Cluster::new(standings.map(with).into()));
         assert_eq!(format!("{members:?}"), "{n0, n3}, learning {n1}");
     }

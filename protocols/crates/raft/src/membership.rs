@@ -19,7 +19,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::{AdminCommand, Reply};
 
-use super::log::{Action, Entry, Index};
+use super::log::{Entry, EntryPayload, Index};
 use super::members::Members;
 use super::reads::ReadState;
 use super::wire::Timer;
@@ -34,7 +34,8 @@ pub(super) struct MembershipChange {
     catching_up: Option<CatchUpRound>,
 }
 
-/// One round of catching up. It ends when the learners have every entry that existed when it began (§4.2.1).
+/// One round of replication to new members that are catching up. It ends when they have every entry that existed when
+/// it began (Raft dissertation §4.2.1).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct CatchUpRound {
     number: u32,
@@ -56,7 +57,7 @@ fn target(order: &AdminCommand, now: &Members) -> Option<Members> {
     })
 }
 
-/// The leader's side.
+/// Driving a membership change on the leader.
 impl<M: Machine> Raft<M> {
     /// Starts a membership change. While one is in progress, only retries of that same change are accepted.
     pub(super) fn change_members(
@@ -129,15 +130,15 @@ impl<M: Machine> Raft<M> {
 
     /// Appends a configuration to the log, which puts it in force.
     fn append_members(&mut self, cx: &mut Context<Self>, members: Members) {
-        let action = Action::Members(Rc::new(members));
+        let action = EntryPayload::Members(Rc::new(members));
         self.append(cx, Entry::new(self.term, action));
         self.flush(cx);
         self.replicate(cx);
         self.advance_commit(cx);
     }
 
-    /// Whether the new voters have the whole log, or received all entries of a round in less than
-    /// an election timeout (§4.2.1).
+    /// Returns whether the future voters in `new` have caught up. They must either have the whole log, or have
+    /// completed the latest round of replication within an election timeout (Raft dissertation §4.2.1).
     fn has_caught_up(&mut self, cx: &mut Context<Self>, new: &NodeSet) -> bool {
         let (now, last) = (cx.now(), self.log.last().index);
         let Role::Leader(leadership) = &self.role else { return false };
@@ -155,7 +156,7 @@ impl<M: Machine> Raft<M> {
         } else if round.number > MAX_CATCH_UP_ROUNDS
             || took.as_nanos() / u64::from(MAX_CATCH_UP_ROUNDS) >= timeout.longest().as_nanos()
         {
-            // The administrator gets no reply, and may retry. The node remains a learner.
+            // Abandon the change, leaving the slow node as a learner. The administrator gets no reply, and may retry.
             cx.reached("catch_up_abandoned");
             self.change = None;
         }
@@ -169,7 +170,7 @@ impl<M: Machine> Raft<M> {
             return;
         }
         cx.reached("removed_leader_resigned");
-        // Sends the new commit index to the others.
+        // Tell the other members the new commit index before stepping down.
         self.replicate(cx);
         self.stop_leading(cx);
     }
@@ -189,8 +190,8 @@ impl<M: Machine> Raft<M> {
 /// Configuration tracking, which applies to every role.
 impl<M: Machine> Raft<M> {
     /// Puts a configuration in force when its entry is appended.
-    pub(super) fn note_appended(&mut self, index: Index, action: &Action<M::Command>) {
-        let Action::Members(members) = action else { return };
+    pub(super) fn note_appended(&mut self, index: Index, action: &EntryPayload<M::Command>) {
+        let EntryPayload::Members(members) = action else { return };
         self.configurations.append(index, Rc::clone(members));
         self.apply_latest_configuration();
     }
@@ -210,7 +211,7 @@ impl<M: Machine> Raft<M> {
         let last = self.log.last().index;
         if let Role::Leader(leadership) = &mut self.role {
             leadership.admit(&self.members, last);
-            // Every new member begins as a learner.
+            // Reset the progress of new members. Checking the learners is enough, because every member joins as one.
             let is_new =
                 |node: &NodeId| !before.has_voter(*node) && !before.learners().contains(*node);
             for node in self.members.learners().iter().filter(is_new) {
@@ -252,7 +253,7 @@ mod tests {
         committed(1, leader(1, &[1]))
     }
 
-    fn orders(node: &mut Raft<Kv>, order: AdminCommand) -> Vec<String> {
+    fn send_admin_command(node: &mut Raft<Kv>, order: AdminCommand) -> Vec<String> {
         effects_of(|cx| node.on_request(cx, request(1), Request::Order(order)))
     }
 
@@ -282,9 +283,12 @@ mod tests {
     fn a_new_voter_is_a_learner_until_it_has_caught_up() {
         let mut node = settled();
         let learning = ["write Append(1/2 members {n0, n1, n2}, learning {n3})"];
-        assert_eq!(orders(&mut node, AdminCommand::Add(NodeId(3))), learning);
-        assert!(orders(&mut node, AdminCommand::Add(NodeId(3))).is_empty(), "a retry");
-        assert_eq!(orders(&mut node, AdminCommand::Add(NodeId(4))), ["=> c1#1 ask another"]);
+        assert_eq!(send_admin_command(&mut node, AdminCommand::Add(NodeId(3))), learning);
+        assert!(send_admin_command(&mut node, AdminCommand::Add(NodeId(3))).is_empty(), "a retry");
+        assert_eq!(
+            send_admin_command(&mut node, AdminCommand::Add(NodeId(4))),
+            ["=> c1#1 ask another"]
+        );
         assert_eq!(
             appended(&mut node, 1, 2),
             ["reached entry_committed"],
@@ -304,7 +308,7 @@ mod tests {
     #[test]
     fn several_voters_change_through_a_joint_configuration() {
         let mut node = settled();
-        orders(&mut node, AdminCommand::Members(set(&[0, 3, 4])));
+        send_admin_command(&mut node, AdminCommand::Members(set(&[0, 3, 4])));
         appended(&mut node, 1, 2);
         appended(&mut node, 3, 2);
         let entered = [
@@ -330,7 +334,7 @@ mod tests {
     fn a_new_leader_leaves_the_joint_configuration_that_it_finds() {
         let mut node = in_term(1, node(&[1]));
         let both = Members::clone(&node.members).joint_with(Members::new(set(&[0, 3, 4])));
-        node.append(&mut cx(), Entry::new(Term(1), Action::Members(Rc::new(both))));
+        node.append(&mut cx(), Entry::new(Term(1), EntryPayload::Members(Rc::new(both))));
         node.on_timer(&mut cx(), Timer::Election);
         for voter in [1, 3] {
             assert!(!node.is_leader());
@@ -351,26 +355,26 @@ mod tests {
         let removed = "write Append(2/3 members {n0, n1})";
         let mut node = new();
         assert_eq!(
-            orders(&mut node, AdminCommand::Remove(NodeId(2))),
+            send_admin_command(&mut node, AdminCommand::Remove(NodeId(2))),
             ["reached change_held_back"]
         );
         assert_eq!(appended(&mut node, 1, 2), ["reached entry_committed", removed]);
         let mut node = flawed(Flaw::SingleServerWithoutOwnTermCommit, new());
-        assert_eq!(orders(&mut node, AdminCommand::Remove(NodeId(2))), [removed]);
+        assert_eq!(send_admin_command(&mut node, AdminCommand::Remove(NodeId(2))), [removed]);
     }
 
     #[test]
     fn flawed_several_voters_change_at_once() {
         let mut node = flawed(Flaw::NoJointConsensus, settled());
         let changed = ["write Append(1/2 members {n0})"];
-        assert_eq!(orders(&mut node, AdminCommand::Members(set(&[0])))[..1], changed);
+        assert_eq!(send_admin_command(&mut node, AdminCommand::Members(set(&[0])))[..1], changed);
     }
 
     #[test]
     fn a_leader_that_was_removed_leads_until_that_is_committed() {
         let mut node = settled();
         assert_eq!(
-            orders(&mut node, AdminCommand::Remove(NodeId(0))),
+            send_admin_command(&mut node, AdminCommand::Remove(NodeId(0))),
             ["write Append(1/2 members {n1, n2})"]
         );
         assert!(appended(&mut node, 1, 2).is_empty(), "it does not count itself");
@@ -395,13 +399,16 @@ mod tests {
     #[test]
     fn there_is_always_a_voter() {
         let mut node = settled();
-        assert_eq!(orders(&mut node, AdminCommand::Members(set(&[]))), ["=> c1#1 ask another"]);
+        assert_eq!(
+            send_admin_command(&mut node, AdminCommand::Members(set(&[]))),
+            ["=> c1#1 ask another"]
+        );
     }
 
     #[test]
     fn a_learner_that_does_not_reply_is_given_up() {
         let mut node = settled();
-        orders(&mut node, AdminCommand::Add(NodeId(3)));
+        send_admin_command(&mut node, AdminCommand::Add(NodeId(3)));
         appended(&mut node, 1, 2);
         let (mut cx, late) = (cx(), Time::from_nanos(3_000_000_000));
         cx.set_clocks(late, late);
@@ -413,7 +420,7 @@ mod tests {
     #[test]
     fn the_last_configuration_in_the_log_is_in_force_until_it_is_truncated() {
         let mut node = settled();
-        orders(&mut node, AdminCommand::Remove(NodeId(2)));
+        send_admin_command(&mut node, AdminCommand::Remove(NodeId(2)));
         assert_eq!(format!("{:?}", node.members()), "{n0, n1}");
         node.role = Role::Follower;
         assert!(node.note_truncated(Index(2)));
@@ -423,7 +430,7 @@ mod tests {
     #[test]
     fn a_removed_voter_may_start_elections_until_its_removal_is_committed() {
         let mut node = settled();
-        orders(&mut node, AdminCommand::Remove(NodeId(0)));
+        send_admin_command(&mut node, AdminCommand::Remove(NodeId(0)));
         node.role = Role::Follower;
         assert!(node.may_campaign(&mut cx()));
         node.commit = Index(2);

@@ -7,7 +7,7 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::config::Reads;
+use super::config::ReadMode;
 use super::log::{EntryId, Term};
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
@@ -57,7 +57,7 @@ impl<M: Machine> Raft<M> {
         cx.send(candidate, Message::PreVoted { term: self.term, granted });
     }
 
-    /// Counts a pre-vote.
+    /// Handles the reply to a pre-vote request, and starts a real election once a majority has granted one.
     pub(super) fn on_pre_voted(
         &mut self,
         cx: &mut Context<Self>,
@@ -116,17 +116,18 @@ impl<M: Machine> Raft<M> {
         if self.sticks_to_leader() {
             self.last_leader_contact = Some(cx.now());
         }
-        // A follower that has granted a lease must keep it, so it may not become a candidate early.
+        // Fault injection occasionally shortens the timeout to provoke elections. This is disabled with pre-votes or
+        // leases, because a follower that has granted a lease must not start an election early.
         let impatient = !self.sticks_to_leader() && cx.buggify("impatient");
-        let patience =
+        let timeout =
             if impatient { self.config.heartbeat.into() } else { self.config.election_timeout };
-        cx.set_timer(Timer::Election, patience);
+        cx.set_timer(Timer::Election, timeout);
     }
 
     /// Returns whether this node ignores candidates while it has a leader. Leases require this, because they rely on a
     /// majority not electing another leader before they expire (§6.4.1).
     pub(super) fn sticks_to_leader(&self) -> bool {
-        self.config.pre_vote || self.config.reads == Reads::Lease
+        self.config.pre_vote || self.config.reads == ReadMode::Lease
     }
 }
 

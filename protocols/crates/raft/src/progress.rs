@@ -15,16 +15,16 @@ use super::members::Members;
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Leadership {
+pub(super) struct LeaderState {
     /// The progress of each member, this node included, indexed by node.
-    pub(super) nodes: Vec<Progress>,
+    pub(super) nodes: Vec<FollowerProgress>,
     /// The requests awaiting a reply.
     pub(super) awaited: AwaitedRequests,
 }
 
 /// The replication state of one follower.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Progress {
+pub(super) struct FollowerProgress {
     /// The next entry to send.
     pub(super) next: Index,
     /// The last entry known to be on the follower's disk.
@@ -40,7 +40,7 @@ enum ReplicationMode {
     /// Send one message at a time until one is accepted.
     Probing {
         /// Whether a probe is in flight.
-        asked: bool,
+        probe_in_flight: bool,
     },
     /// Send each entry once, with several messages in flight.
     Streaming,
@@ -48,12 +48,12 @@ enum ReplicationMode {
     Installing,
 }
 
-impl Leadership {
+impl LeaderState {
     /// Creates a new leader's state, which optimistically assumes that every log matches its own up to `last`. All
     /// match indexes start at zero.
     pub(super) fn new(members: &Members, last: Index) -> Self {
         Self {
-            nodes: vec![Progress::new(last); members.rows()],
+            nodes: vec![FollowerProgress::new(last); members.rows()],
             awaited: AwaitedRequests::default(),
         }
     }
@@ -61,14 +61,15 @@ impl Leadership {
     /// Starts tracking any new members.
     pub(super) fn admit(&mut self, members: &Members, last: Index) {
         if self.nodes.len() < members.rows() {
-            self.nodes.resize(members.rows(), Progress::new(last));
+            self.nodes.resize(members.rows(), FollowerProgress::new(last));
         }
     }
 
-    /// Forgets what a node had acknowledged before it was removed. It may return with an empty disk.
+    /// Resets the progress of a node that rejoins after being removed, because it may have come back with an empty
+    /// disk.
     pub(super) fn readmit(&mut self, node: NodeId, last: Index) {
         if self.matched(node) > Index(0) {
-            self.nodes[node.index()] = Progress::new(last);
+            self.nodes[node.index()] = FollowerProgress::new(last);
         }
     }
 
@@ -78,12 +79,12 @@ impl Leadership {
     }
 }
 
-impl Progress {
+impl FollowerProgress {
     const fn new(last: Index) -> Self {
         Self {
             next: last.next(),
             matched: Index(0),
-            mode: ReplicationMode::Probing { asked: false },
+            mode: ReplicationMode::Probing { probe_in_flight: false },
             in_flight: VecDeque::new(),
         }
     }
@@ -93,7 +94,7 @@ impl Progress {
         match (self.mode, pipeline) {
             (ReplicationMode::Installing, _) => false,
             (_, None) => true,
-            (ReplicationMode::Probing { asked }, _) => !asked,
+            (ReplicationMode::Probing { probe_in_flight }, _) => !probe_in_flight,
             (ReplicationMode::Streaming, Some(window)) => self.in_flight.len() < window.get(),
         }
     }
@@ -106,7 +107,7 @@ impl Progress {
     /// Records that the entries `next..=upto` were sent. The range is empty for a heartbeat.
     pub(super) fn sent(&mut self, upto: Index) {
         match &mut self.mode {
-            ReplicationMode::Probing { asked } => *asked = true,
+            ReplicationMode::Probing { probe_in_flight } => *probe_in_flight = true,
             ReplicationMode::Streaming if upto >= self.next => {
                 self.in_flight.push_back(upto);
                 self.next = upto.next();
@@ -131,13 +132,15 @@ impl Progress {
             self.in_flight.pop_front();
         }
         match self.mode {
-            // This acknowledges older entries, not the snapshot.
+            // Keep waiting: this acknowledgement is for older entries, not for the snapshot.
             ReplicationMode::Installing if matched < base => {}
             ReplicationMode::Probing { .. } if matched.next() < self.next => {}
             ReplicationMode::Installing | ReplicationMode::Probing { .. } if pipelined => {
                 self.mode = ReplicationMode::Streaming
             }
-            ReplicationMode::Installing => self.mode = ReplicationMode::Probing { asked: false },
+            ReplicationMode::Installing => {
+                self.mode = ReplicationMode::Probing { probe_in_flight: false }
+            }
             ReplicationMode::Probing { .. } | ReplicationMode::Streaming => {}
         }
     }
@@ -145,7 +148,7 @@ impl Progress {
     /// Moves `next` back after a rejection, and resumes probing for the point where the logs agree.
     pub(super) fn rewind_to(&mut self, next: Index) {
         self.next = next;
-        self.mode = ReplicationMode::Probing { asked: false };
+        self.mode = ReplicationMode::Probing { probe_in_flight: false };
         self.in_flight.clear();
     }
 }
@@ -190,7 +193,7 @@ mod tests {
         sent(&mut cx)
     }
 
-    fn beats(node: &mut Raft<Kv>) -> Vec<String> {
+    fn fire_heartbeat(node: &mut Raft<Kv>) -> Vec<String> {
         let mut cx = cx();
         node.on_timer(&mut cx, Timer::Heartbeat);
         sent(&mut cx)
@@ -201,7 +204,7 @@ mod tests {
         let mut node = pipelined(&[1]);
         assert_eq!(send_request(&mut node, 1..=2), ["(prev 1/1, 1 entry, commit 0)"]);
         assert_eq!(
-            beats(&mut node),
+            fire_heartbeat(&mut node),
             ["(prev 1/1, 2 entries, commit 0)"],
             "resent, with the new entry"
         );
@@ -215,7 +218,7 @@ mod tests {
         let two = ["(prev 1/2, 1 entry, commit 2)", "(prev 1/3, 1 entry, commit 2)"];
         assert_eq!(send_request(&mut node, 2..=5), two, "the third waits");
         assert_eq!(
-            beats(&mut node),
+            fire_heartbeat(&mut node),
             ["(prev 1/4, 0 entries, commit 2)"],
             "after all entries in flight"
         );
@@ -249,7 +252,7 @@ mod tests {
         send_request(&mut node, 1..=1);
         answers(&mut node, 2);
         send_request(&mut node, 2..=2);
-        assert_eq!(beats(&mut node), ["(prev 1/3, 0 entries, commit 2)"]);
+        assert_eq!(fire_heartbeat(&mut node), ["(prev 1/3, 0 entries, commit 2)"]);
         let mut follower = Raft { role: super::super::Role::Follower, ..leader(1, &[]) };
         follower.log = node.log.clone();
         follower.log.truncate(Index(3));

@@ -4,7 +4,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, EntryId, Index, Term};
-use super::progress::{Leadership, Progress};
+use super::progress::{FollowerProgress, LeaderState};
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
@@ -35,14 +35,16 @@ impl<M: Machine> Raft<M> {
 
     /// Sends a single multicast if all followers need the same entries. Returns `false` if they need separate messages.
     fn send_to_all(&mut self, cx: &mut Context<Self>) -> bool {
-        let Role::Leader(Leadership { nodes, .. }) = &self.role else { return true };
+        let Role::Leader(LeaderState { nodes, .. }) = &self.role else { return true };
         let others = self.members.others(self.me);
         let mut followers = others.iter().map(|other| &nodes[other.index()]);
         let Some(first) = followers.next() else { return true };
         let (next, window) = (first.next, self.config.pipeline);
-        let alike = first.is_open(window)
+        let need_same_entries = first.is_open(window)
             && followers.all(|other| other.next == next && other.is_open(window));
-        let Some(previous) = self.log.id(next.previous()).filter(|_| alike) else { return false };
+        let Some(previous) = self.log.id(next.previous()).filter(|_| need_same_entries) else {
+            return false;
+        };
         let entries = self.batches.get(&self.log, next, self.config.max_batch.get());
         let upto = previous.index.plus(entries.len());
         self.send_to_members(cx, self.append_entries(previous, entries));
@@ -85,7 +87,7 @@ impl<M: Machine> Raft<M> {
 
     /// Sends a follower up to `most` entries, or the snapshot if the entries it needs have been discarded.
     fn send_next(&mut self, cx: &mut Context<Self>, follower: NodeId, most: usize) {
-        let Some(Progress { next, .. }) = self.progress(follower) else { return };
+        let Some(FollowerProgress { next, .. }) = self.progress(follower) else { return };
         let next = *next;
         let Some(previous) = self.log.id(next.previous()) else {
             cx.reached("snapshot_sent");
@@ -114,12 +116,12 @@ impl<M: Machine> Raft<M> {
         Message::AppendEntries { term: self.term, previous, entries, commit: self.commit }
     }
 
-    fn progress(&self, follower: NodeId) -> Option<&Progress> {
+    fn progress(&self, follower: NodeId) -> Option<&FollowerProgress> {
         let Role::Leader(leadership) = &self.role else { return None };
         leadership.nodes.get(follower.index())
     }
 
-    fn progress_mut(&mut self, follower: NodeId) -> Option<&mut Progress> {
+    fn progress_mut(&mut self, follower: NodeId) -> Option<&mut FollowerProgress> {
         let Role::Leader(leadership) = &mut self.role else { return None };
         leadership.nodes.get_mut(follower.index())
     }
@@ -342,16 +344,16 @@ mod tests {
             node.on_timer(&mut cx, Timer::Heartbeat);
             cx.take_effects()
         };
-        let same = ["-> * AppendEntries(term 2, prev 2/2, 0 entries, commit 1)", BEAT];
+        let same = ["-> * AppendEntries(term 2, prev 2/2, 0 entries, commit 1)", HEARTBEAT_TIMER];
         assert_eq!(send_heartbeat(&mut node), same);
         node.on_message(&mut cx(), NodeId(2), rejected(2, id(0, 2)));
         let different = [
             "-> n1 AppendEntries(term 2, prev 2/2, 0 entries, commit 1)",
             "-> n2 AppendEntries(term 2, prev 1/1, 1 entry, commit 1)",
-            BEAT,
+            HEARTBEAT_TIMER,
         ];
         assert_eq!(send_heartbeat(&mut node), different);
     }
 
-    const BEAT: &str = "timer Heartbeat in 50ms";
+    const HEARTBEAT_TIMER: &str = "timer Heartbeat in 50ms";
 }

@@ -8,7 +8,7 @@ use sim_protocol_parts::request::Reply;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
-use super::log::{Action, Entry, EntryId, Index, Term};
+use super::log::{Entry, EntryId, EntryPayload, Index, Term};
 use super::members::Members;
 use super::wire::{Message, Record};
 use super::{Raft, Role};
@@ -37,7 +37,7 @@ impl<M: Machine> Raft<M> {
         let is_up_to_date = last >= own;
         match self.flaw {
             Some(Flaw::NoUpToDateCheck) => true,
-            // A longer log that ends in an earlier term may lack entries committed in a later term.
+            // Bug: a longer log that ends in an earlier term may lack entries committed in a later term.
             Some(Flaw::UpToDateByLengthOnly) => last.index >= own.index,
             _ => is_up_to_date,
         }
@@ -58,7 +58,7 @@ impl<M: Machine> Raft<M> {
     /// and has the committed entries.
     pub(super) fn majority(&self, voters: usize) -> usize {
         let majority = voters / 2 + 1;
-        // Two halves may have no node in common.
+        // The buggy variant accepts exactly half of the voters, so two quorums may have no node in common.
         if !self.has_flaw(Flaw::HalfQuorumOfEven) { majority } else { voters.div_ceil(2) }
     }
 
@@ -85,7 +85,7 @@ impl<M: Machine> Raft<M> {
         self.members.others(self.me).iter().all(|follower| leadership.matched(follower) == last)
     }
 
-    /// Sends a message to every other member. With `LabAsWritten`, nothing is sent.
+    /// Sends a message to every other member, unless the `LabAsWritten` bug suppresses it.
     #[track_caller]
     pub(super) fn send_to_members(&self, cx: &mut Context<Self>, message: Message<M>) {
         if !self.has_flaw(Flaw::LabAsWritten) {
@@ -190,7 +190,7 @@ impl<M: Machine> Raft<M> {
     /// Appends a client's command without replying. Until the entry is committed, a single crash could lose it.
     #[track_caller]
     pub(super) fn accept(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
-        let entry = Entry::new(self.term, Action::Command { id, command: command.clone() });
+        let entry = Entry::new(self.term, EntryPayload::Command { id, command: command.clone() });
         if !self.has_flaw(Flaw::AcknowledgedBeforeCommitted) {
             return self.append(cx, entry);
         }
@@ -198,9 +198,9 @@ impl<M: Machine> Raft<M> {
         self.append(cx, entry);
     }
 
-    /// A node refuses to start with a corrupt record, which may have been a vote or a copy needed for a committed
-    /// entry's majority. Other nodes cannot repair it, because a candidate unknown to them may be about to count the
-    /// lost vote. The node must get a new disk and rejoin as a new member (cf. Alagappan et al. 2018, *Protocol-Aware
+    /// A node refuses to start if a record on its disk is corrupt, because the record may have held a vote or an entry
+    /// that counted towards a commit. Other nodes cannot restore a lost vote, since they may not know which candidate
+    /// received it. The node must get a new disk and rejoin as a new member (cf. Alagappan et al. 2018, *Protocol-Aware
     /// Recovery for Consensus-Based Storage*, which stores the term and vote twice).
     pub(super) fn may_start(&self) -> bool {
         !self.disk_is_corrupt || self.has_flaw(Flaw::IgnoresCorruption)
@@ -268,8 +268,8 @@ impl<M: Machine> Raft<M> {
         self.has_committed_in_term() || self.has_flaw(Flaw::SingleServerWithoutOwnTermCommit)
     }
 
-    /// Any configuration after the last known commit may have been committed by now, so a node that is a voter in one
-    /// of them may still be needed (dissertation §4.2.2).
+    /// A node may start an election if it is a voter in any configuration after its commit index. That configuration
+    /// may have been committed without its knowledge, so the cluster may still need it (Raft dissertation §4.2.2).
     pub(super) fn may_be_needed(&self, has_vote_between: bool) -> bool {
         has_vote_between && !self.has_flaw(Flaw::IgnoresMembersBetween)
     }

@@ -5,7 +5,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 
-use super::log::{Action, Entry, Index, NO_REQUEST};
+use super::log::{Entry, EntryPayload, Index, NO_REQUEST};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
@@ -18,7 +18,7 @@ impl<M: Machine> Raft<M> {
         if !self.is_leader() || self.is_handing_over() {
             return None;
         }
-        self.append(cx, Entry::new(self.term, Action::Command { id: NO_REQUEST, command }));
+        self.append(cx, Entry::new(self.term, EntryPayload::Command { id: NO_REQUEST, command }));
         let index = self.log.last().index;
         self.save(cx);
         self.replicate(cx);
@@ -151,7 +151,7 @@ mod tests {
         let mut node = leader(2, &[1]);
         node.log.append(client_entry(1, 7));
         assert!(effects(|cx| node.on_request(cx, request(7), REQUEST)).is_empty());
-        node.log.append(Entry::new(Term(2), Action::Noop));
+        node.log.append(Entry::new(Term(2), EntryPayload::Noop));
         let answers = effects(|cx| node.on_message(cx, NodeId(2), appended(2, 3)));
         assert_eq!(answers.last().expect("the node replies"), &"=> c1#7 done");
     }
@@ -160,7 +160,7 @@ mod tests {
     fn a_leader_replies_only_to_its_own_requests() {
         let mut node = leader(2, &[]);
         node.log.append(client_entry(1, 7));
-        node.log.append(Entry::new(Term(2), Action::Noop));
+        node.log.append(Entry::new(Term(2), EntryPayload::Noop));
         let effects = effects(|cx| node.on_message(cx, NodeId(2), appended(2, 2)));
         let reached = ["reached entry_committed", "reached old_term_entry_committed"];
         assert_eq!(effects, reached);

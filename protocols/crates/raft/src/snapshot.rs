@@ -199,7 +199,7 @@ mod tests {
         node.apply_committed(&mut cx());
     }
 
-    /// The effects when a node receives another node's snapshot.
+    /// Delivers the snapshot of `from` to `node`, and returns the effects that follow the election timer's reset.
     fn receive_snapshot(node: &mut Raft<Kv>, from: &Raft<Kv>) -> Vec<String> {
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), from.install_snapshot());

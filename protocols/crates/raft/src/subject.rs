@@ -7,15 +7,15 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 use sim_protocol_parts::request::{self, Store};
 
-use super::checks::NoChangePending;
+use super::checks::NoPendingReconfiguration;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::traced::TracedCluster;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsCommitted, CommitMonotone, Config, LeaderAppendOnly, LeaderCompleteness,
-    LeaseIsExclusive, LogMatching, NoStaleTermReplies, OneChangeAtATime, OneLeaderPerTerm,
-    OneVotePerTerm, Raft, SnapshotIsThePrefix, Standing, StateMachineSafety, Term,
+    CommitMonotonicity, Config, InitialRole, LeaderAppendOnly, LeaderCompleteness,
+    LeaseExclusivity, LogMatching, NoReplyBeforeCommit, NoStaleTermReplies, OneLeaderPerTerm,
+    OneVotePerTerm, Raft, SerialMembershipChanges, SnapshotConsistency, StateMachineSafety, Term,
 };
 
 /// A key-value store replicated by Raft.
@@ -37,8 +37,8 @@ impl Subject for RaftKv {
     const SITES: &'static [Point] = SITES;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Lease reads assume that clocks keep running. Without `noop`, a new leader commits nothing
-        // until a client writes.
+        // Exclude stopped clocks, because lease reads need running ones. Also exclude idle clients, because with
+        // `noop: false` a new leader commits nothing until a client writes.
         .without(&[Hazard::StoppedClocks, Hazard::SilentClients])
         .with(&[Hazard::DiskCorruption])
         .cluster_sizes(&[3, 4, 5, 6, 7])
@@ -60,7 +60,7 @@ impl Subject for RaftKv {
     const TRACER: Option<fn() -> Box<dyn Tracer>> = Some(engine::tracer::<Self, TracedCluster>);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
-        let is_voter = |node: &NodeId| cluster.config(*node).standing == Standing::Voter;
+        let is_voter = |node: &NodeId| cluster.config(*node).standing == InitialRole::Voter;
         (0..cluster.size()).map(NodeId).filter(is_voter).count() / 2 + 1
     }
 
@@ -192,12 +192,12 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::invariant::<LogMatching>(),
     Property::invariant::<LeaderCompleteness>(),
     Property::invariant::<StateMachineSafety>(),
-    Property::invariant::<CommitMonotone>(),
-    Property::invariant::<AcknowledgedIsCommitted>(),
-    Property::invariant::<OneChangeAtATime>(),
+    Property::invariant::<CommitMonotonicity>(),
+    Property::invariant::<NoReplyBeforeCommit>(),
+    Property::invariant::<SerialMembershipChanges>(),
     Property::invariant::<NoStaleTermReplies>(),
-    Property::invariant::<LeaseIsExclusive>(),
-    Property::invariant::<SnapshotIsThePrefix<Kv>>(),
+    Property::invariant::<LeaseExclusivity>(),
+    Property::invariant::<SnapshotConsistency<Kv>>(),
     linearizability(Store::linearizable),
     Property::eventually::<StableLeader<Term>>(
         "stable_leader",
@@ -207,7 +207,7 @@ const PROPERTIES: &[Property<RaftKv>] = &[
         "same_log",
         "all members that are up have the same log and commit index",
     ),
-    Property::goal::<NoChangePending>(),
+    Property::goal::<NoPendingReconfiguration>(),
     Property::invariant::<StateIsDurable<Raft<Kv>>>(),
     Property::invariant::<RepliesAreFresh<Raft<Kv>>>(),
     Property::invariant::<TimersAreSet<Raft<Kv>>>(),

@@ -5,15 +5,16 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::request;
 
 use super::flaw::Flaw;
-use super::log::{Action, Entry, EntryId, Index, Term};
-use super::progress::Leadership;
+use super::log::{Entry, EntryId, EntryPayload, Index, Term};
+use super::progress::LeaderState;
 use super::{Config, Message, Raft, Request, Role, Timer};
 
-/// Node 0 of three, with entries of these terms in its log. Its own term is that of the last entry.
+/// Returns node 0 of a three-node cluster, with one log entry for each of `terms`. Its current term is that of the last
+/// entry.
 pub(super) fn node(terms: &[u64]) -> Raft<Kv> {
     let mut node = Raft::new(NodeId(0), &Cluster::new(vec![Config::default(); 3]));
     for &term in terms {
-        node.log.append(Entry::new(Term(term), Action::Noop));
+        node.log.append(Entry::new(Term(term), EntryPayload::Noop));
     }
     node.term = node.log.last().term;
     node
@@ -22,7 +23,7 @@ pub(super) fn node(terms: &[u64]) -> Raft<Kv> {
 /// Like `node`, but as the leader of `term`.
 pub(super) fn leader(term: u64, terms: &[u64]) -> Raft<Kv> {
     let mut node = in_term(term, node(terms));
-    node.role = Role::Leader(Leadership::new(&node.members, node.log.last().index));
+    node.role = Role::Leader(LeaderState::new(&node.members, node.log.last().index));
     node.vote = Some(NodeId(0));
     node.leader = Some(NodeId(0));
     node
@@ -56,14 +57,14 @@ pub(super) fn snapshot_of(entries: u32) -> Message<Kv> {
     node.install_snapshot()
 }
 
-/// A context for node 0 of three.
+/// Returns a context for node 0 of a three-node cluster.
 pub(super) fn cx() -> Context<Raft<Kv>> {
     Context::bare(NodeId(0), 3)
 }
 
 /// Returns a log entry for request `number` of the first client.
 pub(super) fn client_entry(term: u64, number: u32) -> Entry<Command> {
-    Entry::new(Term(term), Action::Command { id: request(number), command: PUT })
+    Entry::new(Term(term), EntryPayload::Command { id: request(number), command: PUT })
 }
 
 pub(super) const fn id(term: u64, index: u64) -> EntryId {

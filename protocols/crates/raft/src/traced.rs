@@ -9,14 +9,14 @@ use sim_core::engine::TracedNodes;
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
 
-use super::log::{Action, Entry, EntryId, Index, Log, Term};
-use super::progress::Leadership;
+use super::log::{Entry, EntryId, EntryPayload, Index, Log, Term};
+use super::progress::LeaderState;
 use super::{Config, Raft, Role};
 
 /// A state change logged by a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "snake_case")]
-pub(super) enum Event {
+pub(super) enum TraceEvent {
     /// The node restarted with its persisted term, vote and log.
     Restart,
     /// The node became a follower or candidate in `term`.
@@ -56,7 +56,7 @@ pub(super) struct TracedCluster {
 }
 
 impl TracedNodes<Raft<Kv>> for TracedCluster {
-    type Event = Event;
+    type Event = TraceEvent;
 
     const JUDGES: &'static [[&'static str; 2]] = &[
         ["one_leader_per_term", "leader"],
@@ -71,31 +71,31 @@ impl TracedNodes<Raft<Kv>> for TracedCluster {
     fn apply(
         &mut self,
         node: NodeId,
-        event: Event,
+        event: TraceEvent,
         named: &mut dyn FnMut(&str) -> NodeId,
     ) -> Result<(&Raft<Kv>, u32), String> {
         self.add(node);
         let (state, restarts) = &mut self.nodes[node.index()];
         match event {
-            Event::Restart => {
+            TraceEvent::Restart => {
                 *restarts += 1;
                 state.role = Role::Follower;
                 state.commit = Index(0);
             }
-            Event::Follower { term } => {
+            TraceEvent::Follower { term } => {
                 state.enter(term);
                 state.role = Role::Follower;
             }
-            Event::Vote { term, candidate } => {
+            TraceEvent::Vote { term, candidate } => {
                 state.enter(term);
                 state.vote = Some(named(&candidate));
             }
-            Event::Leader { term } => {
+            TraceEvent::Leader { term } => {
                 state.enter(term);
                 let last = state.log.last().index;
-                state.role = Role::Leader(Leadership::new(&state.members, last));
+                state.role = Role::Leader(LeaderState::new(&state.members, last));
             }
-            Event::Append { index, term, value } => {
+            TraceEvent::Append { index, term, value } => {
                 let (base, last) = (state.log.base().index, state.log.last().index);
                 if index == Index(0) || index > last.next() {
                     return Err(format!(
@@ -118,19 +118,19 @@ impl TracedNodes<Raft<Kv>> for TracedCluster {
                     }
                 }
             }
-            Event::Truncate { index } => {
+            TraceEvent::Truncate { index } => {
                 state.log.truncate(index.max(state.log.base().index.next()))
             }
-            Event::Commit { index } => state.commit = index,
-            Event::Snapshot { index, term } => {
+            TraceEvent::Commit { index } => state.commit = index,
+            TraceEvent::Snapshot { index, term } => {
                 let last = EntryId { term, index };
                 if state.log.contains(last) {
                     state.log.discard(index);
                 } else if index == Index(0) {
                     state.log = Log::new();
                 } else {
-                    let made_up = (content(&last), true);
-                    let (digest, _) = *self.digests.entry(last).or_insert(made_up);
+                    let synthetic = (content(&last), true);
+                    let (digest, _) = *self.digests.entry(last).or_insert(synthetic);
                     state.log = Log::behind(last, digest);
                 }
                 if term > state.term {
@@ -148,30 +148,30 @@ impl TracedNodes<Raft<Kv>> for TracedCluster {
         state: &Raft<Kv>,
         has_restarted: bool,
         name: &dyn Fn(NodeId) -> String,
-    ) -> Vec<Event> {
+    ) -> Vec<TraceEvent> {
         self.add(node);
         let before = std::mem::replace(&mut self.nodes[node.index()].0, state.clone());
         let mut events = Vec::new();
         let (mut led, mut committed) = (before.is_leader(), before.commit);
         if has_restarted {
-            events.push(Event::Restart);
+            events.push(TraceEvent::Restart);
             (led, committed) = (false, Index(0));
         }
         let term = state.term;
         let is_new = term != before.term;
         match state.vote {
             Some(vote) if is_new || before.vote != Some(vote) => {
-                events.push(Event::Vote { term, candidate: name(vote) });
+                events.push(TraceEvent::Vote { term, candidate: name(vote) });
             }
-            _ if is_new || led && !state.is_leader() => events.push(Event::Follower { term }),
+            _ if is_new || led && !state.is_leader() => events.push(TraceEvent::Follower { term }),
             _ => {}
         }
         if state.is_leader() && (is_new || !led) {
-            events.push(Event::Leader { term });
+            events.push(TraceEvent::Leader { term });
         }
         events.extend(changes(&before.log, &state.log));
         if state.commit != committed {
-            events.push(Event::Commit { index: state.commit });
+            events.push(TraceEvent::Commit { index: state.commit });
         }
         events
     }
@@ -198,22 +198,22 @@ impl Raft<Kv> {
 
 /// Creates a placeholder entry whose command is a hash of `value`.
 fn entry(term: Term, value: Option<&str>) -> Entry<Command> {
-    let action = value.map_or(Action::Noop, |value| {
+    let action = value.map_or(EntryPayload::Noop, |value| {
         let id = RequestId { client: ClientId(0), number: 0 };
-        Action::Command { id, command: Command::Put { key: Key(0), value: content(&value) } }
+        EntryPayload::Command { id, command: Command::Put { key: Key(0), value: content(&value) } }
     });
     Entry::new(term, action)
 }
 
 /// Returns the events that turn the log `before` into `now`.
-fn changes(before: &Log<Command>, now: &Log<Command>) -> Vec<Event> {
+fn changes(before: &Log<Command>, now: &Log<Command>) -> Vec<TraceEvent> {
     let mut events = Vec::new();
     if before.digest() == now.digest() && before.base() == now.base() {
         return events;
     }
     let EntryId { term, index } = now.base();
     if now.base() != before.base() {
-        events.push(Event::Snapshot { index, term });
+        events.push(TraceEvent::Snapshot { index, term });
     }
     // Find the end of the common prefix.
     let mut same = before.last().index.min(now.last().index).max(index);
@@ -221,14 +221,14 @@ fn changes(before: &Log<Command>, now: &Log<Command>) -> Vec<Event> {
         same = same.previous();
     }
     if before.last().index > same && now.last().index == same && before.contains(now.base()) {
-        events.push(Event::Truncate { index: same.next() });
+        events.push(TraceEvent::Truncate { index: same.next() });
     }
     let new = now.entries_after(same).zip(1..).map(|(entry, place)| {
         let value = match &entry.action {
-            Action::Noop => None,
+            EntryPayload::Noop => None,
             action => Some(format!("{action:?}")),
         };
-        Event::Append { index: same.plus(place), term: entry.term, value }
+        TraceEvent::Append { index: same.plus(place), term: entry.term, value }
     });
     events.extend(new);
     events

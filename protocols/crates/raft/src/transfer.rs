@@ -72,8 +72,8 @@ impl<M: Machine> Raft<M> {
 
     /// Starts an election at the current leader's request. Requests from earlier terms are ignored.
     pub(super) fn on_timeout_now(&mut self, cx: &mut Context<Self>, term: Term) {
-        let stands = term == self.term && !self.is_leader() && self.may_campaign(cx);
-        if stands {
+        let should_campaign = term == self.term && !self.is_leader() && self.may_campaign(cx);
+        if should_campaign {
             cx.reached("told_to_stand");
             self.start_election(cx, true);
         }
@@ -142,7 +142,7 @@ mod tests {
 
     #[test]
     fn a_transfer_is_done_when_the_successor_leads() {
-        for (next, said) in [(1, 1), (2, 0)] {
+        for (next, expected_replies) in [(1, 1), (2, 0)] {
             let mut node = leader(2, &[1, 2]);
             node.on_request(&mut cx(), request(1), TO_B);
             let mut cx = cx();
@@ -151,7 +151,7 @@ mod tests {
             node.on_message(&mut cx, NodeId(next), message.clone());
             node.on_message(&mut cx, NodeId(next), message);
             let done = cx.effects().iter().filter(|effect| **effect == "=> c1#1 done").count();
-            assert_eq!(done, said, "n{next} leads");
+            assert_eq!(done, expected_replies, "n{next} leads");
         }
     }
 

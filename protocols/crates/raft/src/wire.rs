@@ -6,8 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::snapshot::Snapshot;
 
-/// A message between nodes. There is no sender field, because the network reports the true sender (rule 9 of the
-/// engine's contract).
+/// A message between nodes. There is no sender field, because the engine passes the true sender to the message handler.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
     /// A candidate asks for a vote.
@@ -85,7 +84,7 @@ pub enum Message<M: Machine> {
     Confirm {
         /// The leader's term.
         term: Term,
-        /// The number of the round.
+        /// The number of the confirmation round, which the reply repeats.
         round: u64,
     },
     /// The reply to `Confirm`. It confirms the receiver's leadership if the terms match.
@@ -108,7 +107,7 @@ pub enum Message<M: Machine> {
     InstallSnapshot {
         /// The leader's term.
         term: Term,
-        /// The snapshot.
+        /// The leader's latest snapshot.
         snapshot: Rc<Snapshot<M>>,
     },
 }
@@ -118,7 +117,7 @@ pub enum Message<M: Machine> {
 pub enum Record<M: Machine> {
     /// The current term and vote.
     Vote {
-        /// The term.
+        /// The node's current term.
         term: Term,
         /// The candidate voted for, if any.
         vote: Option<NodeId>,
@@ -132,12 +131,12 @@ pub enum Record<M: Machine> {
     Append {
         /// The preceding entry.
         previous: EntryId,
-        /// The entry.
+        /// The appended entry.
         entry: Entry<M::Command>,
     },
     /// A snapshot that replaces the discarded prefix of the log.
     Snapshot {
-        /// The snapshot.
+        /// The node's latest snapshot.
         snapshot: Rc<Snapshot<M>>,
         /// The discarded entry after which the log begins. The snapshot may also cover later
         /// entries, which are still in the log.
@@ -204,7 +203,7 @@ impl<M: Machine> fmt::Debug for Record<M> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::log::Action;
+    use crate::log::EntryPayload;
     use sim_protocol_parts::kv::{Command, Key, Kv};
     use sim_protocol_parts::testing::request;
 
@@ -217,7 +216,7 @@ mod tests {
     fn messages_and_records_print_compactly() {
         let id = |term, index| EntryId { term: Term(term), index: Index(index) };
         let request = request(7);
-        let action = Action::Command { id: request, command: Command::Get { key: Key(0) } };
+        let action = EntryPayload::Command { id: request, command: Command::Get { key: Key(0) } };
         let entry = Entry::new(Term(2), action);
         let messages: [Message<Kv>; 5] = [
             Message::RequestVote { term: Term(2), last: id(1, 5), told: false },

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
 use super::LastSeen;
-use super::node::Node;
+use super::node::RaftNode;
 use crate::log::{Index, Log, Term};
 use crate::members::Members;
 
@@ -22,8 +22,8 @@ impl CommittedLog {
         Index(0).plus(self.digests.len())
     }
 
-    /// Returns whether `log` matches the committed entries up to `upto`. Uncommitted entries are ignored. A log that is
-    /// compacted beyond `upto` is compared at its base.
+    /// Returns whether `log` matches the committed entries up to `upto`, ignoring uncommitted ones. If compaction has
+    /// already discarded `upto`, the logs are compared up to the last discarded entry instead.
     fn agrees<C>(&self, log: &Log<C>, upto: Index) -> bool {
         let upto = upto.max(log.base().index).min(self.last()).min(log.last().index);
         let known = upto.row().and_then(|row| self.digests[row]);
@@ -64,7 +64,7 @@ pub struct StateMachineSafety {
     seen: Unhashed<LastSeen<(Index, u64)>>,
 }
 
-impl<N: Node> Invariant<N> for StateMachineSafety {
+impl<N: RaftNode> Invariant<N> for StateMachineSafety {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
@@ -76,7 +76,7 @@ impl<N: Node> Invariant<N> for StateMachineSafety {
 
 impl StateMachineSafety {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
         let (node, commit) = (step.node, state.commit());
         self.seen.note(step.seat.index(), (commit, state.log().digest()));
         if self.committed.extend(state.log(), commit) {
@@ -102,24 +102,24 @@ pub struct LeaderCompleteness {
     seen: LastSeen<(Index, Option<Term>)>,
 }
 
-impl<N: Node> Invariant<N> for LeaderCompleteness {
+impl<N: RaftNode> Invariant<N> for LeaderCompleteness {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let now = (state.commit(), led_by(state));
+        let now = (state.commit(), leader_term(state));
         if self.seen.is_last(step.seat.index(), now) { Ok(()) } else { self.check(step, state) }
     }
 }
 
 /// Returns the node's term if it is a leader.
-fn led_by<N: Node>(state: &N) -> Option<Term> {
+fn leader_term<N: RaftNode>(state: &N) -> Option<Term> {
     state.is_leader().then(|| state.term())
 }
 
 impl LeaderCompleteness {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
-        let led = led_by(state);
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
+        let led = leader_term(state);
         let (commit, led_before) = self.seen.note(step.seat.index(), (state.commit(), led));
         if commit != state.commit() && self.committed.extend(state.log(), state.commit()) {
             let upto = state.commit().min(self.committed.last());
@@ -155,8 +155,8 @@ impl LeaderCompleteness {
 /// The commit index never exceeds the log, and decreases only across a restart. The term never decreases, even across a
 /// restart, except that a non-member may start over at term 0 with an empty disk.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CommitMonotone {
-    seen: LastSeen<Watermarks>,
+pub struct CommitMonotonicity {
+    seen: LastSeen<MonotonicState>,
     /// The highest commit index of any node, and the members at that index.
     highest: Index,
     members: Option<Members>,
@@ -164,18 +164,18 @@ pub struct CommitMonotone {
 
 /// The values that must not decrease while a process is running.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-struct Watermarks {
+struct MonotonicState {
     incarnation: u32,
     term: Term,
     commit: Index,
 }
 
-impl<N: Node> Invariant<N> for CommitMonotone {
+impl<N: RaftNode> Invariant<N> for CommitMonotonicity {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
-        let now = Watermarks { incarnation, term, commit };
+        let now = MonotonicState { incarnation, term, commit };
         match self.seen.get_mut(step.seat.index()) {
             Some(before)
                 if before.may_become(now)
@@ -189,7 +189,7 @@ impl<N: Node> Invariant<N> for CommitMonotone {
     }
 }
 
-impl Watermarks {
+impl MonotonicState {
     /// Returns whether `now` belongs to the same process and nothing has decreased.
     #[inline]
     fn may_become(self, now: Self) -> bool {
@@ -197,9 +197,9 @@ impl Watermarks {
     }
 }
 
-impl CommitMonotone {
+impl CommitMonotonicity {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
         if commit > self.highest {
             self.highest = commit;
@@ -207,7 +207,8 @@ impl CommitMonotone {
                 self.members = state.committed_members().cloned();
             }
         }
-        let before = self.seen.note(step.seat.index(), Watermarks { incarnation, term, commit });
+        let before =
+            self.seen.note(step.seat.index(), MonotonicState { incarnation, term, commit });
         let (node, last) = (step.node, state.log().last().index);
         let is_outsider =
             |members: &Members| !members.has_voter(node) && !members.learners().contains(node);
@@ -228,16 +229,16 @@ impl CommitMonotone {
 
 /// `acknowledged_is_committed`: a client gets a reply only when its command is committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedIsCommitted {
+pub struct NoReplyBeforeCommit {
     committed: CommittedLog,
     requests: RequestSet,
     seen: LastSeen<(Index, Term)>,
-    /// Replies sent by steps that a crash interrupted. Such a step may itself have committed the entry, in which case
-    /// every later leader must commit it before any entry of its own.
-    unproven: Vec<(RequestId, Term, NodeId)>,
+    /// Replies whose entries are not yet known to be committed, because the leader crashed during the step that sent
+    /// them. If that step did commit the entry, every later leader must commit it before any entry from its own term.
+    unverified_replies: Vec<(RequestId, Term, NodeId)>,
 }
 
-impl<N: Node> Invariant<N> for AcknowledgedIsCommitted {
+impl<N: RaftNode> Invariant<N> for NoReplyBeforeCommit {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let seat = step.seat.index();
@@ -252,18 +253,18 @@ impl<N: Node> Invariant<N> for AcknowledgedIsCommitted {
     }
 }
 
-/// Returns the request ID if `effect` is a reply to an applied command. Reads that bypass the log are left to
-/// `linearizable`.
-fn applied<N: Node>(effect: &Effect<N>) -> Option<RequestId> {
+/// Returns the request ID if `effect` is a reply to an applied command. Reads that bypass the log are excluded, because
+/// the linearizability checker covers them.
+fn applied<N: RaftNode>(effect: &Effect<N>) -> Option<RequestId> {
     match effect {
         Effect::Reply { request, reply } if N::is_applied(reply) => Some(*request),
         _ => None,
     }
 }
 
-impl AcknowledgedIsCommitted {
+impl NoReplyBeforeCommit {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>) -> Result<(), String> {
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let seat = step.seat.index();
         if let Some(state) = step.state {
             let (commit, _) = self.seen.note(seat, (state.commit(), state.term()));
@@ -279,14 +280,14 @@ impl AcknowledgedIsCommitted {
                 return Err(format!("{} replied to {request}, which is not committed", step.node));
             }
             let (_, term) = *self.seen.row(seat);
-            self.unproven.push((request, term, step.node));
+            self.unverified_replies.push((request, term, step.node));
         }
         Ok(())
     }
 
     fn learn<C>(&mut self, log: &Log<C>, commit: Index) -> Result<(), String> {
         let known = self.committed.last();
-        // A conflict with other nodes is reported by `state_machine_safety`.
+        // Ignore logs that conflict with other nodes, because the `state_machine_safety` invariant reports those.
         if commit <= known || !self.committed.extend(log, commit) || self.committed.last() == known
         {
             return Ok(());
@@ -295,7 +296,7 @@ impl AcknowledgedIsCommitted {
         let new = usize::try_from(new).expect("the number of entries fits in a usize");
         for entry in log.entries_after(known).take(new) {
             if let Some((request, term, node)) =
-                self.unproven.iter().find(|(_, term, _)| *term < entry.term)
+                self.unverified_replies.iter().find(|(_, term, _)| *term < entry.term)
             {
                 return Err(format!(
                     "{node} replied to {request} in term {term}, but term {} began without it",
@@ -304,7 +305,7 @@ impl AcknowledgedIsCommitted {
             }
             if let Some(id) = entry.request() {
                 self.requests.insert(id);
-                self.unproven.retain(|(request, ..)| *request != id);
+                self.unverified_replies.retain(|(request, ..)| *request != id);
             }
         }
         Ok(())
@@ -343,7 +344,7 @@ mod tests {
     use sim_protocol_parts::request::Reply;
     use sim_protocol_parts::testing::request;
 
-    /// A node with these requests in its log, all of one term.
+    /// Returns a node in `term` whose log has one entry from that term for each of `requests`.
     fn with(term: u64, requests: &[u32]) -> Raft<Kv> {
         let mut node = node(&[]);
         for &number in requests {
@@ -408,7 +409,7 @@ mod tests {
 
     #[test]
     fn the_commit_index_and_the_term_go_one_way() {
-        let mut check = CommitMonotone::default();
+        let mut check = CommitMonotonicity::default();
         assert_eq!(observe(&mut check, 0, 0, &committed(2, node(&[1, 2])), &[]), Ok(()));
         assert_eq!(observe(&mut check, 0, 1, &node(&[1, 2]), &[]), Ok(()), "lost in a crash");
         assert_eq!(observe(&mut check, 0, 1, &committed(1, node(&[1, 2])), &[]), Ok(()));
@@ -424,7 +425,7 @@ mod tests {
 
     #[test]
     fn a_reply_follows_the_commitment() {
-        let mut check = AcknowledgedIsCommitted::default();
+        let mut check = NoReplyBeforeCommit::default();
         let one = committed(1, with(1, &[1, 2]));
         assert_eq!(observe(&mut check, 0, 0, &with(1, &[1]), &[]), Ok(()));
         assert_eq!(observe(&mut check, 0, 0, &one, &[reply(1)]), Ok(()), "in the same step");
@@ -440,7 +441,7 @@ mod tests {
     #[test]
     fn a_reply_from_an_interrupted_step_is_checked_in_the_next_term() {
         for (kept, verdict) in [(true, true), (false, false)] {
-            let mut check = AcknowledgedIsCommitted::default();
+            let mut check = NoReplyBeforeCommit::default();
             assert_eq!(observe(&mut check, 0, 0, &with(1, &[1]), &[]), Ok(()));
             assert_eq!(
                 observe_interrupted(&mut check, 0, &[reply(1)]),

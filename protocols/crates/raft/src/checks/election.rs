@@ -4,7 +4,7 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 
 use super::LastSeen;
-use super::node::{ClaimedRole, Node};
+use super::node::{ClaimedRole, RaftNode};
 use crate::log::Term;
 
 /// `one_leader_per_term`: a term has at most one leader.
@@ -17,12 +17,12 @@ pub struct OneLeaderPerTerm {
     latest: Unhashed<Option<(Term, NodeId)>>,
 }
 
-impl<N: Node> Invariant<N> for OneLeaderPerTerm {
+impl<N: RaftNode> Invariant<N> for OneLeaderPerTerm {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let led = match step.state {
             Some(state) => state.is_leader().then(|| state.term()),
-            None => step.effects.iter().find_map(led_by),
+            None => step.effects.iter().find_map(leader_term),
         };
         match led {
             Some(term) if *self.latest != Some((term, step.node)) => self.check(step.node, term),
@@ -45,7 +45,7 @@ impl OneLeaderPerTerm {
 }
 
 /// Returns the term if `effect` sends a message that only leaders send.
-fn led_by<N: Node>(effect: &Effect<N>) -> Option<Term> {
+fn leader_term<N: RaftNode>(effect: &Effect<N>) -> Option<Term> {
     match effect {
         Effect::Send { message, .. } => match N::claimed_by(message)? {
             (ClaimedRole::Leader, term) => Some(term),
@@ -64,7 +64,7 @@ pub struct OneVotePerTerm {
     latest: Unhashed<LastSeen<(Term, Option<NodeId>)>>,
 }
 
-impl<N: Node> Invariant<N> for OneVotePerTerm {
+impl<N: RaftNode> Invariant<N> for OneVotePerTerm {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         match step.state {
@@ -78,7 +78,7 @@ impl<N: Node> Invariant<N> for OneVotePerTerm {
 
 impl OneVotePerTerm {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: Option<&N>) -> Result<(), String> {
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>, state: Option<&N>) -> Result<(), String> {
         let Some(state) = state else {
             let votes = step.effects.iter().filter_map(|effect| voted_for(step.node, effect));
             return votes.into_iter().try_for_each(|(term, vote)| self.cast(step.node, term, vote));
@@ -98,7 +98,7 @@ impl OneVotePerTerm {
 }
 
 /// Returns the term and candidate if `effect` sends a message showing how `voter` voted.
-fn voted_for<N: Node>(voter: NodeId, effect: &Effect<N>) -> Option<(Term, NodeId)> {
+fn voted_for<N: RaftNode>(voter: NodeId, effect: &Effect<N>) -> Option<(Term, NodeId)> {
     let Effect::Send { to, message } = effect else { return None };
     match (N::claimed_by(message)?, to) {
         ((ClaimedRole::Voter, term), Destination::One(candidate)) => Some((term, *candidate)),

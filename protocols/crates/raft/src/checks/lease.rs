@@ -5,24 +5,24 @@ use sim_protocol_parts::prelude::*;
 
 use crate::log::Term;
 use crate::wire::Message;
-use crate::{Raft, Reads};
+use crate::{Raft, ReadMode};
 
 /// `lease_is_exclusive`: while a leader serves reads under its lease, no later term has a leader.
 ///
 /// See dissertation §6.4.1. The check uses true time rather than the nodes' clocks. A leader that has sent `TimeoutNow`
 /// must not hold a lease for the rest of its term, because that message may arrive at any time.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeaseIsExclusive {
+pub struct LeaseExclusivity {
     latest: Option<(Term, NodeId)>,
     /// The last leader that sent `TimeoutNow`.
     handed_over: Option<(Term, NodeId)>,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for LeaseIsExclusive {
+impl<M: Machine> Invariant<Raft<M>> for LeaseExclusivity {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return Ok(()) };
         let node = step.node;
-        if state.config.reads == Reads::Lease && step.messages().any(is_timeout_now) {
+        if state.config.reads == ReadMode::Lease && step.messages().any(is_timeout_now) {
             if state.reads.has_lease() {
                 return Err(format!(
                     "{node} told another node to take over while it still held a lease"
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn a_leader_that_reads_by_a_lease_is_the_only_one() {
-        let mut check = LeaseIsExclusive::default();
+        let mut check = LeaseExclusivity::default();
         let read: &[Effect<Raft<Kv>>] = &[Effect::Reached { point: "read_by_lease" }];
         assert_eq!(observe(&mut check, 0, 0, &leader(1, &[1]), read), Ok(()));
         assert_eq!(observe(&mut check, 1, 0, &leader(2, &[1]), &[]), Ok(()));
@@ -86,10 +86,10 @@ mod tests {
     fn a_leader_that_has_handed_over_gets_no_lease_until_its_next_term() {
         let leading = |term, lease| {
             let mut state = leader(term, &[1]);
-            (state.config.reads, state.reads.lease) = (Reads::Lease, lease);
+            (state.config.reads, state.reads.lease) = (ReadMode::Lease, lease);
             state
         };
-        let mut check = LeaseIsExclusive::default();
+        let mut check = LeaseExclusivity::default();
         let message = Message::TimeoutNow { term: Term(1) };
         let call = [Effect::Send { to: Destination::One(NodeId(1)), message }];
         assert_eq!(observe(&mut check, 0, 0, &leading(1, None), &call), Ok(()));

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
 use super::LastSeen;
-use super::node::Node;
+use super::node::RaftNode;
 use crate::log::{EntryId, Index, Log, Term};
 
 /// `leader_append_only`: a leader never rewrites its own log.
@@ -13,30 +13,30 @@ use crate::log::{EntryId, Index, Log, Term};
 /// See Raft §5.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderAppendOnly {
-    led: LastSeen<Option<LeaderLog>>,
+    led: LastSeen<Option<LeaderLogSummary>>,
 }
 
 /// A summary of a leader's log after its most recent step.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct LeaderLog {
+struct LeaderLogSummary {
     incarnation: u32,
     term: Term,
     last: Index,
     digest: u64,
 }
 
-impl<N: Node> Invariant<N> for LeaderAppendOnly {
+impl<N: RaftNode> Invariant<N> for LeaderAppendOnly {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let now = LeaderLog::by(state, step.incarnation);
+        let now = LeaderLogSummary::by(state, step.incarnation);
         if self.led.is_last(step.seat.index(), now) { Ok(()) } else { self.check(step, state) }
     }
 }
 
-impl LeaderLog {
+impl LeaderLogSummary {
     #[inline]
-    fn by<N: Node>(node: &N, incarnation: u32) -> Option<Self> {
+    fn by<N: RaftNode>(node: &N, incarnation: u32) -> Option<Self> {
         let (last, digest) = (node.log().last().index, node.log().digest());
         node.is_leader().then(|| Self { incarnation, term: node.term(), last, digest })
     }
@@ -44,8 +44,8 @@ impl LeaderLog {
 
 impl LeaderAppendOnly {
     #[inline(never)]
-    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
-        let now = LeaderLog::by(state, step.incarnation);
+    fn check<N: RaftNode>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
+        let now = LeaderLogSummary::by(state, step.incarnation);
         let before = self.led.note(step.seat.index(), now);
         let Some((before, now)) = before.zip(now) else { return Ok(()) };
         let still_leads = (before.term, before.incarnation) == (now.term, now.incarnation);
@@ -74,7 +74,7 @@ pub struct LogMatching {
     others: BTreeMap<EntryId, u64>,
 }
 
-impl<N: Node> Invariant<N> for LogMatching {
+impl<N: RaftNode> Invariant<N> for LogMatching {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
@@ -102,7 +102,8 @@ impl LogMatching {
         }
     }
 
-    /// The digest of the first log that ended with this entry. Empty logs are always equal.
+    /// Returns the digest of the first log that was seen to end at `last`, recording `digest` if this log is the first.
+    /// For an empty log, returns `digest` unchanged.
     #[inline]
     fn recorded(&mut self, last: EntryId, digest: u64) -> u64 {
         let Some(row) = last.index.row() else { return digest };

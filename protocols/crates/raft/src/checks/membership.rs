@@ -16,7 +16,7 @@ use crate::log::{Index, Term};
 /// Configurations that were already in the log at election time are exempt. There may be several, and the new leader
 /// may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneChangeAtATime {
+pub struct SerialMembershipChanges {
     led: LastSeen<Option<LeaderConfiguration>>,
 }
 
@@ -28,7 +28,7 @@ struct LeaderConfiguration {
     latest: Index,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for OneChangeAtATime {
+impl<M: Machine> Invariant<Raft<M>> for SerialMembershipChanges {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term) = (step.incarnation, state.term);
@@ -48,7 +48,7 @@ impl<M: Machine> Invariant<Raft<M>> for OneChangeAtATime {
 }
 
 impl LeaderConfiguration {
-    /// Whether the same leader has appended a configuration.
+    /// Returns whether `now` shows the same leader in the same term, but with a newer configuration in its log.
     fn was_followed_by(self, now: Self) -> bool {
         (self.term, self.incarnation) == (now.term, now.incarnation) && self.latest < now.latest
     }
@@ -76,7 +76,7 @@ mod tests {
     use crate::testing::{committed, leader};
     use sim_protocol_parts::kv::Kv;
 
-    /// A leader with configurations at these indexes.
+    /// Returns a leader with commit index `commit` and a membership change at each index in `changes`.
     fn with(commit: u64, changes: &[u64]) -> Raft<Kv> {
         let mut node = committed(commit, leader(1, &[1, 1, 1, 1]));
         for &index in changes {
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn the_next_change_begins_when_the_last_is_committed() {
-        let mut check = OneChangeAtATime::default();
+        let mut check = SerialMembershipChanges::default();
         assert_eq!(observe(&mut check, 0, 0, &with(0, &[1, 2]), &[]), Ok(()), "found in its log");
         assert_eq!(observe(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]), Ok(()));
         let error = observe(&mut check, 0, 0, &with(2, &[1, 2, 3, 4]), &[]).expect_err("too soon");
@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn two_changes_in_one_step_count_as_two() {
-        let mut check = OneChangeAtATime::default();
+        let mut check = SerialMembershipChanges::default();
         assert_eq!(observe(&mut check, 0, 0, &with(1, &[1]), &[]), Ok(()));
         assert_eq!(
             observe(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]),

@@ -1,13 +1,13 @@
 //! The safety properties in Figure 3 of the Raft paper, and further invariants.
 //!
-//! If a crash interrupts a step, only the messages that left the node count (rule 13 of the engine's contract): a vote
-//! that was granted in memory but never sent has no effect. The checks never trust what a node believes about other
-//! nodes. They compare logs by prefix digests rather than entry by entry.
+//! If a crash interrupts a step, the checks consider only the messages that left the node, because a vote that was
+//! granted in memory but never sent has no effect. They never trust what a node believes about other nodes, and they
+//! compare logs by prefix digests rather than entry by entry.
 
 mod commit;
 mod election;
-mod goals;
 mod lease;
+mod liveness;
 mod log;
 mod membership;
 mod node;
@@ -15,16 +15,16 @@ mod progress;
 mod snapshot;
 
 pub use self::commit::{
-    AcknowledgedIsCommitted, CommitMonotone, LeaderCompleteness, StateMachineSafety,
+    CommitMonotonicity, LeaderCompleteness, NoReplyBeforeCommit, StateMachineSafety,
 };
 pub use self::election::{OneLeaderPerTerm, OneVotePerTerm};
-pub(super) use self::goals::NoChangePending;
-pub use self::lease::LeaseIsExclusive;
+pub use self::lease::LeaseExclusivity;
+pub(super) use self::liveness::NoPendingReconfiguration;
 pub use self::log::{LeaderAppendOnly, LogMatching};
-pub use self::membership::OneChangeAtATime;
-pub use self::node::{ClaimedRole, Node};
-pub use self::progress::{CountsItsOwnTerm, NoStaleTermReplies};
-pub use self::snapshot::SnapshotIsThePrefix;
+pub use self::membership::SerialMembershipChanges;
+pub use self::node::{ClaimedRole, RaftNode};
+pub use self::progress::NoStaleTermReplies;
+pub use self::snapshot::SnapshotConsistency;
 
 use sim_protocol_parts::replica::LastSeen;
 
@@ -43,20 +43,20 @@ mod testing {
     /// Checks the invariant on a completed step.
     pub(super) fn observe<I: Invariant<Raft<Kv>>>(
         invariant: &mut I,
-        seat: u32,
+        node_index: u32,
         incarnation: u32,
         state: &Raft<Kv>,
         effects: &[Effect<Raft<Kv>>],
     ) -> Result<(), String> {
-        invariant.observe(&Step { incarnation, ..step(seat, state, effects) })
+        invariant.observe(&Step { incarnation, ..step(node_index, state, effects) })
     }
 
     /// Checks the invariant on a step that a crash interrupted after `effects`.
     pub(super) fn observe_interrupted<I: Invariant<Raft<Kv>>>(
         invariant: &mut I,
-        seat: u32,
+        node_index: u32,
         effects: &[Effect<Raft<Kv>>],
     ) -> Result<(), String> {
-        invariant.observe(&Step { state: None, ..step(seat, &node(&[]), effects) })
+        invariant.observe(&Step { state: None, ..step(node_index, &node(&[]), effects) })
     }
 }

@@ -9,7 +9,7 @@ use crate::wire::Message;
 use crate::{Raft, Reply};
 
 /// A node in any Raft implementation.
-pub trait Node: Protocol {
+pub trait RaftNode: Protocol {
     /// The type of the commands in the log.
     type Command;
 
@@ -31,7 +31,8 @@ pub trait Node: Protocol {
     /// Returns the sender's role and term as implied by `message`. Messages are the only evidence left by a step that a
     /// crash interrupted.
     fn claimed_by(message: &Self::Message) -> Option<(ClaimedRole, Term)>;
-    /// Whether a reply reports a command as applied at its position in the log.
+    /// Returns whether `reply` is the result of a command that went through the log, as opposed to a read that bypassed
+    /// it or an administrative command.
     fn is_applied(reply: &Self::Reply) -> bool;
 }
 
@@ -46,7 +47,7 @@ pub enum ClaimedRole {
     Voter,
 }
 
-impl<M: Machine> Node for Raft<M> {
+impl<M: Machine> RaftNode for Raft<M> {
     type Command = M::Command;
 
     #[inline]

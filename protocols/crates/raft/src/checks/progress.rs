@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::LastSeen;
 use crate::log::{Index, Term};
-use crate::progress::Progress;
+use crate::progress::FollowerProgress;
 use crate::wire::Message;
 use crate::{Raft, Role};
 
@@ -24,14 +24,11 @@ pub struct NoStaleTermReplies {
     latest: Unhashed<LastSeen<Option<(Term, Index)>>>,
 }
 
-/// The former name of [`NoStaleTermReplies`], kept for backward compatibility.
-pub use self::NoStaleTermReplies as CountsItsOwnTerm;
-
 impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
     #[inline]
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
-        // Checkers observe a step only once its writes are durable (rule 13 of the engine's contract), so a premature
-        // acknowledgement does not count until then.
+        // Record the acknowledgements sent in this step. The engine shows a step to checkers only after its disk
+        // flushes complete, so an acknowledgement that was sent too early is not recorded until then.
         for message in step.messages() {
             if let Message::Appended { term, matched } = *message
                 && !self.latest.is_last(step.node.index(), Some((term, matched)))
@@ -44,10 +41,11 @@ impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
         let Some(Raft { role: Role::Leader(leadership), term, .. }) = step.state else {
             return Ok(());
         };
-        let is_justified = |(node, progress): (usize, &Progress)| match self.latest.0.0.get(node) {
-            Some(&Some((latest, highest))) if latest == *term => progress.matched <= highest,
-            _ => progress.matched == Index(0) || node == step.node.index(),
-        };
+        let is_justified =
+            |(node, progress): (usize, &FollowerProgress)| match self.latest.0.0.get(node) {
+                Some(&Some((latest, highest))) if latest == *term => progress.matched <= highest,
+                _ => progress.matched == Index(0) || node == step.node.index(),
+            };
         if leadership.nodes.iter().enumerate().all(is_justified) {
             return Ok(());
         }
@@ -57,7 +55,7 @@ impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
 
 impl NoStaleTermReplies {
     #[cold]
-    fn check(&self, leader: NodeId, term: Term, nodes: &[Progress]) -> Result<(), String> {
+    fn check(&self, leader: NodeId, term: Term, nodes: &[FollowerProgress]) -> Result<(), String> {
         for (follower, progress) in (0..).map(NodeId).zip(nodes) {
             let acknowledged =
                 self.acknowledged.get(&(term, follower)).copied().unwrap_or_default();

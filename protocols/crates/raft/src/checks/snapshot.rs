@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::LastSeen;
-use crate::log::{Action, Entry, Index, Log};
+use crate::log::{Entry, EntryPayload, Index, Log};
 use crate::{Raft, Snapshot};
 
 /// `snapshot_is_the_prefix`: a snapshot equals the result of applying the committed entries that it
@@ -15,7 +15,7 @@ use crate::{Raft, Snapshot};
 ///
 /// The checker replays the committed entries itself, continuing from each node's previous snapshot.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct SnapshotIsThePrefix<M: Machine> {
+pub struct SnapshotConsistency<M: Machine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
     seen: LastSeen<Option<ReplayedState<M>>>,
@@ -32,13 +32,13 @@ struct ReplayedState<M: Machine> {
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Default for SnapshotIsThePrefix<M> {
+impl<M: Machine> Default for SnapshotConsistency<M> {
     fn default() -> Self {
         Self { entries: Vec::new(), seen: LastSeen::default() }
     }
 }
 
-impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
+impl<M: Machine> Invariant<Raft<M>> for SnapshotConsistency<M> {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         if state.config.snapshot_after.is_none() && state.snapshot.is_none() {
@@ -48,7 +48,7 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
     }
 }
 
-impl<M: Machine> SnapshotIsThePrefix<M> {
+impl<M: Machine> SnapshotConsistency<M> {
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, Raft<M>>, state: &Raft<M>) -> Result<(), String> {
         let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
@@ -102,9 +102,11 @@ impl<M: Machine> ReplayedState<M> {
         for entry in new {
             self.upto = self.upto.next();
             match &entry.action {
-                Action::Noop => {}
-                Action::Members(_) => self.members = self.upto,
-                Action::Command { .. } => drop(entry.apply(&mut self.machine, &mut self.sessions)),
+                EntryPayload::Noop => {}
+                EntryPayload::Members(_) => self.members = self.upto,
+                EntryPayload::Command { .. } => {
+                    drop(entry.apply(&mut self.machine, &mut self.sessions))
+                }
             }
         }
         if *snapshot.machine() != self.machine {
@@ -151,7 +153,7 @@ mod tests {
 
     fn result(flaw: Option<Flaw>) -> Result<(), String> {
         let (before, after) = taken(3, 2, flaw);
-        let mut check = SnapshotIsThePrefix::default();
+        let mut check = SnapshotConsistency::default();
         observe(&mut check, 0, 0, &before, &[])?;
         observe(&mut check, 0, 0, &after, &[])
     }
@@ -176,7 +178,7 @@ mod tests {
     #[test]
     fn an_installed_snapshot_is_checked_too() {
         let (before, after) = taken(3, 2, None);
-        let mut check = SnapshotIsThePrefix::default();
+        let mut check = SnapshotConsistency::default();
         assert_eq!(observe(&mut check, 0, 0, &before, &[]), Ok(()));
         assert_eq!(observe(&mut check, 1, 0, &after, &[]), Ok(()));
         let mut wrong = after.clone();

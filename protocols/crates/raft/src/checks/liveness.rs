@@ -1,4 +1,5 @@
-//! Liveness properties: the adapter for the shared ones, and `no_change_pending`.
+//! Raft's liveness properties. Implements `Replica` for the shared `stable_leader` and `same_log` checks, and defines
+//! `no_change_pending`.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -38,16 +39,17 @@ impl<M: Machine> Replica for Raft<M> {
 
 /// `no_change_pending`: the latest leader has finished any leadership transfer and left any joint configuration.
 ///
-/// The logs can agree while a leader refuses every command, or while the cluster still needs its former members.
+/// Comparing logs would not detect either problem: the logs can agree while a stuck transfer makes the leader refuse
+/// every command, or while a joint configuration still depends on the former members.
 #[derive(Clone, Default, Debug, Described)]
-pub(crate) struct NoChangePending {
+pub(crate) struct NoPendingReconfiguration {
     latest: Option<(Term, NodeId)>,
     /// Describes what the latest leader has yet to finish.
     pending: Option<&'static str>,
     since: Option<Time>,
 }
 
-impl<M: Machine> Goal<Raft<M>> for NoChangePending {
+impl<M: Machine> Goal<Raft<M>> for NoPendingReconfiguration {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return };
         if self.latest.is_some_and(|(term, _)| term > state.term) {
@@ -93,8 +95,13 @@ mod tests {
     use sim_protocol_parts::replica::{SameLog, StableLeader};
     use sim_protocol_parts::testing::{TestNode, request, step};
 
-    fn observe<G: Goal<Raft<Kv>> + ?Sized>(goal: &mut G, nanos: u64, seat: u32, state: &Raft<Kv>) {
-        goal.observe(&Step { time: Time::from_nanos(nanos), ..step(seat, state, &[]) });
+    fn observe<G: Goal<Raft<Kv>> + ?Sized>(
+        goal: &mut G,
+        nanos: u64,
+        node_index: u32,
+        state: &Raft<Kv>,
+    ) {
+        goal.observe(&Step { time: Time::from_nanos(nanos), ..step(node_index, state, &[]) });
     }
 
     fn met<G: Goal<Raft<Kv>>>(goal: &G) -> Option<u64> {
@@ -155,7 +162,7 @@ mod tests {
     #[test]
     fn a_transfer_is_pending_until_it_is_aborted() {
         let mut node = TestNode::<Raft<Kv>>::new(0, 3, Config::default());
-        let mut goal = NoChangePending::default();
+        let mut goal = NoPendingReconfiguration::default();
         let mut is_met = |node: &Raft<Kv>| {
             goal.observe(&step(0, node, &[]));
             Goal::<Raft<Kv>>::met_since(&goal).is_some()
