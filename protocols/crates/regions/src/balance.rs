@@ -4,20 +4,24 @@ use std::cmp::Reverse;
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Cx, LOAD_INTERVAL, Message, Server, Shard, Timer};
+use super::{Cx, LOAD_INTERVAL, Message, Server, ShardId, Timer};
 
 impl Server {
     /// Counts a request for `key` towards the leaseholder's load.
-    pub(super) fn count_request(&mut self, shard: Shard, key: Key) {
+    pub(super) fn count_request(&mut self, shard: ShardId, key: Key) {
         self.served += 1;
-        if let Some(home) = &mut self.replica(shard).duty {
-            *home.served.entry(key).or_default() += 1;
+        if let Some(leaseholder) = &mut self.replica(shard).leaseholder_state {
+            *leaseholder.served.entry(key).or_default() += 1;
         }
     }
 
     /// Returns the number of requests in the last second to the shards whose lease `node` holds.
     fn load(&self, node: NodeId) -> u64 {
-        self.loads.values().filter(|(home, _)| *home == node).map(|(_, load)| load).sum()
+        self.loads
+            .values()
+            .filter(|(leaseholder, _)| *leaseholder == node)
+            .map(|(_, load)| load)
+            .sum()
     }
 
     /// Broadcasts the load of this node's shards, and moves or splits one if the node is overloaded. Runs once a
@@ -27,8 +31,8 @@ impl Server {
         let (me, now) = (self.me, cx.now());
         let mut shards = Vec::new();
         for shard in self.replicas.keys().copied().collect::<Vec<_>>() {
-            let Some(home) = &mut self.replica(shard).duty else { continue };
-            let served = std::mem::take(&mut home.served);
+            let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { continue };
+            let served = std::mem::take(&mut leaseholder.served);
             let load = served.values().sum();
             self.loads.insert(shard, (me, load));
             cx.broadcast(Message::Load(shard, load));
@@ -42,9 +46,10 @@ impl Server {
         }
         shards.sort_by_key(|(load, shard, _)| (Reverse(*load), *shard));
         for (load, shard, _) in &shards {
-            let Some(home) = &self.replicas[shard].duty else { continue };
+            let Some(leaseholder) = &self.replicas[shard].leaseholder_state else { continue };
             let others = self.others(*shard);
-            let others = others.filter(|node| home.is_responsive(*node, now, self.config.lease));
+            let others =
+                others.filter(|node| leaseholder.is_responsive(*node, now, self.config.lease));
             let others = others.map(|node| (self.load(node), node));
             if let Some((theirs, to)) = others.min()
                 && theirs + load < mine

@@ -4,24 +4,23 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
 use super::replica::index;
-use super::{Entry, Epoch, Message, Record, Replica, Server, Shard, Transaction, Version, Write};
+use super::{
+    Entry, Epoch, Message, Record, Replica, Server, ShardCommand, ShardId, Transaction, Version,
+};
 
 /// `one_home`: a shard has at most one leaseholder (its home node) in each epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneLeaseholderPerEpoch(SortedMap<(Shard, Epoch), NodeId>);
-
-/// The former name of [`OneLeaseholderPerEpoch`], kept for backward compatibility.
-pub use self::OneLeaseholderPerEpoch as OneHome;
+pub struct OneLeaseholderPerEpoch(SortedMap<(ShardId, Epoch), NodeId>);
 
 impl Invariant<Server> for OneLeaseholderPerEpoch {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Update(shard, update) = message else { continue };
             let (epoch, node) = (update.part.epoch, step.node);
-            let home = *self.0.entry((*shard, epoch)).or_insert(node);
-            if home != node {
+            let leaseholder = *self.0.entry((*shard, epoch)).or_insert(node);
+            if leaseholder != node {
                 return Err(format!(
-                    "{home} and {node} both held the lease for {shard:?} in epoch {}",
+                    "{leaseholder} and {node} both held the lease for {shard:?} in epoch {}",
                     epoch.0
                 ));
             }
@@ -33,9 +32,9 @@ impl Invariant<Server> for OneLeaseholderPerEpoch {
 /// `lease_is_exclusive`: while a node serves reads under its lease, no other node holds the shard's
 /// lease in a later epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeaseIsExclusive(SortedMap<Shard, (Epoch, NodeId)>);
+pub struct LeaseExclusivity(SortedMap<ShardId, (Epoch, NodeId)>);
 
-impl Invariant<Server> for LeaseIsExclusive {
+impl Invariant<Server> for LeaseExclusivity {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         for message in step.messages() {
             if let Message::Update(shard, update) = message {
@@ -44,18 +43,22 @@ impl Invariant<Server> for LeaseIsExclusive {
                 *latest = now.max(*latest);
             }
         }
-        let Some((shard, epoch)) = step.state.and_then(|server| server.read_in) else {
+        let Some((shard, epoch)) = step.state.and_then(|server| server.lease_read) else {
             return Ok(());
         };
-        // A step that waits for the disk is observed only after the wait (rule 13 of the engine's contract). The read
-        // happened before the wait, so the lease may legitimately have expired since.
+        // Skip steps that waited for the disk. The checker sees them only after the wait, whereas the read happened
+        // before it, so the lease may legitimately have expired in between.
         if step.effects.iter().any(|effect| matches!(effect, Effect::Flush)) {
             return Ok(());
         }
-        match self.0.get(&shard).filter(|(latest, home)| *latest > epoch && *home != step.node) {
-            Some((latest, home)) => Err(format!(
+        match self
+            .0
+            .get(&shard)
+            .filter(|(latest, leaseholder)| *latest > epoch && *leaseholder != step.node)
+        {
+            Some((latest, leaseholder)) => Err(format!(
                 "node {} was still serving reads of {shard:?} under its lease from \
-                 epoch {} after node {home} had acquired the lease in epoch {}",
+                 epoch {} after node {leaseholder} had acquired the lease in epoch {}",
                 step.node, epoch.0, latest.0
             )),
             None => Ok(()),
@@ -65,7 +68,7 @@ impl Invariant<Server> for LeaseIsExclusive {
 
 /// Remembers one value per replica from each node's previous step, so that a check can skip unchanged replicas.
 #[derive(Clone, Default, Hash, Debug)]
-struct ChangeTracker<T>(Vec<Vec<Option<(Shard, T)>>>);
+struct ChangeTracker<T>(Vec<Vec<Option<(ShardId, T)>>>);
 
 impl<T: Copy + PartialEq> ChangeTracker<T> {
     /// Yields each of the node's replicas whose `value` has changed. After a split, it may also yield unchanged ones.
@@ -74,7 +77,7 @@ impl<T: Copy + PartialEq> ChangeTracker<T> {
         node: NodeId,
         server: &'a Server,
         value: impl Fn(&Replica) -> T,
-    ) -> impl Iterator<Item = (Shard, &'a Replica)> {
+    ) -> impl Iterator<Item = (ShardId, &'a Replica)> {
         let previous = self.of(node);
         if previous.len() != server.replicas.len() {
             previous.resize(server.replicas.len(), None);
@@ -88,7 +91,7 @@ impl<T: Copy + PartialEq> ChangeTracker<T> {
         })
     }
 
-    fn of(&mut self, node: NodeId) -> &mut Vec<Option<(Shard, T)>> {
+    fn of(&mut self, node: NodeId) -> &mut Vec<Option<(ShardId, T)>> {
         grow_to(&mut self.0, node.index())
     }
 }
@@ -100,8 +103,8 @@ const fn applied_length(replica: &Replica) -> u64 {
 /// Tracks the committed log of each shard, and how much of it each node has applied.
 #[derive(Clone, Default, Hash, Debug)]
 struct CommittedLogs {
-    logs: SortedMap<Shard, Vec<Entry>>,
-    known: SortedMap<(NodeId, Shard), u64>,
+    logs: SortedMap<ShardId, Vec<Entry>>,
+    known: SortedMap<(NodeId, ShardId), u64>,
     lengths: ChangeTracker<u64>,
 }
 
@@ -113,7 +116,7 @@ impl CommittedLogs {
     fn follow(
         &mut self,
         step: &Step<'_, Server>,
-        mut visit: impl FnMut(Shard, Entry, Entry, bool) -> Result<(), String>,
+        mut visit: impl FnMut(ShardId, Entry, Entry, bool) -> Result<(), String>,
     ) -> Result<(), String> {
         let Some(server) = step.state else { return Ok(()) };
         for (shard, replica) in self.lengths.changed(step.node, server, applied_length) {
@@ -136,9 +139,9 @@ impl CommittedLogs {
 
 /// `committed_is_final`: all replicas apply the same writes in the same order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CommittedIsFinal(CommittedLogs);
+pub struct CommittedLogAgreement(CommittedLogs);
 
-impl Invariant<Server> for CommittedIsFinal {
+impl Invariant<Server> for CommittedLogAgreement {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let node = step.node;
         self.0.follow(step, |shard, entry, first, _| match entry == first {
@@ -159,17 +162,14 @@ impl Invariant<Server> for CommittedIsFinal {
 pub struct OneShardPerRow {
     entries: CommittedLogs,
     /// The lowest key that has been split off from each shard.
-    left: SortedMap<Shard, Key>,
+    left: SortedMap<ShardId, Key>,
 }
-
-/// The former name of [`OneShardPerRow`], kept for backward compatibility.
-pub use self::OneShardPerRow as OneShard;
 
 impl Invariant<Server> for OneShardPerRow {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Self { entries, left } = self;
         entries.follow(step, |shard, entry, _, is_new| {
-            if let Write::Split(from, _) = entry.write {
+            if let ShardCommand::Split(from, _) = entry.write {
                 let left = left.entry(shard).or_insert(from);
                 *left = from.min(*left);
             }
@@ -189,45 +189,47 @@ impl Invariant<Server> for OneShardPerRow {
 pub struct Atomicity {
     entries: CommittedLogs,
     /// The epoch of each shard's latest leaseholder. Earlier leaseholders can no longer commit.
-    homes: SortedMap<Shard, Epoch>,
+    leaseholder_epochs: SortedMap<ShardId, Epoch>,
     committed: BTreeSet<Transaction>,
     aborted: BTreeSet<Transaction>,
     /// The transactions that have written their second row but not yet their first.
-    halves: SortedSet<Transaction>,
+    half_committed: SortedSet<Transaction>,
 }
-
-/// The former name of [`Atomicity`], kept for backward compatibility.
-pub use self::Atomicity as Atomic;
 
 impl Invariant<Server> for Atomicity {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
-        let Self { entries, homes, committed, aborted, halves } = self;
+        let Self { entries, leaseholder_epochs, committed, aborted, half_committed } = self;
         let Some(server) = step.state else { return Ok(()) };
         entries.follow(step, |shard, entry, _, is_new| {
             let half = match entry.write {
                 _ if !is_new => None,
-                Write::Commit(txn) => {
+                ShardCommand::Commit(txn) => {
                     committed.insert(txn);
-                    halves.remove(&txn);
+                    half_committed.remove(&txn);
                     Some(txn).filter(|txn| aborted.contains(txn))
                 }
-                Write::Finish(txn, false) => {
+                ShardCommand::Finish(txn, false) => {
                     aborted.insert(txn);
                     Some(txn).filter(|txn| committed.contains(txn))
                 }
-                Write::Finish(txn, true) if !committed.contains(&txn) => {
-                    halves.insert(txn);
-                    let home = homes.get(&server.shard(txn.keys.0));
-                    Some(txn).filter(|txn| home.is_some_and(|home| *home > txn.epoch))
+                ShardCommand::Finish(txn, true) if !committed.contains(&txn) => {
+                    half_committed.insert(txn);
+                    let leaseholder = leaseholder_epochs.get(&server.shard(txn.keys.0));
+                    Some(txn).filter(|txn| {
+                        leaseholder.is_some_and(|leaseholder| *leaseholder > txn.epoch)
+                    })
                 }
-                Write::Home(..) => {
-                    homes.insert(shard, entry.epoch);
+                ShardCommand::Home(..) => {
+                    leaseholder_epochs.insert(shard, entry.epoch);
                     let is_over = |txn: &&Transaction| {
                         server.shard(txn.keys.0) == shard && txn.epoch < entry.epoch
                     };
-                    halves.iter().find(is_over).copied()
+                    half_committed.iter().find(is_over).copied()
                 }
-                Write::Finish(..) | Write::Put(..) | Write::Prepare(_) | Write::Split(..) => None,
+                ShardCommand::Finish(..)
+                | ShardCommand::Put(..)
+                | ShardCommand::Prepare(_)
+                | ShardCommand::Split(..) => None,
             };
             match half {
                 Some(txn) => Err(format!("transaction `{txn:?}` wrote only one of its two rows")),
@@ -239,35 +241,36 @@ impl Invariant<Server> for Atomicity {
 
 /// `survives`: an acknowledged write is on disk in two regions, unless its row is pinned to one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Survives(SortedMap<(Shard, NodeId), Version>, ChangeTracker<Version>);
+pub struct MultiRegionDurability(SortedMap<(ShardId, NodeId), Version>, ChangeTracker<Version>);
 
-impl Invariant<Server> for Survives {
+impl Invariant<Server> for MultiRegionDurability {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         for record in step.records() {
             if let Record::Log(shard, part) = record {
-                let has = self.0.entry((*shard, step.node)).or_default();
-                *has = part.version().max(*has);
+                let stored = self.0.entry((*shard, step.node)).or_default();
+                *stored = part.version().max(*stored);
             }
         }
         let Some(server) = step.state else { return Ok(()) };
         // A restarted node may recover entries whose writes this check never observed.
         for (shard, replica) in self.1.changed(step.node, server, Replica::version) {
-            let has = self.0.entry((shard, step.node)).or_default();
-            *has = replica.version().max(*has);
+            let stored = self.0.entry((shard, step.node)).or_default();
+            *stored = replica.version().max(*stored);
         }
         let Some((shard, version)) = server.acknowledged else { return Ok(()) };
-        if server.truth.is_pinned(shard) {
+        if server.true_placement.is_pinned(shard) {
             return Ok(());
         }
-        // The reply to a retry may carry a version of the parent shard, from before the split.
+        // Skip versions that are not in this shard's log. After a split, the reply to a retry may carry a version from
+        // the parent shard.
         let log = &server.replicas[&shard].log;
         let entry = version.length.checked_sub(1).and_then(|last| log.get(index(last)));
         if entry.is_none_or(|entry| entry.epoch != version.epoch) {
             return Ok(());
         }
         let copies = self.0.range((shard, NodeId(0))..=(shard, NodeId(u32::MAX)));
-        let with = copies.map(|((_, node), has)| (*node, u64::from(*has >= version)));
-        if server.truth.length_in_two_regions(with) == 0 {
+        let with = copies.map(|((_, node), stored)| (*node, u64::from(*stored >= version)));
+        if server.true_placement.length_in_two_regions(with) == 0 {
             return Err(format!(
                 "node {} acknowledged version {version:?} of {shard:?} when it was stored \
                  in only one region",
@@ -283,12 +286,12 @@ impl Invariant<Server> for Survives {
 ///
 /// After a restart, a node must still have the promised epoch and the log of each of its shards.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct PromisesAreKept(SortedMap<NodeId, (u32, Vec<DurableState>)>);
+pub(super) struct NoBrokenPromises(SortedMap<NodeId, (u32, Vec<DurableState>)>);
 
 /// A replica's promised epoch and log version, which must survive a crash.
-type DurableState = (Shard, Epoch, Version);
+type DurableState = (ShardId, Epoch, Version);
 
-impl Invariant<Server> for PromisesAreKept {
+impl Invariant<Server> for NoBrokenPromises {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let (Some(server), node) = (step.state, step.node) else { return Ok(()) };
         for message in step.messages() {
@@ -298,7 +301,7 @@ impl Invariant<Server> for PromisesAreKept {
                 _ => continue,
             };
             let replica = &server.replicas[shard];
-            if replica.promised < epoch || !is_leaseholder && replica.duty.is_some() {
+            if replica.promised < epoch || !is_leaseholder && replica.leaseholder_state.is_some() {
                 return Err(format!(
                     "{node} promised epoch {} of {shard:?}, but accepted an older epoch",
                     epoch.0
@@ -331,13 +334,14 @@ impl Invariant<Server> for PromisesAreKept {
 
 /// `stays_in_region`: a pinned row is never stored outside its region.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct StaysInRegion;
+pub struct DataResidency;
 
-impl Invariant<Server> for StaysInRegion {
+impl Invariant<Server> for DataResidency {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Some(server) = step.state else { return Ok(()) };
-        let is_away = |shard: &Shard| {
-            server.truth.is_pinned(*shard) && !server.truth.is_in_home_region(step.node, *shard)
+        let is_away = |shard: &ShardId| {
+            server.true_placement.is_pinned(*shard)
+                && !server.true_placement.is_in_home_region(step.node, *shard)
         };
         for record in step.records() {
             if let Record::Log(shard, _) | Record::Divided(shard, _) = record
@@ -355,19 +359,16 @@ impl Invariant<Server> for StaysInRegion {
 
 /// `replicated`: every running replica has received all committed writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FullyReplicated {
-    shards: SortedMap<Shard, SortedMap<NodeId, u64>>,
+pub struct EventualReplication {
+    shards: SortedMap<ShardId, SortedMap<NodeId, u64>>,
     /// The replicas that have not applied all committed entries.
-    behind: SortedSet<(Shard, NodeId)>,
+    behind: SortedSet<(ShardId, NodeId)>,
     lengths: ChangeTracker<u64>,
     since: Option<Time>,
 }
 
-/// The former name of [`FullyReplicated`], kept for backward compatibility.
-pub use self::FullyReplicated as Replicated;
-
-impl FullyReplicated {
-    fn update(&mut self, time: Time, shard: Shard) {
+impl EventualReplication {
+    fn update(&mut self, time: Time, shard: ShardId) {
         let Some(lengths) = self.shards.get(&shard) else { return };
         let most = lengths.values().max().copied().unwrap_or(0);
         for (node, length) in lengths {
@@ -381,7 +382,7 @@ impl FullyReplicated {
     }
 }
 
-impl Goal<Server> for FullyReplicated {
+impl Goal<Server> for EventualReplication {
     fn observe(&mut self, step: &Step<'_, Server>) {
         let Some(server) = step.state else { return };
         let mut lengths = std::mem::take(&mut self.lengths);
@@ -420,32 +421,32 @@ impl Goal<Server> for FullyReplicated {
 mod tests {
     use sim_core::context::{Destination, Effect};
 
-    use super::super::testing::{X, ask, has, home, log, node, put};
-    use super::super::{ClientOperation, Write};
+    use super::super::testing::{X, ack, ask, leaseholder, log, node, put};
+    use super::super::{ClientOperation, ShardCommand};
     use super::*;
     use sim_protocol_parts::testing::step;
 
     #[test]
     fn a_recovered_entry_counts_as_stored() {
-        let mut home = home(0, None);
-        home.deliver_request(1, ask(ClientOperation::Put(X, 7)));
-        home.deliver_message(1, has(Shard(0), 2));
-        let mut check = Survives::default();
-        assert!(check.observe(&step(0, &*home, &[])).is_err());
+        let mut leaseholder = leaseholder(0, None);
+        leaseholder.deliver_request(1, ask(ClientOperation::Put(X, 7)));
+        leaseholder.deliver_message(1, ack(ShardId(0), 2));
+        let mut check = MultiRegionDurability::default();
+        assert!(check.observe(&step(0, &*leaseholder, &[])).is_err());
         let mut replica = node(1, None);
-        let first = Entry { epoch: Epoch(1), write: Write::Home(NodeId(0), None) };
-        replica.restart_from([Record::Log(Shard(0), log(1, &[first, put(1, 1)]))]);
+        let first = Entry { epoch: Epoch(1), write: ShardCommand::Home(NodeId(0), None) };
+        replica.restart_from([Record::Log(ShardId(0), log(1, &[first, put(1, 1)]))]);
         assert!(check.observe(&step(1, &*replica, &[])).is_ok());
-        assert!(check.observe(&step(0, &*home, &[])).is_ok());
+        assert!(check.observe(&step(0, &*leaseholder, &[])).is_ok());
     }
 
     #[test]
     fn a_promise_binds_a_replica_and_survives_a_crash() {
-        let message = Message::Promise(Shard(0), Epoch(2), log(1, &[]).into());
+        let message = Message::Promise(ShardId(0), Epoch(2), log(1, &[]).into());
         let promises = [Effect::Send { to: Destination::One(NodeId(2)), message }];
         let (mut check, unbound, mut bound) =
-            (PromisesAreKept::default(), node(1, None), node(1, None));
-        bound.restart_from([Record::Promised(Shard(0), Epoch(2))]);
+            (NoBrokenPromises::default(), node(1, None), node(1, None));
+        bound.restart_from([Record::Promised(ShardId(0), Epoch(2))]);
         let error = check.observe(&step(1, &unbound, &promises));
         assert_eq!(
             error,

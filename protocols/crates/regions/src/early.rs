@@ -1,4 +1,5 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
+//! how replies count towards a quorum.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
 use sim_protocol_parts::prelude::*;

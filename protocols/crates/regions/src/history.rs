@@ -11,9 +11,9 @@ type ClientHistory = History<Request, Reply>;
 
 /// `linearizable`: each operation served by a leaseholder takes effect at a single instant between request and reply.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Linearizable;
+pub struct LinearizabilityChecker;
 
-impl Judge<Request, Reply> for Linearizable {
+impl Judge<Request, Reply> for LinearizabilityChecker {
     fn judge(&mut self, history: &ClientHistory) -> Judgement {
         Kv::linearizable().judge(&by_row(history))
     }
@@ -81,7 +81,7 @@ fn versions(history: &ClientHistory) -> BTreeMap<(Key, u64), Version> {
     acknowledged.collect()
 }
 
-/// The version of the value that an operation read.
+/// Returns the version of the value that `operation` read, or `None` if it is not a successful read.
 fn read(
     versions: &BTreeMap<(Key, u64), Version>,
     operation: &Operation<Request, Reply>,
@@ -97,9 +97,9 @@ fn read(
 
 /// `within_bound`: a bounded-staleness read sees every acknowledged write that is older than the bound.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct WithinBound;
+pub struct BoundedStaleness;
 
-impl Judge<Request, Reply> for WithinBound {
+impl Judge<Request, Reply> for BoundedStaleness {
     fn judge(&mut self, history: &ClientHistory) -> Judgement {
         let versions = versions(history);
         // For each row, the time of each acknowledgement and the highest version acknowledged by then.
@@ -144,9 +144,9 @@ impl Judge<Request, Reply> for WithinBound {
 
 /// `reads_its_writes`: a client never reads a value older than one it has already written or read.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct ReadsItsWrites;
+pub struct ReadYourWrites;
 
-impl Judge<Request, Reply> for ReadsItsWrites {
+impl Judge<Request, Reply> for ReadYourWrites {
     fn judge(&mut self, history: &ClientHistory) -> Judgement {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
@@ -162,7 +162,8 @@ impl Judge<Request, Reply> for ReadsItsWrites {
             if let Some((last, is_async)) = last
                 && found < last
             {
-                // An asynchronous write may be lost when its leaseholder fails.
+                // Allow an older version after a change of leaseholder, because an asynchronous write may be lost when
+                // its leaseholder fails.
                 if is_async && last.epoch < reply.version.epoch {
                     continue;
                 }
@@ -220,7 +221,7 @@ mod tests {
                 (ClientOperation::Put(X, 7), Output::Done, 1),
                 (ClientOperation::Put(X, 8), Output::Done, 2),
             ];
-            judge(WithinBound, &[writes[0], writes[1], (nearby, Output::Value(7), 2)])
+            judge(BoundedStaleness, &[writes[0], writes[1], (nearby, Output::Value(7), 2)])
         };
         assert!(reads(1_500));
         assert!(!reads(500));
@@ -229,8 +230,8 @@ mod tests {
     #[test]
     fn a_client_reads_its_writes() {
         let write = (ClientOperation::Put(X, 7), Output::Done, 2);
-        assert!(judge(ReadsItsWrites, &[write, (ClientOperation::Get(X), Output::Value(7), 2)]));
-        assert!(!judge(ReadsItsWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
+        assert!(judge(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Value(7), 2)]));
+        assert!(!judge(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
     }
 
     /// Regression test, found by a sweep: an asynchronous write was lost after its acknowledgement, and a delayed retry
@@ -242,11 +243,11 @@ mod tests {
             (ClientOperation::Put(X, 8), Output::Done, 2),
         ];
         assert!(judge(
-            ReadsItsWrites,
+            ReadYourWrites,
             &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 3)]
         ));
         assert!(!judge(
-            ReadsItsWrites,
+            ReadYourWrites,
             &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 1)]
         ));
     }
@@ -255,10 +256,19 @@ mod tests {
     fn only_leaseholder_operations_are_linearizable() {
         let write = (ClientOperation::PutBoth(X, Key(1), 7), Output::Done, 2);
         let nearby = ClientOperation::GetWithin(X, Duration::from_secs(5));
-        assert!(judge(Linearizable, &[write, (ClientOperation::Get(Key(1)), Output::Value(7), 2)]));
-        assert!(judge(Linearizable, &[write, (nearby, Output::Absent, 0)]));
-        assert!(!judge(Linearizable, &[write, (ClientOperation::Get(Key(1)), Output::Absent, 2)]));
+        assert!(judge(
+            LinearizabilityChecker,
+            &[write, (ClientOperation::Get(Key(1)), Output::Value(7), 2)]
+        ));
+        assert!(judge(LinearizabilityChecker, &[write, (nearby, Output::Absent, 0)]));
+        assert!(!judge(
+            LinearizabilityChecker,
+            &[write, (ClientOperation::Get(Key(1)), Output::Absent, 2)]
+        ));
         let write = (ClientOperation::PutAsync(X, 7), Output::Done, 2);
-        assert!(judge(Linearizable, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
+        assert!(judge(
+            LinearizabilityChecker,
+            &[write, (ClientOperation::Get(X), Output::Absent, 2)]
+        ));
     }
 }

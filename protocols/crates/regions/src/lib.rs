@@ -57,9 +57,9 @@ mod config;
 mod early;
 pub mod flaw;
 mod history;
-mod home;
-mod moving;
-mod places;
+mod lease_transfer;
+mod leaseholder;
+mod placement;
 mod released;
 mod replica;
 mod rows;
@@ -75,26 +75,30 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::places::RegionMap;
+use self::placement::RegionMap;
 
 pub use self::checks::{
-    Atomic, Atomicity, CommittedIsFinal, FullyReplicated, LeaseIsExclusive, OneHome,
-    OneLeaseholderPerEpoch, OneShard, OneShardPerRow, Replicated, StaysInRegion, Survives,
+    Atomicity, CommittedLogAgreement, DataResidency, EventualReplication, LeaseExclusivity,
+    MultiRegionDurability, OneLeaseholderPerEpoch, OneShardPerRow,
 };
 pub use self::config::Config;
-pub use self::history::{Linearizable, ReadsItsWrites, WithinBound};
-pub use self::home::{Home, LeaseholderState};
-pub use self::released::{Ask, Asked, Flaw, Part, Updated};
+pub use self::history::{BoundedStaleness, LinearizabilityChecker, ReadYourWrites};
+pub use self::leaseholder::LeaseholderState;
+pub use self::released::{
+    Ask, Asked, Atomic, Claim, CommittedIsFinal, Flaw, HasSeen, Home, LeaseIsExclusive,
+    Linearizable, OneHome, OneShard, Part, ReadsItsWrites, Regions, Replicated, Rows, Shard,
+    StaysInRegion, Survives, Update, Updated, WithinBound, Write,
+};
 pub use self::replica::Replica;
-pub use self::rows::Rows;
-pub use self::session::HasSeen;
-pub use self::subject::Regions;
+pub use self::rows::ShardState;
+pub use self::session::ClientSession;
+pub use self::subject::RegionsSubject;
 pub use self::wire::{
-    Claim, ClientOperation, Entry, Epoch, ForwardedRequest, LogSuffix, Message, Record, Reply,
-    Request, Shard, Timer, Transaction, Update, UpdateAck, Version, Write,
+    ClientOperation, Entry, Epoch, ForwardedRequest, LeaseClaim, LogSuffix, LogUpdate, Message,
+    Record, Reply, Request, ShardCommand, ShardId, Timer, Transaction, UpdateAck, Version,
 };
 
-sim_protocol_parts::engine!(Regions);
+sim_protocol_parts::engine!(RegionsSubject);
 
 type Cx = Context<Server>;
 
@@ -108,47 +112,50 @@ pub struct Server {
     nodes: u32,
     config: Config,
     flaw: Option<flaw::Flaw>,
-    places: RegionMap,
-    /// The actual placement of the nodes, used by the invariants. A flaw may make `places` differ from it.
-    truth: RegionMap,
-    replicas: SortedMap<Shard, Replica>,
+    placement: RegionMap,
+    /// The real region of each node, which the invariants check against. It differs from `placement` only when the
+    /// `IgnoresRegions` bug is enabled.
+    true_placement: RegionMap,
+    replicas: SortedMap<ShardId, Replica>,
     /// Whether this node has restarted, in which case it may have granted a lease before the crash.
     is_restarted: bool,
     /// The write acknowledged in the last step, if any. Used by the invariants.
-    acknowledged: Option<(Shard, Version)>,
+    acknowledged: Option<(ShardId, Version)>,
     /// The shard and epoch of the lease under which the last step served a read, if it did. Used by the invariants.
-    read_in: Option<(Shard, Epoch)>,
+    lease_read: Option<(ShardId, Epoch)>,
     /// The number of requests that this node has served as a leaseholder.
     served: u64,
     /// For each shard, its leaseholder and the number of requests in the last second.
-    loads: SortedMap<Shard, (NodeId, u64)>,
+    loads: SortedMap<ShardId, (NodeId, u64)>,
 }
 
 impl Server {
-    /// The other replicas of a shard.
-    fn others(&self, shard: Shard) -> impl Iterator<Item = NodeId> {
+    /// Iterates over the other nodes that replicate `shard`.
+    fn others(&self, shard: ShardId) -> impl Iterator<Item = NodeId> {
         let all = (0..self.nodes).map(NodeId);
         all.filter(move |node| *node != self.me && self.replicates(*node, shard))
     }
 
-    fn replica(&mut self, shard: Shard) -> &mut Replica {
+    fn replica(&mut self, shard: ShardId) -> &mut Replica {
         self.replicas.get_mut(&shard).expect("this node replicates the shard")
     }
 
-    fn is_leaseholder(&self, shard: Shard) -> bool {
-        self.replicas.get(&shard).is_some_and(|replica| replica.duty.is_some())
+    fn is_leaseholder(&self, shard: ShardId) -> bool {
+        self.replicas.get(&shard).is_some_and(|replica| replica.leaseholder_state.is_some())
     }
 
     /// Sends a message to the shard's leaseholder. A node that does not replicate the shard does not know the
     /// leaseholder, so it sends the message to all replicas.
-    fn send_to_leaseholder(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
+    fn send_to_leaseholder(&mut self, cx: &mut Cx, shard: ShardId, message: Message) {
         match self.replicas.get(&shard) {
-            Some(replica) if replica.duty.is_some() => {
+            Some(replica) if replica.leaseholder_state.is_some() => {
                 self.handle_as_leaseholder(cx, shard, message)
             }
             Some(replica) => {
-                if let Some(home) = replica.home.filter(|home| *home != self.me) {
-                    cx.send(home, message);
+                if let Some(leaseholder) =
+                    replica.leaseholder.filter(|leaseholder| *leaseholder != self.me)
+                {
+                    cx.send(leaseholder, message);
                 }
             }
             None => self.others(shard).for_each(|to| cx.send(to, message.clone())),
@@ -157,7 +164,7 @@ impl Server {
 
     /// Handles a message as the shard's leaseholder. Without a valid lease, client requests are queued and other
     /// messages are dropped, since their senders will retry.
-    fn handle_as_leaseholder(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
+    fn handle_as_leaseholder(&mut self, cx: &mut Cx, shard: ShardId, message: Message) {
         match message {
             Message::Ask(asked) => {
                 self.count_request(shard, asked.ask.key());
@@ -183,28 +190,28 @@ impl Protocol for Server {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let flaw = released::flaw_of(cluster.mutant(me), cluster.config(me).flaw);
-        let truth = RegionMap::new(me, cluster);
-        let places = rules::places(&truth, me, cluster, flaw);
+        let true_placement = RegionMap::new(me, cluster);
+        let placement = rules::placement(&true_placement, me, cluster, flaw);
         let mut server = Self {
             me,
             nodes: cluster.size(),
             config: *cluster.config(me),
             flaw,
-            places,
-            truth,
+            placement,
+            true_placement,
             replicas: SortedMap::new(),
             is_restarted: false,
             acknowledged: None,
-            read_in: None,
+            lease_read: None,
             served: 0,
             loads: SortedMap::new(),
         };
         // Each shard's initial leaseholder is the first node in its region.
-        for region in 0..server.places.regions() {
-            if server.replicates(me, Shard(region)) {
-                let home = Some(server.places.first(region));
-                let replica = Replica::new(home, Epoch(1), Rows::default());
-                server.replicas.insert(Shard(region), replica);
+        for region in 0..server.placement.regions() {
+            if server.replicates(me, ShardId(region)) {
+                let leaseholder = Some(server.placement.first(region));
+                let replica = Replica::new(leaseholder, Epoch(1), ShardState::default());
+                server.replicas.insert(ShardId(region), replica);
             }
         }
         server
@@ -234,22 +241,22 @@ impl Protocol for Server {
             let replica = self.replica(shard);
             replica.lease = until;
             if is_restarted {
-                replica.home = None;
-            } else if replica.home == Some(me) {
-                replica.duty = Some(LeaseholderState::default());
-                self.append(cx, shard, Write::Home(me, None), None);
+                replica.leaseholder = None;
+            } else if replica.leaseholder == Some(me) {
+                replica.leaseholder_state = Some(LeaseholderState::default());
+                self.append(cx, shard, ShardCommand::Home(me, None), None);
             }
             self.wait_for_turn(cx, shard);
         }
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
-        (self.acknowledged, self.read_in) = (None, None);
+        (self.acknowledged, self.lease_read) = (None, None);
         self.ask(cx, id, request);
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        (self.acknowledged, self.read_in) = (None, None);
+        (self.acknowledged, self.lease_read) = (None, None);
         let shard = match message {
             Message::Ask(ForwardedRequest { ask, .. }) => self.shard(ask.key()),
             Message::Prepare(txn) | Message::Outcome(txn, _) => self.shard(txn.keys.1),
@@ -270,8 +277,9 @@ impl Protocol for Server {
                 return self.on_promise(cx, from, shard, epoch, part);
             }
         };
-        // A sender that has not yet learned of a split contacts the leaseholder of the parent shard.
-        let is_new = self.places.home(shard) != shard.0;
+        // Forward client requests for a shard that a split created, because a sender that has not yet learned of the
+        // split still contacts the parent shard's leaseholder.
+        let is_new = self.placement.home_region(shard) != shard.0;
         if self.is_leaseholder(shard) {
             self.handle_as_leaseholder(cx, shard, message);
         } else if is_new && matches!(message, Message::Ask(asked) if asked.by == from) {
@@ -280,7 +288,7 @@ impl Protocol for Server {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
-        (self.acknowledged, self.read_in) = (None, None);
+        (self.acknowledged, self.lease_read) = (None, None);
         if timer == Timer::Balance {
             return self.balance(cx);
         }
@@ -299,7 +307,8 @@ impl Protocol for Server {
     }
 
     fn role(&self) -> &'static str {
-        let is_leaseholder = self.replicas.values().any(|replica| replica.duty.is_some());
+        let is_leaseholder =
+            self.replicas.values().any(|replica| replica.leaseholder_state.is_some());
         if is_leaseholder { "home" } else { "replica" }
     }
 }

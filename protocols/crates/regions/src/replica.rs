@@ -2,9 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::LeaseholderState;
+use super::leaseholder::LeaseholderState;
 use super::{
-    Claim, Cx, Entry, Epoch, LogSuffix, Record, Rows, Server, Shard, Update, Version, rules,
+    Cx, Entry, Epoch, LeaseClaim, LogSuffix, LogUpdate, Record, Server, ShardId, ShardState,
+    Version, rules,
 };
 
 /// A replica of a shard.
@@ -13,41 +14,41 @@ pub struct Replica {
     /// The promised epoch. Updates from older epochs are rejected.
     pub(super) promised: Epoch,
     /// The highest epoch seen in a claim or a reply. The next claim must use a later one.
-    pub(super) heard: Epoch,
+    pub(super) highest_epoch: Epoch,
     /// The epoch of the leaseholder that last wrote to the log.
     pub(super) accepted: Epoch,
     pub(super) log: Vec<Entry>,
     /// The result of applying the committed entries.
-    pub(super) rows: Rows,
+    pub(super) rows: ShardState,
     /// The current leaseholder, if known.
-    pub(super) home: Option<NodeId>,
+    pub(super) leaseholder: Option<NodeId>,
     /// The expiry time of the lease that this replica has granted. Claims are ignored until then.
     pub(super) lease: Time,
     /// The time at which this node will claim the shard, unless it hears from a leaseholder first.
-    pub(super) turn: Time,
+    pub(super) next_claim_at: Time,
     /// The latest local time at which `rows` was known to include every committed write.
     pub(super) fresh: Time,
     /// This node's pending claim, and the promises received for it.
-    pub(super) claim: Option<(Claim, SortedMap<NodeId, Rc<LogSuffix>>)>,
+    pub(super) claim: Option<(LeaseClaim, SortedMap<NodeId, Rc<LogSuffix>>)>,
     /// The leaseholder's state, if this node is the leaseholder.
-    pub(super) duty: Option<LeaseholderState>,
+    pub(super) leaseholder_state: Option<LeaseholderState>,
 }
 
 impl Replica {
     /// Creates a replica of a new shard whose first epoch is `epoch`.
-    pub(super) const fn new(home: Option<NodeId>, epoch: Epoch, rows: Rows) -> Self {
+    pub(super) const fn new(leaseholder: Option<NodeId>, epoch: Epoch, rows: ShardState) -> Self {
         Self {
             promised: epoch,
-            heard: epoch,
+            highest_epoch: epoch,
             accepted: epoch,
             log: Vec::new(),
             rows,
-            home,
+            leaseholder,
             lease: Time::ZERO,
-            turn: Time::ZERO,
+            next_claim_at: Time::ZERO,
             fresh: Time::ZERO,
             claim: None,
-            duty: None,
+            leaseholder_state: None,
         }
     }
 
@@ -90,15 +91,21 @@ pub(super) fn index(length: u64) -> usize {
 
 impl Server {
     /// Handles a leaseholder's update. A stale leaseholder is only informed of the newer epoch.
-    pub(super) fn on_update(&mut self, cx: &mut Cx, from: NodeId, shard: Shard, update: &Update) {
+    pub(super) fn on_update(
+        &mut self,
+        cx: &mut Cx,
+        from: NodeId,
+        shard: ShardId,
+        update: &LogUpdate,
+    ) {
         let (part, until) = (&update.part, cx.now().saturating_add(self.config.lease));
         let Some(replica) = self.replicas.get_mut(&shard) else { return };
         if matches!(&replica.claim, Some((claim, _)) if claim.given_up == Some(part.epoch)) {
             return; // That leaseholder has since given up the lease.
         }
         if rules::accepts_epoch(part.epoch, replica.promised, self.flaw) {
-            if replica.home != Some(from) {
-                (replica.home, replica.duty) = (Some(from), None);
+            if replica.leaseholder != Some(from) {
+                (replica.leaseholder, replica.leaseholder_state) = (Some(from), None);
             }
             if part.epoch > replica.promised {
                 // Persist the epoch, so that the replica still respects this lease after a restart.
@@ -126,7 +133,7 @@ mod tests {
     use super::*;
 
     fn lengths(node: &Server) -> (u64, u64) {
-        let replica = &node.replicas[&Shard(0)];
+        let replica = &node.replicas[&ShardId(0)];
         (replica.length(), replica.rows.version.length)
     }
 

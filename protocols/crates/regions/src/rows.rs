@@ -2,11 +2,11 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Entry, Epoch, Transaction, Version, Write};
+use super::{Entry, Epoch, ShardCommand, Transaction, Version};
 
 /// The rows of a shard.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Rows {
+pub struct ShardState {
     /// The version of the last applied entry.
     pub(super) version: Version,
     pub(super) values: BTreeMap<Key, u64>,
@@ -18,22 +18,22 @@ pub struct Rows {
     pub(super) outcomes: BTreeMap<Transaction, bool>,
 }
 
-impl Rows {
+impl ShardState {
     /// Applies the next committed entry.
     pub(super) fn apply(&mut self, entry: &Entry) {
         self.version = Version { epoch: entry.epoch, length: self.version.length + 1 };
         match entry.write {
-            Write::Home(_, None) | Write::Split(..) => {}
-            Write::Home(_, Some(id)) => self.execute(id),
-            // A client may have sent a write twice.
-            Write::Put(id, ..) if self.is_past(id) => {}
-            Write::Put(id, key, value) => self.write(id, key, value),
-            Write::Prepare(txn) => drop(self.locks.insert(txn.keys.1, txn)),
-            Write::Commit(txn) => {
+            ShardCommand::Home(_, None) | ShardCommand::Split(..) => {}
+            ShardCommand::Home(_, Some(id)) => self.execute(id),
+            // Ignore a write that has already been applied, because the client may have sent it twice.
+            ShardCommand::Put(id, ..) if self.is_past(id) => {}
+            ShardCommand::Put(id, key, value) => self.write(id, key, value),
+            ShardCommand::Prepare(txn) => drop(self.locks.insert(txn.keys.1, txn)),
+            ShardCommand::Commit(txn) => {
                 self.write(txn.id, txn.keys.0, txn.value);
                 self.outcomes.insert(txn, true);
             }
-            Write::Finish(txn, is_committed) => {
+            ShardCommand::Finish(txn, is_committed) => {
                 if self.locks.get(&txn.keys.1) == Some(&txn) {
                     self.locks.remove(&txn.keys.1);
                     self.outcomes.insert(txn, is_committed);

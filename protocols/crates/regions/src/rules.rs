@@ -1,27 +1,28 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::places::RegionMap;
+use super::placement::RegionMap;
 use super::{
-    ClientOperation, Config, Cx, Epoch, LogSuffix, Message, Replica, Rows, Server, Shard,
+    ClientOperation, Config, Cx, Epoch, LogSuffix, Message, Replica, Server, ShardId, ShardState,
     Transaction, Version,
 };
 
 /// Returns the placement used to count replicas. It must match the real one, because a write that is stored twice in
 /// the same region is still lost with that region.
-pub(super) fn places(
-    truth: &RegionMap,
+pub(super) fn placement(
+    true_placement: &RegionMap,
     me: NodeId,
     cluster: &Cluster<Config>,
     flaw: Option<Flaw>,
 ) -> RegionMap {
     if flaw != Some(Flaw::IgnoresRegions) {
-        truth.clone()
+        true_placement.clone()
     } else {
         RegionMap::round_robin(me, cluster)
     }
@@ -29,17 +30,17 @@ pub(super) fn places(
 
 /// Rules for shards.
 impl Server {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.flaw == Some(flaw)
     }
 
     /// Returns the shard that owns `key`: the last shard of its region that starts at or before it. Earlier shards gave
     /// up the row when they were split.
-    pub(super) fn shard(&self, key: Key) -> Shard {
-        let first = Shard(self.places.home(Shard(key.0)));
-        let shards = self.replicas.range(first..=Shard(key.0)).rev().map(|(shard, _)| *shard);
-        let mut shards = shards.filter(|shard| self.places.home(*shard) == first.0);
-        if !self.has(Flaw::ServesBothHalves) {
+    pub(super) fn shard(&self, key: Key) -> ShardId {
+        let first = ShardId(self.placement.home_region(ShardId(key.0)));
+        let shards = self.replicas.range(first..=ShardId(key.0)).rev().map(|(shard, _)| *shard);
+        let mut shards = shards.filter(|shard| self.placement.home_region(*shard) == first.0);
+        if !self.has_flaw(Flaw::ServesBothHalves) {
             return shards.next().unwrap_or(first);
         }
         shards
@@ -50,30 +51,33 @@ impl Server {
     }
 
     /// Returns whether `node` replicates `shard`. A pinned shard is replicated only within its region.
-    pub(super) fn replicates(&self, node: NodeId, shard: Shard) -> bool {
-        let is_pinned = self.places.is_pinned(shard) && !self.has(Flaw::CopiesEverywhere);
-        !is_pinned || self.places.is_in_home_region(node, shard)
+    pub(super) fn replicates(&self, node: NodeId, shard: ShardId) -> bool {
+        let is_pinned = self.placement.is_pinned(shard) && !self.has_flaw(Flaw::CopiesEverywhere);
+        !is_pinned || self.placement.is_in_home_region(node, shard)
     }
 
     /// Returns the quorum size, including the leaseholder. A majority is enough, since any two majorities overlap, and
     /// it lets writes succeed while a region is down.
-    pub(super) fn majority(&self, shard: Shard) -> usize {
+    pub(super) fn majority(&self, shard: ShardId) -> usize {
         let others = self.others(shard).count();
-        if !self.has(Flaw::NeedsEveryRegion) { others.div_ceil(2) + 1 } else { others + 1 }
+        if !self.has_flaw(Flaw::NeedsEveryRegion) { others.div_ceil(2) + 1 } else { others + 1 }
     }
 
     /// Returns whether a pending split will move `key` out of `shard`. Such a row must not be modified, because the new
     /// shard starts from the state at the split's log entry.
-    pub(super) fn is_moving_out(&self, shard: Shard, key: Key) -> bool {
-        let home = self.replicas.get(&shard).and_then(|replica| replica.duty.as_ref());
-        let is_moving_out = home.and_then(|home| home.leaving).is_some_and(|from| key >= from);
-        is_moving_out && !self.has(Flaw::WritesWhatLeaves)
+    pub(super) fn is_moving_out(&self, shard: ShardId, key: Key) -> bool {
+        let leaseholder =
+            self.replicas.get(&shard).and_then(|replica| replica.leaseholder_state.as_ref());
+        let is_moving_out = leaseholder
+            .and_then(|leaseholder| leaseholder.pending_split_key)
+            .is_some_and(|from| key >= from);
+        is_moving_out && !self.has_flaw(Flaw::WritesWhatLeaves)
     }
 }
 
 /// Returns the initial state of a shard created by a split. It must inherit everything from its parent: the executed
 /// requests, the locks, and the versions that clients have seen.
-pub(super) fn inherited_state(mut rows: Rows, flaw: Option<Flaw>) -> Rows {
+pub(super) fn inherited_state(mut rows: ShardState, flaw: Option<Flaw>) -> ShardState {
     let Some(flaw) = flaw else { return rows };
     match flaw {
         Flaw::ForgetsRetries => rows.sessions.clear(),
@@ -88,34 +92,38 @@ pub(super) fn inherited_state(mut rows: Rows, flaw: Option<Flaw>) -> Rows {
 impl Server {
     /// Returns whether the leaseholder and `followers` other replicas form a majority, which rules out any other
     /// leaseholder.
-    pub(super) fn has_quorum(&self, shard: Shard, followers: usize) -> bool {
-        followers + 1 >= self.majority(shard) || self.has(Flaw::ReadsWithoutLease)
+    pub(super) fn has_quorum(&self, shard: ShardId, followers: usize) -> bool {
+        followers + 1 >= self.majority(shard) || self.has_flaw(Flaw::ReadsWithoutLease)
     }
 
     /// Returns the start of a lease, which is the time of the request. The replica may have started its own timer that
     /// early, however late its reply arrives.
-    pub(super) fn promised_since(&self, cx: &Cx, asked: Time) -> Time {
-        if !self.has(Flaw::LeaseFromAnswer) { asked } else { cx.now() }
+    pub(super) fn lease_start(&self, cx: &Cx, asked: Time) -> Time {
+        if !self.has_flaw(Flaw::LeaseFromAnswer) { asked } else { cx.now() }
     }
 
     /// Returns whether the leaseholder has applied an entry from its own epoch, and therefore everything that its
     /// predecessors committed.
-    pub(super) fn is_settled(&self, replica: &Replica) -> bool {
-        replica.rows.version.epoch == replica.accepted || self.has(Flaw::ReadsAtOnce)
+    pub(super) fn has_applied_own_epoch(&self, replica: &Replica) -> bool {
+        replica.rows.version.epoch == replica.accepted || self.has_flaw(Flaw::ReadsAtOnce)
     }
 
     /// Returns the epoch for a new claim. It is unique to this node and higher than any the node has seen, so replicas
     /// can tell the new leaseholder from older ones.
-    pub(super) fn next_epoch(&self, shard: Shard) -> Epoch {
+    pub(super) fn next_epoch(&self, shard: ShardId) -> Epoch {
         let replica = &self.replicas[&shard];
-        let latest = replica.promised.max(replica.heard);
-        if !self.has(Flaw::KeepsTheEpoch) { Epoch(latest.0 + 1 + self.rank(shard)) } else { latest }
+        let latest = replica.promised.max(replica.highest_epoch);
+        if !self.has_flaw(Flaw::KeepsTheEpoch) {
+            Epoch(latest.0 + 1 + self.rank(shard))
+        } else {
+            latest
+        }
     }
 
     /// Returns whether `epoch` is later than the one that this node has promised.
-    pub(super) fn is_later(&self, shard: Shard, epoch: Epoch) -> bool {
+    pub(super) fn is_later(&self, shard: ShardId, epoch: Epoch) -> bool {
         let promised = self.replicas[&shard].promised;
-        epoch > promised || epoch == promised && self.has(Flaw::KeepsTheEpoch)
+        epoch > promised || epoch == promised && self.has_flaw(Flaw::KeepsTheEpoch)
     }
 }
 
@@ -142,25 +150,25 @@ impl Server {
     /// Reads the clock that measures a replica's staleness. This is the local monotonic clock, since wall clocks
     /// disagree.
     pub(super) fn clock(&self, cx: &Cx) -> Time {
-        if !self.has(Flaw::TrustsWallClocks) { cx.now() } else { cx.wall() }
+        if !self.has_flaw(Flaw::TrustsWallClocks) { cx.now() } else { cx.wall() }
     }
 
-    /// Returns a timestamp to send to all replicas. A correct leaseholder has none, and instead echoes each replica's
-    /// own clock reading.
-    pub(super) fn common_time(&self, cx: &Cx) -> Option<Time> {
-        self.has(Flaw::TrustsWallClocks).then(|| cx.wall())
+    /// Returns this node's wall-clock time if the `TrustsWallClocks` bug is enabled. A correct leaseholder returns
+    /// `None` and echoes each replica's own clock reading instead, because clocks are not synchronised.
+    pub(super) fn shared_timestamp(&self, cx: &Cx) -> Option<Time> {
+        self.has_flaw(Flaw::TrustsWallClocks).then(|| cx.wall())
     }
 
     /// Returns the version that a replica needs in order to serve a client: at least what the client has written or
     /// read.
     pub(super) fn required_version(&self, seen: Version) -> Version {
-        if !self.has(Flaw::ForgetsSessions) { seen } else { Version::default() }
+        if !self.has_flaw(Flaw::ForgetsSessions) { seen } else { Version::default() }
     }
 
-    /// Returns the operation to execute, which is the one requested. Unless the client chose an asynchronous write, it
-    /// must wait until the write would survive the loss of a region.
+    /// Returns the operation to execute, which must be the one that the client requested. The `AcknowledgesEarly` bug
+    /// makes a write asynchronous, so it is acknowledged before it would survive the loss of a region.
     pub(super) fn executed(&self, ask: ClientOperation) -> ClientOperation {
-        if !self.has(Flaw::AcknowledgesEarly) {
+        if !self.has_flaw(Flaw::AcknowledgesEarly) {
             return ask;
         }
         if let ClientOperation::Put(key, value) = ask {
@@ -173,16 +181,16 @@ impl Server {
     /// Returns whether a request must wait for the transaction that has locked its row. Reads must wait too, because
     /// the transaction's other row may already show the new value.
     pub(super) fn waits_for_outcome(&self, ask: ClientOperation) -> bool {
-        !ask.is_read() || !self.has(Flaw::ReadsLockedRows)
+        !ask.is_read() || !self.has_flaw(Flaw::ReadsLockedRows)
     }
 }
 
 /// Rules for transactions.
 impl Server {
     /// Returns whether a transaction has finished. A delayed duplicate must not restart it and overwrite later values.
-    pub(super) fn is_over(&self, shard: Shard, txn: &Transaction) -> bool {
+    pub(super) fn is_over(&self, shard: ShardId, txn: &Transaction) -> bool {
         let is_over = self.replicas[&shard].rows.outcomes.contains_key(txn);
-        is_over && !self.has(Flaw::RepeatsTransactions)
+        is_over && !self.has_flaw(Flaw::RepeatsTransactions)
     }
 
     /// Asks the coordinator for a transaction's outcome. A participant never decides on its own, however long it waits,
@@ -190,12 +198,13 @@ impl Server {
     #[track_caller]
     pub(super) fn ask_outcome(&mut self, cx: &mut Cx, txn: Transaction) {
         let first = self.shard(txn.keys.0);
-        let is_lost = |replica: &Replica| replica.duty.is_none() && cx.now() >= replica.lease;
+        let is_lost =
+            |replica: &Replica| replica.leaseholder_state.is_none() && cx.now() >= replica.lease;
         let decides_alone = matches!(self.flaw, Some(Flaw::CommitsAlone | Flaw::AbortsAlone))
             && self.replicas.get(&first).is_some_and(is_lost);
         if !decides_alone {
             return self.send_to_leaseholder(cx, first, Message::AskOutcome(txn));
         }
-        self.finish(cx, txn, self.has(Flaw::CommitsAlone));
+        self.finish(cx, txn, self.has_flaw(Flaw::CommitsAlone));
     }
 }

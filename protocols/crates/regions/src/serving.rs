@@ -4,10 +4,11 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
-use super::home::BlockedUntil;
+use super::leaseholder::UnblockCondition;
 use super::replica::index;
 use super::{
-    ClientOperation, Cx, ForwardedRequest, Message, Reply, Request, Server, Shard, Version, Write,
+    ClientOperation, Cx, ForwardedRequest, Message, Reply, Request, Server, ShardCommand, ShardId,
+    Version,
 };
 
 /// Builds the reply to a write, a move or a split.
@@ -24,12 +25,12 @@ impl Server {
         if let ClientOperation::Move(_, to) = ask
             && !self.replicates(to, shard)
         {
-            // The row is pinned to another region.
+            // Refuse the move, because the row is pinned to a region that does not contain the target node.
             return cx.reply(id, Reply { output: Output::Differs, version: Version::default() });
         }
         if let ClientOperation::GetWithin(key, bound) = ask
             && let Some(replica) =
-                self.replicas.get(&shard).filter(|replica| replica.duty.is_none())
+                self.replicas.get(&shard).filter(|replica| replica.leaseholder_state.is_none())
         {
             let is_fresh = now.since(replica.fresh) <= bound;
             let is_locked = replica.rows.locks.contains_key(&key);
@@ -37,7 +38,7 @@ impl Server {
                 cx.reached("read_nearby");
                 return cx.reply(id, self.read(shard, key));
             }
-            if !is_fresh && (replica.home.is_none() || cx.now() >= replica.lease) {
+            if !is_fresh && (replica.leaseholder.is_none() || cx.now() >= replica.lease) {
                 cx.reached("too_old");
                 return cx.redirect(id, None);
             }
@@ -50,7 +51,7 @@ impl Server {
     }
 
     /// Reads a row from the local replica.
-    fn read(&self, shard: Shard, key: Key) -> Reply {
+    fn read(&self, shard: ShardId, key: Key) -> Reply {
         let rows = &self.replicas[&shard].rows;
         let output = rows.values.get(&key).map_or(Output::Absent, |value| Output::Value(*value));
         Reply { output, version: rows.version }
@@ -63,23 +64,23 @@ impl Server {
         let is_moving_out = self.is_moving_out(shard, ask.key());
         let has_lease = self.has_lease(shard, cx.now());
         let (me, replica) = (self.me, self.replica(shard));
-        let Some(home) = &mut replica.duty else { return };
+        let Some(leaseholder) = &mut replica.leaseholder_state else { return };
         if replica.rows.is_past(id) {
-            return self.conclude(cx, asked);
+            return self.finish_request(cx, asked);
         }
-        let until = home.busy.get(&ask.key()).copied();
-        if !has_lease || is_moving_out || until == Some(BlockedUntil::Outcome) && waits {
-            return home.wait(asked);
+        let until = leaseholder.busy.get(&ask.key()).copied();
+        if !has_lease || is_moving_out || until == Some(UnblockCondition::Outcome) && waits {
+            return leaseholder.wait(asked);
         }
         let committed = replica.rows.version;
         let mut pending = (committed.length + 1..).zip(&replica.log[index(committed.length)..]);
         let pending = pending.find(|(_, entry)| entry.write.request() == Some(id));
         match (ask, pending) {
             (ClientOperation::Get(_) | ClientOperation::GetWithin(..), _) => match until {
-                Some(BlockedUntil::Committed(length)) => {
-                    home.writing.entry(length).or_default().push(asked);
+                Some(UnblockCondition::Committed(length)) => {
+                    leaseholder.writing.entry(length).or_default().push(asked);
                 }
-                _ => self.conclude(cx, asked),
+                _ => self.finish_request(cx, asked),
             },
             (ClientOperation::PutAsync(..), Some((length, entry))) => {
                 let version = Version { epoch: entry.epoch, length };
@@ -87,11 +88,11 @@ impl Server {
             }
             (_, Some(_)) => {} // A retry. The first attempt is answered when it is committed.
             (ClientOperation::Put(key, value), None) => {
-                self.append(cx, shard, Write::Put(id, key, value), Some(asked));
+                self.append(cx, shard, ShardCommand::Put(id, key, value), Some(asked));
             }
             (ClientOperation::PutAsync(key, value), None) => {
                 let version = Version { epoch: replica.accepted, length: replica.length() + 1 };
-                self.append(cx, shard, Write::Put(id, key, value), None);
+                self.append(cx, shard, ShardCommand::Put(id, key, value), None);
                 self.answer(cx, asked, done(version));
             }
             (ClientOperation::PutBoth(one, other, value), None) => {
@@ -101,28 +102,28 @@ impl Server {
                 self.answer(cx, asked, done(committed))
             }
             (ClientOperation::Move(_, to), None) => self.hand_over(cx, shard, to, Some(asked)),
-            (ClientOperation::Split(key), None) if Shard(key.0) == shard => {
+            (ClientOperation::Split(key), None) if ShardId(key.0) == shard => {
                 self.answer(cx, asked, done(committed));
             }
             (ClientOperation::Split(key), None) => {
-                home.wait(asked);
+                leaseholder.wait(asked);
                 self.split(cx, shard, key);
             }
         }
     }
 
     /// Replies to a read or to a committed write. A write that the client has abandoned gets no reply.
-    pub(super) fn conclude(&mut self, cx: &mut Cx, asked: ForwardedRequest) {
+    pub(super) fn finish_request(&mut self, cx: &mut Cx, asked: ForwardedRequest) {
         let (id, key) = (asked.id, asked.ask.key());
         let shard = self.shard(key);
         if asked.ask.is_read() {
             if self.has_lease(shard, cx.now()) {
                 let reply = self.read(shard, key);
-                self.read_in = Some((shard, self.replicas[&shard].accepted));
+                self.lease_read = Some((shard, self.replicas[&shard].accepted));
                 return self.answer(cx, asked, reply);
             }
-            if let Some(home) = &mut self.replica(shard).duty {
-                home.wait(asked);
+            if let Some(leaseholder) = &mut self.replica(shard).leaseholder_state {
+                leaseholder.wait(asked);
             }
         } else if let Some(version) = self.replica(shard).rows.written(id) {
             self.answer(cx, asked, done(version));
@@ -130,9 +131,9 @@ impl Server {
     }
 
     /// Retries the blocked requests.
-    pub(super) fn serve_waiting(&mut self, cx: &mut Cx, shard: Shard) {
-        let Some(home) = &mut self.replica(shard).duty else { return };
-        for asked in std::mem::take(&mut home.waiting).into_values() {
+    pub(super) fn serve_waiting(&mut self, cx: &mut Cx, shard: ShardId) {
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
+        for asked in std::mem::take(&mut leaseholder.waiting).into_values() {
             self.serve(cx, asked);
         }
     }
@@ -160,31 +161,35 @@ mod tests {
     use sim_core::time::Duration;
 
     use super::super::flaw::Flaw;
-    use super::super::testing::{X, ask, has, home, node};
+    use super::super::testing::{X, ack, ask, leaseholder, node};
     use super::*;
 
     #[test]
     fn a_write_is_acknowledged_when_a_second_region_has_it() {
-        let mut home = home(0, None);
+        let mut leaseholder = leaseholder(0, None);
         assert!(
-            home.deliver_request(1, ask(ClientOperation::Put(X, 7)))
+            leaseholder
+                .deliver_request(1, ask(ClientOperation::Put(X, 7)))
                 .iter()
                 .all(|effect| !effect.starts_with("=>"))
         );
-        let mut again = home.clone();
+        let mut again = leaseholder.clone();
         assert!(again.deliver_request(1, ask(ClientOperation::Put(X, 7))).is_empty(), "a retry");
-        assert_eq!(home.deliver_message(1, has(Shard(0), 2)), ["=> c1#1 done"]);
-        assert_eq!(home.deliver_request(1, ask(ClientOperation::Put(X, 7))), ["=> c1#1 done"]);
-        assert_eq!(home.deliver_request(2, ask(ClientOperation::Get(X))), ["=> c1#2 7"]);
+        assert_eq!(leaseholder.deliver_message(1, ack(ShardId(0), 2)), ["=> c1#1 done"]);
+        assert_eq!(
+            leaseholder.deliver_request(1, ask(ClientOperation::Put(X, 7))),
+            ["=> c1#1 done"]
+        );
+        assert_eq!(leaseholder.deliver_request(2, ask(ClientOperation::Get(X))), ["=> c1#2 7"]);
     }
 
     #[test]
     fn an_asynchronous_write_is_acknowledged_at_once_and_read_when_it_is_committed() {
-        let mut home = home(0, None);
-        let effects = home.deliver_request(1, ask(ClientOperation::PutAsync(X, 7)));
+        let mut leaseholder = leaseholder(0, None);
+        let effects = leaseholder.deliver_request(1, ask(ClientOperation::PutAsync(X, 7)));
         assert_eq!(effects.last().map(String::as_str), Some("=> c1#1 done"));
-        assert!(home.deliver_request(2, ask(ClientOperation::Get(X))).is_empty());
-        assert_eq!(home.deliver_message(1, has(Shard(0), 2)), ["=> c1#2 7"]);
+        assert!(leaseholder.deliver_request(2, ask(ClientOperation::Get(X))).is_empty());
+        assert_eq!(leaseholder.deliver_message(1, ack(ShardId(0), 2)), ["=> c1#2 7"]);
     }
 
     #[test]

@@ -7,12 +7,12 @@ use super::{ClientOperation, Epoch, Reply, Request, Server, Version};
 
 /// The latest version of each row that a client has written or read.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct HasSeen(SortedMap<Key, Version>);
+pub struct ClientSession(SortedMap<Key, Version>);
 
 /// A version that no replica ever reaches, which forces the next read to go to the leaseholder.
 const LEASEHOLDER_ONLY: Version = Version { epoch: Epoch(u64::MAX), length: 0 };
 
-impl Session<Server, ClientOperation> for HasSeen {
+impl Session<Server, ClientOperation> for ClientSession {
     type Told = Reply;
 
     fn ask(&self, ask: &ClientOperation) -> Request {
@@ -25,7 +25,8 @@ impl Session<Server, ClientOperation> for HasSeen {
         }
         self.0.insert(ask.key(), reply.version);
         if let ClientOperation::PutBoth(_, other, _) = ask {
-            // The reply carries only the first row's version.
+            // The reply carries only the first row's version, so the next read of the second row must go to its
+            // leaseholder.
             self.0.insert(*other, LEASEHOLDER_ONLY);
         }
         reply

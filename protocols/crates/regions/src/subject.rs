@@ -8,27 +8,28 @@ use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
 
-use super::checks::PromisesAreKept;
+use super::checks::NoBrokenPromises;
 use super::flaw::Flaw;
-use super::places::RegionMap;
+use super::placement::RegionMap;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Atomicity, ClientOperation, CommittedIsFinal, Config, FullyReplicated, HasSeen,
-    LeaseIsExclusive, Linearizable, OneLeaseholderPerEpoch, OneShardPerRow, ReadsItsWrites, Reply,
-    Request, Server, StaysInRegion, Survives, Version, WithinBound,
+    Atomicity, BoundedStaleness, ClientOperation, ClientSession, CommittedLogAgreement, Config,
+    DataResidency, EventualReplication, LeaseExclusivity, LinearizabilityChecker,
+    MultiRegionDurability, OneLeaseholderPerEpoch, OneShardPerRow, ReadYourWrites, Reply, Request,
+    Server, Version,
 };
 
 /// The `regions` protocol: a multi-region database.
 #[derive(Clone, Copy, Debug)]
-pub struct Regions;
+pub struct RegionsSubject;
 
 /// The staleness bound of randomly generated replica reads.
 const BOUND: Duration = Duration::from_secs(1);
 
-impl Subject for Regions {
+impl Subject for RegionsSubject {
     type Protocol = Server;
-    type Client = StickyClient<ClientOperation, HasSeen>;
+    type Client = StickyClient<ClientOperation, ClientSession>;
 
     const NAME: &'static str = "regions";
     const PROMISE: &'static str =
@@ -48,7 +49,7 @@ impl Subject for Regions {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Leases assume that clocks keep running.
+        // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 6])
         .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
@@ -89,7 +90,7 @@ impl Subject for Regions {
 /// Generates a random operation of the given kind.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
     let key = Key(below(scope.keys, draw));
-    match Regions::OPERATIONS.names[operation] {
+    match RegionsSubject::OPERATIONS.names[operation] {
         "put" => ClientOperation::Put(key, value_of(id)),
         "get" => ClientOperation::Get(key),
         "get nearby" => ClientOperation::GetWithin(key, BOUND),
@@ -179,44 +180,44 @@ const POINTS: &[Point] = &[
     point("divided", "a shard was split"),
 ];
 
-const QUANTITIES: &[Quantity<Regions>] = &[Quantity {
+const QUANTITIES: &[Quantity<RegionsSubject>] = &[Quantity {
     name: "busiest_node",
     about: "the busiest node's share of all requests served by leaseholders",
     gauge: Gauge::Share(busiest_node),
 }];
 
-fn busiest_node(run: &RunOf<Regions>) -> (u64, u64) {
+fn busiest_node(run: &RunOf<RegionsSubject>) -> (u64, u64) {
     let served: Vec<u64> = run.processes().map(|node| node.served).collect();
     (served.iter().max().copied().unwrap_or(0), served.iter().sum())
 }
 
-const PROPERTIES: &[Property<Regions>] = &[
+const PROPERTIES: &[Property<RegionsSubject>] = &[
     Property::invariant::<OneLeaseholderPerEpoch>(),
-    Property::invariant::<LeaseIsExclusive>(),
-    Property::invariant::<CommittedIsFinal>(),
-    Property::invariant::<Survives>(),
-    Property::invariant::<PromisesAreKept>(),
+    Property::invariant::<LeaseExclusivity>(),
+    Property::invariant::<CommittedLogAgreement>(),
+    Property::invariant::<MultiRegionDurability>(),
+    Property::invariant::<NoBrokenPromises>(),
     Property::invariant::<Atomicity>(),
     Property::invariant::<OneShardPerRow>(),
-    Property::invariant::<StaysInRegion>(),
+    Property::invariant::<DataResidency>(),
     Property::of_the_history(
         "linearizable",
         "every operation at a leaseholder appears to take effect at a single instant \
          between its request and its reply",
-        || Box::new(Linearizable),
+        || Box::new(LinearizabilityChecker),
     ),
     Property::of_the_history(
         "within_bound",
         "a bounded-staleness read sees every acknowledged write that is older than the \
          staleness bound",
-        || Box::new(WithinBound),
+        || Box::new(BoundedStaleness),
     ),
     Property::of_the_history(
         "reads_its_writes",
         "a client never reads a value older than one it has already written or read",
-        || Box::new(ReadsItsWrites),
+        || Box::new(ReadYourWrites),
     ),
-    Property::goal::<FullyReplicated>(),
+    Property::goal::<EventualReplication>(),
     Property::invariant::<StateIsDurable<Server>>(),
     Property::invariant::<RepliesAreFresh<Server>>(),
 ];

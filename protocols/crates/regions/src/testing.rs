@@ -5,13 +5,13 @@ use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::{
-    ClientOperation, Config, Entry, Epoch, LogSuffix, Message, Request, Server, Shard, Update,
-    UpdateAck, Version, Write,
+    ClientOperation, Config, Entry, Epoch, LogSuffix, LogUpdate, Message, Request, Server,
+    ShardCommand, ShardId, UpdateAck, Version,
 };
 
 pub(super) type Node = TestNode<Server>;
 
-/// Rows in the first and the second shard.
+/// `X` is a row in the first shard, and `Y` is a row in the second.
 pub(super) const X: Key = Key(0);
 pub(super) const Y: Key = Key(1);
 
@@ -23,14 +23,14 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
 }
 
 /// Returns a leaseholder whose first log entry has been committed.
-pub(super) fn home(me: u32, flaw: Option<Flaw>) -> Node {
+pub(super) fn leaseholder(me: u32, flaw: Option<Flaw>) -> Node {
     let mut node = node(me, flaw);
-    node.deliver_message(2, has(Shard(me), 1));
+    node.deliver_message(2, ack(ShardId(me), 1));
     node
 }
 
 /// An acknowledgement of `length` log entries.
-pub(super) const fn has(shard: Shard, length: u64) -> Message {
+pub(super) const fn ack(shard: ShardId, length: u64) -> Message {
     let (sent, clock) = (Time::ZERO, Time::ZERO);
     Message::Updated(shard, UpdateAck { epoch: Epoch(1), length, sent, clock })
 }
@@ -41,7 +41,7 @@ pub(super) fn ask(ask: ClientOperation) -> Request {
 
 /// A log entry in which request `number` writes `x`.
 pub(super) const fn put(epoch: u64, number: u32) -> Entry {
-    Entry { epoch: Epoch(epoch), write: Write::Put(request(number), X, 7) }
+    Entry { epoch: Epoch(epoch), write: ShardCommand::Put(request(number), X, 7) }
 }
 
 /// The complete log of the leaseholder of `epoch`.
@@ -52,5 +52,5 @@ pub(super) fn log(epoch: u64, entries: &[Entry]) -> LogSuffix {
 /// An update from the leaseholder of `x`.
 pub(super) fn update(part: LogSuffix, committed: u64) -> Message {
     let (sent, fresh) = (Time::ZERO, Time::ZERO);
-    Message::Update(Shard(0), Rc::new(Update { part, committed, sent, fresh }))
+    Message::Update(ShardId(0), Rc::new(LogUpdate { part, committed, sent, fresh }))
 }

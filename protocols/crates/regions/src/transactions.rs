@@ -3,24 +3,24 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::BlockedUntil;
+use super::leaseholder::UnblockCondition;
 use super::replica::index;
-use super::{Cx, ForwardedRequest, Message, Server, Shard, Transaction, Write};
+use super::{Cx, ForwardedRequest, Message, Server, ShardCommand, ShardId, Transaction};
 
 /// A transaction that this leaseholder coordinates.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OpenTransaction {
     pub(super) asked: ForwardedRequest,
-    step: Phase,
+    step: TransactionPhase,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Phase {
+enum TransactionPhase {
     /// Waiting for the lock on the second row.
     Locking,
     /// The second row is locked, but another transaction still holds the first.
     Locked,
-    /// The decision is in the log.
+    /// The commit decision has been appended to the log.
     Decided,
 }
 
@@ -37,16 +37,26 @@ impl Server {
         let (first, second) = (self.shard(keys.0), self.shard(keys.1));
         let replica = self.replica(first);
         let txn = Transaction { id: asked.id, epoch: replica.accepted, keys, value };
-        let Some(home) = &mut replica.duty else { return };
-        // A client has only one outstanding request, so it has abandoned all earlier ones.
+        let Some(leaseholder) = &mut replica.leaseholder_state else { return };
+        // Keep only the client's newest transaction and any that are already decided. A client has one outstanding
+        // request at a time, so it has abandoned the earlier ones.
         let (client, number) = (txn.id.client, txn.id.number);
-        if home.open.keys().any(|other| other.id.client == client && other.id.number > number) {
+        if leaseholder
+            .open
+            .keys()
+            .any(|other| other.id.client == client && other.id.number > number)
+        {
             return;
         }
-        home.open.retain(|other, open| {
-            other.id.client != client || other.id.number == number || open.step == Phase::Decided
+        leaseholder.open.retain(|other, open| {
+            other.id.client != client
+                || other.id.number == number
+                || open.step == TransactionPhase::Decided
         });
-        home.open.entry(txn).or_insert(OpenTransaction { asked, step: Phase::Locking });
+        leaseholder
+            .open
+            .entry(txn)
+            .or_insert(OpenTransaction { asked, step: TransactionPhase::Locking });
         self.send_to_leaseholder(cx, second, Message::Prepare(txn));
     }
 
@@ -59,36 +69,37 @@ impl Server {
         let replica = self.replica(shard);
         let committed = index(replica.rows.version.length);
         let is_pending =
-            replica.log[committed..].iter().any(|entry| entry.write == Write::Prepare(txn));
-        let Some(home) = &mut replica.duty else { return };
+            replica.log[committed..].iter().any(|entry| entry.write == ShardCommand::Prepare(txn));
+        let Some(leaseholder) = &mut replica.leaseholder_state else { return };
         if replica.rows.locks.get(&txn.keys.1) == Some(&txn) {
             self.send_to_leaseholder(cx, self.shard(txn.keys.0), Message::Prepared(txn));
         } else if !is_pending {
-            if !home.locking.contains(&txn) {
-                home.locking.push(txn);
+            if !leaseholder.locking.contains(&txn) {
+                leaseholder.locking.push(txn);
             }
             self.lock_next(cx, shard, txn.keys.1);
         }
     }
 
     /// Grants the lock on `key`, if it is free, to the transaction that has waited longest.
-    fn lock_next(&mut self, cx: &mut Cx, shard: Shard, key: Key) {
+    fn lock_next(&mut self, cx: &mut Cx, shard: ShardId, key: Key) {
         let is_moving_out = self.is_moving_out(shard, key);
-        let Some(home) = &mut self.replica(shard).duty else { return };
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         if !is_moving_out
-            && home.busy.get(&key) != Some(&BlockedUntil::Outcome)
-            && let Some(first) = home.locking.iter().position(|txn| txn.keys.1 == key)
+            && leaseholder.busy.get(&key) != Some(&UnblockCondition::Outcome)
+            && let Some(first) = leaseholder.locking.iter().position(|txn| txn.keys.1 == key)
         {
-            let txn = home.locking.remove(first);
-            self.append(cx, shard, Write::Prepare(txn), None);
+            let txn = leaseholder.locking.remove(first);
+            self.append(cx, shard, ShardCommand::Prepare(txn), None);
         }
     }
 
     /// Unlocks a row. Blocked operations that need no lock go first, and then the next transaction gets the lock.
-    fn unlock(&mut self, cx: &mut Cx, shard: Shard, key: Key) {
-        let Some(home) = &mut self.replica(shard).duty else { return };
-        home.busy.remove(&key);
-        let locked = home.open.iter().filter(|(_, open)| open.step == Phase::Locked);
+    fn unlock(&mut self, cx: &mut Cx, shard: ShardId, key: Key) {
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
+        leaseholder.busy.remove(&key);
+        let locked =
+            leaseholder.open.iter().filter(|(_, open)| open.step == TransactionPhase::Locked);
         let locked: Vec<Transaction> = locked.map(|(txn, _)| *txn).collect();
         for txn in locked.into_iter().filter(|txn| txn.keys.0 == key) {
             self.decide(cx, txn);
@@ -101,16 +112,17 @@ impl Server {
     pub(super) fn decide(&mut self, cx: &mut Cx, txn: Transaction) {
         let shard = self.shard(txn.keys.0);
         let is_moving_out = self.is_moving_out(shard, txn.keys.0);
-        let Some(home) = &mut self.replica(shard).duty else { return };
-        let is_locked = is_moving_out || home.busy.get(&txn.keys.0) == Some(&BlockedUntil::Outcome);
-        match home.open.get_mut(&txn) {
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
+        let is_locked =
+            is_moving_out || leaseholder.busy.get(&txn.keys.0) == Some(&UnblockCondition::Outcome);
+        match leaseholder.open.get_mut(&txn) {
             None => self.send_outcome(cx, txn),
-            Some(open) if open.step == Phase::Decided => {}
-            Some(open) if is_locked => open.step = Phase::Locked,
+            Some(open) if open.step == TransactionPhase::Decided => {}
+            Some(open) if is_locked => open.step = TransactionPhase::Locked,
             Some(open) => {
-                open.step = Phase::Decided;
+                open.step = TransactionPhase::Decided;
                 let asked = open.asked;
-                self.append(cx, shard, Write::Commit(txn), Some(asked));
+                self.append(cx, shard, ShardCommand::Commit(txn), Some(asked));
             }
         }
     }
@@ -120,8 +132,8 @@ impl Server {
     pub(super) fn send_outcome(&mut self, cx: &mut Cx, txn: Transaction) {
         let (first, second) = (self.shard(txn.keys.0), self.shard(txn.keys.1));
         let replica = self.replica(first);
-        let Some(home) = &replica.duty else { return };
-        if !home.open.contains_key(&txn) {
+        let Some(leaseholder) = &replica.leaseholder_state else { return };
+        if !leaseholder.open.contains_key(&txn) {
             let is_committed = replica.rows.outcomes.get(&txn) == Some(&true);
             self.send_to_leaseholder(cx, second, Message::Outcome(txn, is_committed));
         }
@@ -135,35 +147,35 @@ impl Server {
         }
         let replica = self.replica(shard);
         let mut pending = replica.log[index(replica.rows.version.length)..].iter();
-        let is_pending =
-            pending.any(|entry| matches!(entry.write, Write::Finish(other, _) if other == txn));
+        let is_pending = pending
+            .any(|entry| matches!(entry.write, ShardCommand::Finish(other, _) if other == txn));
         if !is_pending && replica.rows.locks.get(&txn.keys.1) == Some(&txn) {
-            self.append(cx, shard, Write::Finish(txn, is_committed), None);
+            self.append(cx, shard, ShardCommand::Finish(txn, is_committed), None);
         }
     }
 
     /// Advances a transaction after one of its log entries has committed.
-    pub(super) fn follow_up(&mut self, cx: &mut Cx, shard: Shard, write: Write) {
-        let Some(home) = &mut self.replica(shard).duty else { return };
+    pub(super) fn follow_up(&mut self, cx: &mut Cx, shard: ShardId, write: ShardCommand) {
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         match write {
-            Write::Prepare(txn) => {
-                home.busy.insert(txn.keys.1, BlockedUntil::Outcome);
+            ShardCommand::Prepare(txn) => {
+                leaseholder.busy.insert(txn.keys.1, UnblockCondition::Outcome);
                 self.send_to_leaseholder(cx, self.shard(txn.keys.0), Message::Prepared(txn));
             }
-            Write::Commit(txn) => {
-                home.open.remove(&txn);
+            ShardCommand::Commit(txn) => {
+                leaseholder.open.remove(&txn);
                 self.send_to_leaseholder(cx, self.shard(txn.keys.1), Message::Outcome(txn, true));
             }
-            Write::Finish(txn, _) => self.unlock(cx, shard, txn.keys.1),
-            Write::Home(..) | Write::Put(..) | Write::Split(..) => {}
+            ShardCommand::Finish(txn, _) => self.unlock(cx, shard, txn.keys.1),
+            ShardCommand::Home(..) | ShardCommand::Put(..) | ShardCommand::Split(..) => {}
         }
     }
 
     /// Retransmits lock requests and outcome queries, in case they were lost.
-    pub(super) fn continue_transactions(&mut self, cx: &mut Cx, shard: Shard) {
+    pub(super) fn continue_transactions(&mut self, cx: &mut Cx, shard: ShardId) {
         let replica = self.replica(shard);
-        let Some(home) = &replica.duty else { return };
-        let open: Vec<Transaction> = home.open.keys().copied().collect();
+        let Some(leaseholder) = &replica.leaseholder_state else { return };
+        let open: Vec<Transaction> = leaseholder.open.keys().copied().collect();
         let locked: Vec<Transaction> = replica.rows.locks.values().copied().collect();
         for txn in open {
             self.send_to_leaseholder(cx, self.shard(txn.keys.1), Message::Prepare(txn));
@@ -176,7 +188,7 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{X, Y, ask, has, home};
+    use super::super::testing::{X, Y, ack, ask, leaseholder};
     use super::super::{ClientOperation, Epoch};
     use super::*;
     use sim_protocol_parts::testing::request;
@@ -186,41 +198,53 @@ mod tests {
 
     #[test]
     fn the_coordinator_commits_when_the_other_row_is_locked() {
-        let mut home = home(0, None);
+        let mut leaseholder = leaseholder(0, None);
         let prepare = "-> n1 Prepare(c1#1 x,y = 7)";
-        assert_eq!(home.deliver_request(1, ask(ClientOperation::PutBoth(X, Y, 7))), [prepare]);
-        assert!(home.deliver_message(1, Message::AskOutcome(TXN)).is_empty(), "still undecided");
-        home.deliver_message(1, Message::Prepared(TXN));
-        let effects = home.deliver_message(1, has(Shard(0), 2));
+        assert_eq!(
+            leaseholder.deliver_request(1, ask(ClientOperation::PutBoth(X, Y, 7))),
+            [prepare]
+        );
+        assert!(
+            leaseholder.deliver_message(1, Message::AskOutcome(TXN)).is_empty(),
+            "still undecided"
+        );
+        leaseholder.deliver_message(1, Message::Prepared(TXN));
+        let effects = leaseholder.deliver_message(1, ack(ShardId(0), 2));
         assert_eq!(effects, ["-> n1 Outcome(c1#1 x,y = 7, committed)", "=> c1#1 done"]);
         let unknown = Transaction { epoch: Epoch(0), ..TXN };
-        let effects = home.deliver_message(1, Message::AskOutcome(unknown));
+        let effects = leaseholder.deliver_message(1, Message::AskOutcome(unknown));
         assert_eq!(effects, ["-> n1 Outcome(c1#1 x,y = 7, aborted)"]);
     }
 
     #[test]
     fn a_locked_row_is_read_when_the_outcome_is_known() {
-        let mut home = home(1, None);
-        home.deliver_message(0, Message::Prepare(TXN));
-        assert_eq!(home.deliver_message(0, has(Shard(1), 2)), ["-> n0 Prepared(c1#1 x,y = 7)"]);
-        assert!(home.deliver_request(2, ask(ClientOperation::Get(Y))).is_empty());
-        home.deliver_message(0, Message::Outcome(TXN, true));
-        assert_eq!(home.deliver_message(0, has(Shard(1), 3)), ["=> c1#2 7"]);
-        assert!(home.deliver_message(0, Message::Prepare(TXN)).is_empty(), "a delayed duplicate");
+        let mut leaseholder = leaseholder(1, None);
+        leaseholder.deliver_message(0, Message::Prepare(TXN));
+        assert_eq!(
+            leaseholder.deliver_message(0, ack(ShardId(1), 2)),
+            ["-> n0 Prepared(c1#1 x,y = 7)"]
+        );
+        assert!(leaseholder.deliver_request(2, ask(ClientOperation::Get(Y))).is_empty());
+        leaseholder.deliver_message(0, Message::Outcome(TXN, true));
+        assert_eq!(leaseholder.deliver_message(0, ack(ShardId(1), 3)), ["=> c1#2 7"]);
+        assert!(
+            leaseholder.deliver_message(0, Message::Prepare(TXN)).is_empty(),
+            "a delayed duplicate"
+        );
     }
     #[test]
     fn a_row_is_locked_in_the_order_of_the_requests_for_it() {
         let transaction = |number| Transaction { id: request(number), ..TXN };
-        let mut home = home(1, None);
+        let mut leaseholder = leaseholder(1, None);
         (1..=3).for_each(|number| {
-            drop(home.deliver_message(0, Message::Prepare(transaction(number))))
+            drop(leaseholder.deliver_message(0, Message::Prepare(transaction(number))))
         });
         for (number, length) in (1..=3).zip([2, 4, 6]) {
             let prepared = format!("-> n0 Prepared(c1#{number} x,y = 7)");
-            assert_eq!(home.deliver_message(0, has(Shard(1), length)), [prepared]);
-            home.deliver_message(0, Message::Prepare(transaction(3)));
-            home.deliver_message(0, Message::Outcome(transaction(number), true));
-            home.deliver_message(0, has(Shard(1), length + 1));
+            assert_eq!(leaseholder.deliver_message(0, ack(ShardId(1), length)), [prepared]);
+            leaseholder.deliver_message(0, Message::Prepare(transaction(3)));
+            leaseholder.deliver_message(0, Message::Outcome(transaction(number), true));
+            leaseholder.deliver_message(0, ack(ShardId(1), length + 1));
         }
     }
 }

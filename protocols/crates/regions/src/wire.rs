@@ -4,13 +4,13 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
-use super::Rows;
+use super::ShardState;
 
 /// A group of rows that share a log and a leaseholder, identified by its first row. Initially, each region has one
 /// shard that contains all of its rows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("shard {}", self.0 + 1)]
-pub struct Shard(pub u32);
+pub struct ShardId(pub u32);
 
 /// A leaseholder's term of office. The epoch increases each time a shard's lease moves.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -77,7 +77,7 @@ impl MayBeRead for ClientOperation {
 /// An operation together with the client's session state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// The operation.
+    /// The operation that the client requested.
     pub ask: ClientOperation,
     /// The latest version that the client has written or read. Older replicas must not serve the request.
     pub seen: Version,
@@ -87,7 +87,7 @@ pub struct Request {
 #[derive(Clone, Copy, CustomDebug)]
 #[debug("{output:?}")]
 pub struct Reply {
-    /// The result.
+    /// The value that was read, or a confirmation of the operation.
     pub output: Output,
     /// The version of the write, or of the replica that was read.
     pub version: Version,
@@ -101,7 +101,7 @@ pub struct ForwardedRequest {
     pub id: RequestId,
     /// The node that replies to the client.
     pub by: NodeId,
-    /// The operation.
+    /// The operation that the client requested.
     pub ask: ClientOperation,
 }
 
@@ -121,7 +121,7 @@ pub struct Transaction {
 
 /// A change to a shard's state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Write {
+pub enum ShardCommand {
     /// Records a new leaseholder, and the client request that caused the move, if any.
     #[debug("home {_0}")]
     Home(NodeId, Option<RequestId>),
@@ -142,7 +142,7 @@ pub enum Write {
     Split(Key, NodeId),
 }
 
-impl Write {
+impl ShardCommand {
     /// Returns the client request that this write completes, if any.
     pub(super) const fn request(&self) -> Option<RequestId> {
         match self {
@@ -177,8 +177,8 @@ impl Write {
 pub struct Entry {
     /// The epoch in which the entry was appended.
     pub epoch: Epoch,
-    /// The change.
-    pub write: Write,
+    /// The change to apply once the entry is committed.
+    pub write: ShardCommand,
 }
 
 /// A suffix of a shard's log.
@@ -208,17 +208,17 @@ pub enum Message {
     #[debug("Answer({_0}, {_1:?} as of {_2:?})")]
     Answer(RequestId, Output, Version),
     /// Replicates log entries and renews the lease.
-    Update(Shard, Rc<Update>),
+    Update(ShardId, Rc<LogUpdate>),
     /// Acknowledges an update.
-    Updated(Shard, UpdateAck),
+    Updated(ShardId, UpdateAck),
     /// Gives up the lease at a client's request. The receiver claims the shard and then replies to the client.
     #[debug("HandOver({_0:?}, epoch {}, for {_2:?})", _1.0)]
-    HandOver(Shard, Epoch, ForwardedRequest),
+    HandOver(ShardId, Epoch, ForwardedRequest),
     /// Asks the replicas to accept the sender as the new leaseholder.
-    Claim(Shard, Claim),
+    Claim(ShardId, LeaseClaim),
     /// Promises to reject older epochs, and carries the entries that follow the candidate's committed prefix.
     #[debug("Promise({_0:?}, epoch {}, has {_2:?})", _1.0)]
-    Promise(Shard, Epoch, Rc<LogSuffix>),
+    Promise(ShardId, Epoch, Rc<LogSuffix>),
     /// Asks the leaseholder of a transaction's second row to lock it.
     Prepare(Transaction),
     /// Confirms that the second row is locked.
@@ -230,23 +230,24 @@ pub enum Message {
     Outcome(Transaction, bool),
     /// Reports how many requests a shard received in the last second.
     #[debug("Load({_0:?}, {_1} requests)")]
-    Load(Shard, u64),
+    Load(ShardId, u64),
     /// Gives up the lease because the sender is overloaded. The receiver claims the shard.
     #[debug("TakeOver({_0:?}, epoch {})", _1.0)]
-    TakeOver(Shard, Epoch),
+    TakeOver(ShardId, Epoch),
 }
 
 /// A message in which the leaseholder replicates log entries and renews its lease.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{part:?}, {committed} committed")]
-pub struct Update {
+pub struct LogUpdate {
     /// The new entries. A plain heartbeat has none.
     pub part: LogSuffix,
     /// The number of entries that are committed.
     pub committed: u64,
     /// The send time, on the leaseholder's clock.
     pub sent: Time,
-    /// A time on the replica's clock at which the leaseholder had every committed write.
+    /// A reading of the replica's own clock, echoed from an earlier acknowledgement. After applying this update, the
+    /// replica has every write that was committed by that time.
     pub fresh: Time,
 }
 
@@ -267,7 +268,7 @@ pub struct UpdateAck {
 /// A node's request to become the leaseholder.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("epoch {}, {committed} committed", self.epoch.0)]
-pub struct Claim {
+pub struct LeaseClaim {
     /// The new epoch.
     pub epoch: Epoch,
     /// The epoch whose leaseholder is known to have given up the lease, if any.
@@ -287,8 +288,8 @@ pub enum Timer {
     Balance,
 }
 
-/// Timers are part of a run's fingerprint. `Heartbeat` adds nothing to the hash, which preserves the fingerprints from
-/// when it was the only variant.
+/// `Heartbeat` contributes nothing to the hash, as was the case when it was the only variant. Timers are hashed into
+/// the fingerprint that identifies a run, so this keeps previously recorded fingerprints valid.
 impl Hash for Timer {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::Heartbeat {
@@ -302,13 +303,13 @@ impl Hash for Timer {
 pub enum Record {
     /// The replica has promised to reject epochs older than this one.
     #[debug("{_0:?} promised to epoch {}", _1.0)]
-    Promised(Shard, Epoch),
+    Promised(ShardId, Epoch),
     /// Entries that replace or extend the end of a shard's log.
     #[debug("{_0:?}, {_1:?}")]
-    Log(Shard, LogSuffix),
+    Log(ShardId, LogSuffix),
     /// The initial state of a shard created by a split.
     #[debug("{_0:?} begins at {:?} with {:?}", _1.version, _1.values)]
-    Divided(Shard, Rows),
+    Divided(ShardId, ShardState),
 }
 
 /// Uses script syntax, such as `put x 7`, followed by the version that the client has seen: `get x after 3.17`.

@@ -5,16 +5,16 @@ use sim_protocol_parts::prelude::*;
 use super::replica::index;
 use super::transactions::OpenTransaction;
 use super::{
-    Cx, Entry, ForwardedRequest, Message, Record, Server, Shard, Transaction, Update, UpdateAck,
-    Write,
+    Cx, Entry, ForwardedRequest, LogUpdate, Message, Record, Server, ShardCommand, ShardId,
+    Transaction, UpdateAck,
 };
 
 /// The state that a replica has only while it is the shard's leaseholder.
 #[derive(Clone, Default, Debug)]
 pub struct LeaseholderState {
-    peers: SortedMap<NodeId, Peer>,
+    peers: SortedMap<NodeId, PeerProgress>,
     /// The rows that cannot be read yet, because of an uncommitted write or a transaction's lock.
-    pub(super) busy: SortedMap<Key, BlockedUntil>,
+    pub(super) busy: SortedMap<Key, UnblockCondition>,
     /// The requests to answer when an entry commits, keyed by the entry's log position.
     pub(super) writing: SortedMap<u64, Vec<ForwardedRequest>>,
     /// The requests that are blocked on the lease or on a transaction.
@@ -24,17 +24,14 @@ pub struct LeaseholderState {
     /// The transactions that are waiting to lock their second row, in arrival order.
     pub(super) locking: Vec<Transaction>,
     /// The split key of a pending split. This row and all later ones are about to move to a new shard.
-    pub(super) leaving: Option<Key>,
+    pub(super) pending_split_key: Option<Key>,
     /// The number of requests for each row since the last load report.
     pub(super) served: SortedMap<Key, u64>,
 }
 
-/// The former name of [`LeaseholderState`], kept for backward compatibility.
-pub use self::LeaseholderState as Home;
-
 /// The event after which a blocked row can be read again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum BlockedUntil {
+pub(super) enum UnblockCondition {
     /// The entry at this log position commits.
     Committed(u64),
     /// The outcome of the transaction that locked the row becomes known.
@@ -43,13 +40,13 @@ pub(super) enum BlockedUntil {
 
 /// The leaseholder's view of another replica.
 #[derive(Clone, Copy, Debug)]
-struct Peer {
+struct PeerProgress {
     /// The length of the log prefix that is known to match the leaseholder's.
     length: u64,
     /// The number of entries sent to the replica.
     sent: u64,
     /// The time at which the most recently acknowledged update was sent.
-    heard: Time,
+    last_ack: Time,
     /// The replica's clock reading in that acknowledgement.
     clock: Time,
 }
@@ -57,13 +54,13 @@ struct Peer {
 impl LeaseholderState {
     /// Creates the state of a new leaseholder. The `locked` rows stay blocked until their transactions finish.
     pub(super) fn new<'a>(locked: impl IntoIterator<Item = &'a Key>) -> Self {
-        let busy = locked.into_iter().map(|key| (*key, BlockedUntil::Outcome)).collect();
+        let busy = locked.into_iter().map(|key| (*key, UnblockCondition::Outcome)).collect();
         Self { busy, ..Self::default() }
     }
 
     /// Returns whether replica `from` has acknowledged an update that was sent less than `within` ago.
     pub(super) fn is_responsive(&self, from: NodeId, now: Time, within: Duration) -> bool {
-        self.peers.get(&from).is_some_and(|peer| now.since(peer.heard) < within)
+        self.peers.get(&from).is_some_and(|peer| now.since(peer.last_ack) < within)
     }
 
     /// Queues a blocked request. A delayed duplicate never replaces a newer request from the same client.
@@ -81,38 +78,40 @@ impl Server {
     pub(super) fn append(
         &mut self,
         cx: &mut Cx,
-        shard: Shard,
-        write: Write,
+        shard: ShardId,
+        write: ShardCommand,
         asked: Option<ForwardedRequest>,
     ) {
         let replica = self.replica(shard);
         let (from, epoch) = (replica.length(), replica.accepted);
         replica.log.push(Entry { epoch, write });
         let record = Record::Log(shard, replica.part(from));
-        let Some(home) = &mut replica.duty else { return };
-        home.busy.extend(write.key().map(|key| (key, BlockedUntil::Committed(from + 1))));
-        if let Write::Prepare(txn) = write {
-            home.busy.insert(txn.keys.1, BlockedUntil::Outcome);
+        let Some(leaseholder) = &mut replica.leaseholder_state else { return };
+        leaseholder
+            .busy
+            .extend(write.key().map(|key| (key, UnblockCondition::Committed(from + 1))));
+        if let ShardCommand::Prepare(txn) = write {
+            leaseholder.busy.insert(txn.keys.1, UnblockCondition::Outcome);
         }
-        home.writing.entry(from + 1).or_default().extend(asked);
+        leaseholder.writing.entry(from + 1).or_default().extend(asked);
         cx.persist(record);
         self.update(cx, shard);
         self.advance_commit(cx, shard);
     }
 
     /// Sends each replica the entries that it has not been sent yet. The message also serves as a heartbeat.
-    pub(super) fn update(&mut self, cx: &mut Cx, shard: Shard) {
+    pub(super) fn update(&mut self, cx: &mut Cx, shard: ShardId) {
         let (now, has_lease) = (cx.now(), self.has_lease(shard, cx.now()));
-        let common = self.common_time(cx);
+        let common = self.shared_timestamp(cx);
         let others: NodeSet = self.others(shard).collect();
         let replica = self.replica(shard);
         let (length, committed) = (replica.length(), replica.rows.version.length);
         for to in others.iter() {
-            let Some(home) = &mut replica.duty else { return };
-            let peer = home.peers.entry(to).or_insert(Peer {
+            let Some(leaseholder) = &mut replica.leaseholder_state else { return };
+            let peer = leaseholder.peers.entry(to).or_insert(PeerProgress {
                 length: committed,
                 sent: committed,
-                heard: Time::ZERO,
+                last_ack: Time::ZERO,
                 clock: Time::ZERO,
             });
             let from = std::mem::replace(&mut peer.sent, length);
@@ -120,23 +119,29 @@ impl Server {
             let part = replica.part(from);
             cx.send(
                 to,
-                Message::Update(shard, Rc::new(Update { part, committed, sent: now, fresh })),
+                Message::Update(shard, Rc::new(LogUpdate { part, committed, sent: now, fresh })),
             );
         }
     }
 
     /// Sends heartbeats, and retransmits unacknowledged entries to the replicas that are still responsive.
-    pub(super) fn heartbeat(&mut self, cx: &mut Cx, shard: Shard) {
+    pub(super) fn heartbeat(&mut self, cx: &mut Cx, shard: ShardId) {
         let (now, lease) = (cx.now(), self.config.lease);
-        let Some(home) = &mut self.replica(shard).duty else { return };
-        for peer in home.peers.values_mut().filter(|peer| now.since(peer.heard) < lease) {
+        let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
+        for peer in leaseholder.peers.values_mut().filter(|peer| now.since(peer.last_ack) < lease) {
             peer.sent = peer.length;
         }
         self.update(cx, shard);
     }
 
     /// Acknowledges an update. The reply carries the promised epoch, so a stale leaseholder learns of a newer one.
-    pub(super) fn answer_update(&mut self, cx: &mut Cx, to: NodeId, shard: Shard, update: &Update) {
+    pub(super) fn answer_update(
+        &mut self,
+        cx: &mut Cx,
+        to: NodeId,
+        shard: ShardId,
+        update: &LogUpdate,
+    ) {
         let (clock, replica) = (cx.now(), self.replica(shard));
         let length = replica.common(update.part.epoch);
         let answer = UpdateAck { epoch: replica.promised, length, sent: update.sent, clock };
@@ -148,62 +153,65 @@ impl Server {
         &mut self,
         cx: &mut Cx,
         from: NodeId,
-        shard: Shard,
+        shard: ShardId,
         answer: UpdateAck,
     ) {
-        let promised = self.promised_since(cx, answer.sent);
+        let promised = self.lease_start(cx, answer.sent);
         let replica = self.replica(shard);
-        replica.heard = replica.heard.max(answer.epoch);
+        replica.highest_epoch = replica.highest_epoch.max(answer.epoch);
         let (epoch, length) = (replica.accepted, replica.length());
-        let Some(home) = &mut replica.duty else { return };
+        let Some(leaseholder) = &mut replica.leaseholder_state else { return };
         if answer.epoch > epoch {
-            // The replica has promised a later epoch to a candidate, and only an even later epoch will win it back. If
-            // our lease has expired, wait instead: the candidate may be about to take over.
+            // The replica has promised a later epoch to a candidate, and will reject this node until it claims an even
+            // later one. Do that only while the lease is still valid. Otherwise, the candidate may be about to take
+            // over.
             if self.has_lease(shard, cx.now()) {
                 self.claim(cx, shard, Some(epoch), None);
             }
             return;
         }
-        let Some(peer) = home.peers.get_mut(&from).filter(|_| answer.epoch == epoch) else {
+        let Some(peer) = leaseholder.peers.get_mut(&from).filter(|_| answer.epoch == epoch) else {
             return;
         };
-        let (heard, clock) = (peer.heard.max(promised), peer.clock.max(answer.clock));
-        *peer = Peer { length: answer.length.min(length), heard, clock, ..*peer };
+        let (last_ack, clock) = (peer.last_ack.max(promised), peer.clock.max(answer.clock));
+        *peer = PeerProgress { length: answer.length.min(length), last_ack, clock, ..*peer };
         self.advance_commit(cx, shard);
         self.serve_waiting(cx, shard);
     }
 
     /// Returns whether this node holds a valid lease: a majority has promised not to accept another leaseholder yet.
     /// The lease is shortened by 1 % to allow for clock drift.
-    pub(super) fn has_lease(&self, shard: Shard, now: Time) -> bool {
+    pub(super) fn has_lease(&self, shard: ShardId, now: Time) -> bool {
         let lease = Duration::from_nanos(self.config.lease.as_nanos() / 100 * 99);
         let replica = &self.replicas[&shard];
-        let Some(home) = &replica.duty else { return false };
-        let obey = home.peers.values().filter(|peer| now.since(peer.heard) < lease).count();
-        self.has_quorum(shard, obey) && self.is_settled(replica)
+        let Some(leaseholder) = &replica.leaseholder_state else { return false };
+        let grants =
+            leaseholder.peers.values().filter(|peer| now.since(peer.last_ack) < lease).count();
+        self.has_quorum(shard, grants) && self.has_applied_own_epoch(replica)
     }
 
     /// Commits the entries that are stored on a majority and in at least two regions. A majority alone is not enough,
     /// because it may lie within a single region.
-    pub(super) fn advance_commit(&mut self, cx: &mut Cx, shard: Shard) {
+    pub(super) fn advance_commit(&mut self, cx: &mut Cx, shard: ShardId) {
         let replica = &self.replicas[&shard];
-        let Some(home) = &replica.duty else { return };
+        let Some(leaseholder) = &replica.leaseholder_state else { return };
         if replica.rows.version.length == replica.length() {
             return;
         }
-        let lengths = home.peers.iter().map(|(node, peer)| (*node, peer.length));
+        let lengths = leaseholder.peers.iter().map(|(node, peer)| (*node, peer.length));
         let lengths = lengths.chain([(self.me, replica.length())]);
         let mut longest: Vec<u64> = lengths.clone().map(|(_, length)| length).collect();
         longest.sort_unstable_by(|one, other| other.cmp(one));
         let Some(&length) = longest.get(self.majority(shard) - 1) else { return };
-        let stays = self.places.is_pinned(shard);
-        let elsewhere = if stays { u64::MAX } else { self.places.length_in_two_regions(lengths) };
+        let stays = self.placement.is_pinned(shard);
+        let elsewhere =
+            if stays { u64::MAX } else { self.placement.length_in_two_regions(lengths) };
         self.commit(cx, shard, length.min(elsewhere));
     }
 
     /// Applies the log up to position `to`. A leaseholder also answers the requests that were waiting for those
     /// entries.
-    pub(super) fn commit(&mut self, cx: &mut Cx, shard: Shard, to: u64) {
+    pub(super) fn commit(&mut self, cx: &mut Cx, shard: ShardId, to: u64) {
         loop {
             let replica = self.replica(shard);
             let version = replica.rows.version;
@@ -213,20 +221,20 @@ impl Server {
             let entry = replica.log[index(version.length)];
             replica.rows.apply(&entry);
             let version = replica.rows.version;
-            if let Write::Split(from, home) = entry.write {
-                self.apply_split(cx, shard, from, home);
+            if let ShardCommand::Split(from, leaseholder) = entry.write {
+                self.apply_split(cx, shard, from, leaseholder);
                 continue;
             }
-            let Some(home) = &mut replica.duty else { continue };
+            let Some(leaseholder) = &mut replica.leaseholder_state else { continue };
             if let Some(key) = entry.write.key()
-                && home.busy.get(&key) == Some(&BlockedUntil::Committed(version.length))
+                && leaseholder.busy.get(&key) == Some(&UnblockCondition::Committed(version.length))
             {
-                home.busy.remove(&key);
+                leaseholder.busy.remove(&key);
             }
-            let answered = home.writing.remove(&version.length).unwrap_or_default();
+            let answered = leaseholder.writing.remove(&version.length).unwrap_or_default();
             self.follow_up(cx, shard, entry.write);
             for asked in answered {
-                self.conclude(cx, asked);
+                self.finish_request(cx, asked);
             }
         }
     }

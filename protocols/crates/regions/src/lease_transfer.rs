@@ -2,40 +2,40 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::LeaseholderState;
+use super::leaseholder::LeaseholderState;
 use super::{
-    Claim, Cx, Entry, Epoch, ForwardedRequest, LogSuffix, Message, Record, Server, Shard,
-    UpdateAck, Write, rules,
+    Cx, Entry, Epoch, ForwardedRequest, LeaseClaim, LogSuffix, Message, Record, Server,
+    ShardCommand, ShardId, UpdateAck, rules,
 };
 
 impl Server {
     /// Returns how many nodes get to claim the shard before this one. The order rotates with each epoch.
-    pub(super) fn rank(&self, shard: Shard) -> u64 {
+    pub(super) fn rank(&self, shard: ShardId) -> u64 {
         let (replica, nodes) = (&self.replicas[&shard], u64::from(self.nodes));
-        let next = replica.promised.max(replica.heard).0 + 1;
+        let next = replica.promised.max(replica.highest_epoch).0 + 1;
         (u64::from(self.me.0) + nodes - next % nodes) % nodes
     }
 
-    /// Schedules this node's next claim. The current leaseholder or candidate gets one lease period, and the nodes'
-    /// turns are spread over the following one.
-    pub(super) fn wait_for_turn(&mut self, cx: &Cx, shard: Shard) {
+    /// Schedules this node's next attempt to claim the lease. It waits for one lease period, plus a fraction of another
+    /// that depends on its rank, so that nodes do not all claim at once.
+    pub(super) fn wait_for_turn(&mut self, cx: &Cx, shard: ShardId) {
         let lease = self.config.lease.as_nanos();
         let after = lease + lease / u64::from(self.nodes) * self.rank(shard);
-        self.replica(shard).turn = cx.now().saturating_add(Duration::from_nanos(after));
+        self.replica(shard).next_claim_at = cx.now().saturating_add(Duration::from_nanos(after));
     }
 
     /// Claims the shard if its lease has expired and it is this node's turn. A leaseholder whose own lease has expired
     /// does so only if it knows of a later epoch.
-    pub(super) fn claim_in_turn(&mut self, cx: &mut Cx, shard: Shard) {
+    pub(super) fn claim_in_turn(&mut self, cx: &mut Cx, shard: ShardId) {
         let (now, clock, has_lease) = (cx.now(), self.clock(cx), self.has_lease(shard, cx.now()));
         let replica = self.replica(shard);
         if has_lease {
             replica.fresh = clock;
             self.wait_for_turn(cx, shard);
-        } else if now >= replica.turn && now >= replica.lease {
-            match replica.duty {
+        } else if now >= replica.next_claim_at && now >= replica.lease {
+            match replica.leaseholder_state {
                 None => self.claim(cx, shard, None, None),
-                Some(_) if replica.heard > replica.accepted => {
+                Some(_) if replica.highest_epoch > replica.accepted => {
                     let epoch = replica.accepted;
                     self.claim(cx, shard, Some(epoch), None);
                 }
@@ -48,17 +48,17 @@ impl Server {
     pub(super) fn claim(
         &mut self,
         cx: &mut Cx,
-        shard: Shard,
+        shard: ShardId,
         given_up: Option<Epoch>,
         asked: Option<ForwardedRequest>,
     ) {
         let epoch = self.next_epoch(shard);
         let replica = self.replica(shard);
         let committed = replica.rows.version.length;
-        let claim = Claim { epoch, given_up, asked, committed };
-        (replica.lease, replica.duty, replica.home) = (cx.now(), None, None);
+        let claim = LeaseClaim { epoch, given_up, asked, committed };
+        (replica.lease, replica.leaseholder_state, replica.leaseholder) = (cx.now(), None, None);
         // Replicas that promise this epoch would reject it a second time, so the next claim must use a later one.
-        replica.heard = epoch;
+        replica.highest_epoch = epoch;
         replica.claim = Some((claim, SortedMap::new()));
         for to in self.others(shard) {
             cx.send(to, Message::Claim(shard, claim));
@@ -68,10 +68,16 @@ impl Server {
     }
 
     /// Handles another node's claim by promising to reject older epochs, unless a lease is still in force.
-    pub(super) fn on_claim(&mut self, cx: &mut Cx, from: NodeId, shard: Shard, claim: Claim) {
+    pub(super) fn on_claim(
+        &mut self,
+        cx: &mut Cx,
+        from: NodeId,
+        shard: ShardId,
+        claim: LeaseClaim,
+    ) {
         let now = cx.now();
         let Some(replica) = self.replicas.get_mut(&shard) else { return };
-        replica.heard = replica.heard.max(claim.epoch);
+        replica.highest_epoch = replica.highest_epoch.max(claim.epoch);
         let replica = &self.replicas[&shard];
         let is_lost = now >= replica.lease && !self.has_lease(shard, now);
         let is_free = is_lost || claim.given_up == Some(replica.promised);
@@ -88,7 +94,7 @@ impl Server {
         }
         let replica = self.replica(shard);
         (replica.promised, replica.lease) = (claim.epoch, now);
-        (replica.home, replica.duty, replica.claim) = (None, None, None);
+        (replica.leaseholder, replica.leaseholder_state, replica.claim) = (None, None, None);
         let part = replica.part(claim.committed);
         cx.persist(Record::Promised(shard, claim.epoch));
         cx.send(from, Message::Promise(shard, claim.epoch, Rc::new(part)));
@@ -100,7 +106,7 @@ impl Server {
         &mut self,
         cx: &mut Cx,
         from: NodeId,
-        shard: Shard,
+        shard: ShardId,
         epoch: Epoch,
         part: Rc<LogSuffix>,
     ) {
@@ -112,7 +118,7 @@ impl Server {
     }
 
     /// Becomes the leaseholder if a majority has promised the claimed epoch.
-    fn take_over(&mut self, cx: &mut Cx, shard: Shard) {
+    fn take_over(&mut self, cx: &mut Cx, shard: ShardId) {
         let (me, majority) = (self.me, self.majority(shard));
         let Some((claim, promises)) = &self.replicas[&shard].claim else { return };
         if promises.len() + 1 < majority || !self.is_later(shard, claim.epoch) {
@@ -123,13 +129,14 @@ impl Server {
         let latest = rules::latest(promises.values().chain([&mine]), self.flaw);
         let mut part = LogSuffix::clone(latest.unwrap_or(&mine));
         part.epoch = epoch;
-        part.entries.push(Entry { epoch, write: Write::Home(me, asked.map(|asked| asked.id)) });
+        part.entries
+            .push(Entry { epoch, write: ShardCommand::Home(me, asked.map(|asked| asked.id)) });
         let replica = self.replica(shard);
         replica.merge_log(&part);
-        (replica.home, replica.claim) = (Some(me), None);
-        let mut home = LeaseholderState::new(replica.rows.locks.keys());
-        home.writing.entry(replica.length()).or_default().extend(asked);
-        replica.duty = Some(home);
+        (replica.leaseholder, replica.claim) = (Some(me), None);
+        let mut leaseholder = LeaseholderState::new(replica.rows.locks.keys());
+        leaseholder.writing.entry(replica.length()).or_default().extend(asked);
+        replica.leaseholder_state = Some(leaseholder);
         cx.reached("moved");
         cx.persist(Record::Log(shard, part));
         self.update(cx, shard);
@@ -141,16 +148,20 @@ impl Server {
     pub(super) fn hand_over(
         &mut self,
         cx: &mut Cx,
-        shard: Shard,
+        shard: ShardId,
         to: NodeId,
         asked: Option<ForwardedRequest>,
     ) {
         let clock = self.clock(cx);
         let (lease, replica) = (self.config.lease, self.replica(shard));
-        if !replica.duty.as_ref().is_some_and(|home| home.is_responsive(to, cx.now(), lease)) {
+        if !replica
+            .leaseholder_state
+            .as_ref()
+            .is_some_and(|leaseholder| leaseholder.is_responsive(to, cx.now(), lease))
+        {
             return;
         }
-        (replica.home, replica.duty, replica.fresh) = (None, None, clock);
+        (replica.leaseholder, replica.leaseholder_state, replica.fresh) = (None, None, clock);
         let epoch = replica.accepted;
         self.wait_for_turn(cx, shard);
         cx.reached("handed_over");
@@ -162,7 +173,7 @@ impl Server {
     pub(super) fn on_hand_over(
         &mut self,
         cx: &mut Cx,
-        shard: Shard,
+        shard: ShardId,
         epoch: Epoch,
         asked: Option<ForwardedRequest>,
     ) {
@@ -181,12 +192,12 @@ mod tests {
     use sim_protocol_parts::kv::Key;
     use sim_protocol_parts::testing::request;
 
-    const X: Shard = Shard(0);
+    const X: ShardId = ShardId(0);
 
     #[test]
     fn a_replica_promises_only_after_the_lease_ends() {
         let promises = |given_up| {
-            let claim = Claim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
+            let claim = LeaseClaim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
             !node(1, None).deliver_message(2, Message::Claim(X, claim)).is_empty()
         };
         assert!(!promises(None));
@@ -200,7 +211,7 @@ mod tests {
             let mut node = node(1, flaw);
             node.deliver_message(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 0));
             let given_up = Some(Epoch(1));
-            let claim = Claim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
+            let claim = LeaseClaim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
             node.deliver_message(2, Message::Claim(X, claim));
             let asked = ForwardedRequest {
                 id: request(1),
@@ -223,7 +234,7 @@ mod tests {
             let asked = ForwardedRequest { id: request(1), by: NodeId(0), ask };
             node.deliver_message(0, Message::HandOver(X, Epoch(1), asked));
             let given_up = Some(Epoch(1));
-            let claim = Claim { epoch: Epoch(epoch), given_up, asked: None, committed: 0 };
+            let claim = LeaseClaim { epoch: Epoch(epoch), given_up, asked: None, committed: 0 };
             !node.deliver_message(other, Message::Claim(X, claim)).is_empty()
         };
         assert!(promises(2, 1, 4));

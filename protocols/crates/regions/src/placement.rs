@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, Shard};
+use super::{Config, ShardId};
 
 /// Maps nodes and shards to regions. Rows are assigned to regions round-robin.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -47,21 +47,21 @@ impl RegionMap {
     }
 
     /// Returns the shard's home region.
-    pub(super) const fn home(&self, shard: Shard) -> u32 {
+    pub(super) const fn home_region(&self, shard: ShardId) -> u32 {
         shard.0 % self.regions
     }
 
     /// Returns whether the shard may be stored only in its home region.
-    pub(super) const fn is_pinned(&self, shard: Shard) -> bool {
-        self.home(shard) < self.pinned
+    pub(super) const fn is_pinned(&self, shard: ShardId) -> bool {
+        self.home_region(shard) < self.pinned
     }
 
     /// Returns whether `node` is in the shard's home region.
-    pub(super) fn is_in_home_region(&self, node: NodeId, shard: Shard) -> bool {
-        self.of[node.index()] == Some(self.home(shard))
+    pub(super) fn is_in_home_region(&self, node: NodeId, shard: ShardId) -> bool {
+        self.of[node.index()] == Some(self.home_region(shard))
     }
 
-    /// The first node of a region.
+    /// Returns the lowest-numbered node in `region`.
     pub(super) fn first(&self, region: u32) -> NodeId {
         let mut nodes = (0..).map(NodeId).zip(self.of.iter());
         nodes.find(|(_, of)| **of == Some(region)).expect("a region has nodes").0
@@ -102,26 +102,27 @@ impl RegionMap {
 mod tests {
     use super::*;
 
-    fn places(regions: &[Option<u16>], pinned: u32) -> RegionMap {
+    fn placement(regions: &[Option<u16>], pinned: u32) -> RegionMap {
         let config = Config { pinned, ..Config::default() };
         RegionMap::new(NodeId(0), &Cluster::new(vec![config; 5]).with_regions(regions))
     }
 
     #[test]
     fn a_region_of_the_scenario_takes_precedence_over_the_order_of_the_nodes() {
-        let dealt = places(&[], 0);
-        assert_eq!((dealt.regions(), &*dealt.of), (3, &[0, 1, 2, 0, 1].map(Some)[..]));
-        let named = places(&[Some(4), Some(4), Some(4), Some(7)], 1);
-        assert_eq!((dealt.quorum(), named.regions(), named.quorum()), (3, 2, 2));
+        let round_robin = placement(&[], 0);
+        assert_eq!((round_robin.regions(), &*round_robin.of), (3, &[0, 1, 2, 0, 1].map(Some)[..]));
+        let named = placement(&[Some(4), Some(4), Some(4), Some(7)], 1);
+        assert_eq!((round_robin.quorum(), named.regions(), named.quorum()), (3, 2, 2));
         assert_eq!([0, 1].map(|region| named.first(region)), [0, 3].map(NodeId));
-        assert!(named.is_pinned(Shard(2)) && named.is_in_home_region(NodeId(2), Shard(2)));
-        assert!(![3, 4].iter().any(|&node| named.is_in_home_region(NodeId(node), Shard(2))));
+        assert!(named.is_pinned(ShardId(2)) && named.is_in_home_region(NodeId(2), ShardId(2)));
+        assert!(![3, 4].iter().any(|&node| named.is_in_home_region(NodeId(node), ShardId(2))));
     }
 
     #[test]
     fn a_majority_in_one_region_cannot_commit_alone() {
-        let places = places(&[Some(0), Some(0), Some(0), Some(1)], 0);
-        let with = |lengths: [u64; 5]| places.length_in_two_regions((0..).map(NodeId).zip(lengths));
+        let placement = placement(&[Some(0), Some(0), Some(0), Some(1)], 0);
+        let with =
+            |lengths: [u64; 5]| placement.length_in_two_regions((0..).map(NodeId).zip(lengths));
         assert_eq!(with([7, 7, 7, 2, 9]), 2);
         assert_eq!(with([7, 1, 1, 9, 0]), 7);
     }
