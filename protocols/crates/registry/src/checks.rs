@@ -17,35 +17,35 @@ fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
 
 /// `leased`: no reply lists a service that has been silent for longer than its lease.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ExpiredServicesAreHidden {
+pub struct NoExpiredServices {
     /// The time of each service's last renewal, on the registry's clock and in simulated time.
-    heard: SortedMap<NodeId, (Time, Time)>,
+    last_renewal: SortedMap<NodeId, (Time, Time)>,
 }
 
-/// The former name of [`ExpiredServicesAreHidden`], kept for backward compatibility.
-pub use self::ExpiredServicesAreHidden as Leased;
-
-impl Invariant<DiscoveryNode> for ExpiredServicesAreHidden {
+impl Invariant<DiscoveryNode> for NoExpiredServices {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         let Some(registry) = registry(step) else { return Ok(()) };
         for (service, renewed) in registry.renewed() {
-            let heard = self.heard.entry(service).or_insert((renewed, step.time));
-            if heard.0 != renewed {
-                *heard = (renewed, step.time);
+            let last_renewal = self.last_renewal.entry(service).or_insert((renewed, step.time));
+            if last_renewal.0 != renewed {
+                *last_renewal = (renewed, step.time);
             }
         }
-        // The registry measures leases with its own clock, which may run slightly slow.
+        // Allow 1 % of slack, because the registry measures leases with its own clock, which may run slightly slow.
         let longest = Duration::from_nanos(registry.config.lease.as_nanos() / 100 * 101);
-        // A reply that waits for a sync leaves late, which is no different from a slow network. Only the registry's clock
-        // shows when it was decided.
+        // If the step waited for a disk sync, measure the silence at the moment the reply was computed, using the
+        // registry's clock. A lease that expires during the sync is no more a violation than one that expires while the
+        // reply is in transit.
         let has_waited = step.effects.iter().any(|effect| matches!(effect, Effect::Flush));
-        let silence_since = |(renewed, heard): (Time, Time)| match has_waited {
-            true => registry.answered.since(renewed),
-            false => step.time.since(heard),
+        let silence_since = |(renewed, last_renewal): (Time, Time)| match has_waited {
+            true => registry.last_reply_at.since(renewed),
+            false => step.time.since(last_renewal),
         };
         for (id, list) in step.replies() {
-            let silences =
-                self.heard.iter().map(|(&service, heard)| (service, silence_since(*heard)));
+            let silences = self
+                .last_renewal
+                .iter()
+                .map(|(&service, last_renewal)| (service, silence_since(*last_renewal)));
             let mut expired = silences.filter(|(_, silence)| *silence > longest);
             if let Some((service, silence)) =
                 expired.find(|(service, _)| list.0.contains(&key(*service)))
@@ -62,9 +62,9 @@ impl Invariant<DiscoveryNode> for ExpiredServicesAreHidden {
 
 /// `up_to_date`: no client keeps waiting for a change that has already happened.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct UpToDate;
+pub struct NoMissedNotifications;
 
-impl Invariant<DiscoveryNode> for UpToDate {
+impl Invariant<DiscoveryNode> for NoMissedNotifications {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         match registry(step).and_then(Registry::left_behind) {
             Some(client) => Err(format!(
@@ -77,15 +77,12 @@ impl Invariant<DiscoveryNode> for UpToDate {
 
 /// `remembers`: a change that was reported to a client survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ChangesAreDurable {
+pub struct RegistryDurability {
     /// The list most recently sent to a client, or `None` if the registry has written a change since.
     last_sent: Option<Arc<ServiceList>>,
 }
 
-/// The former name of [`ChangesAreDurable`], kept for backward compatibility.
-pub use self::ChangesAreDurable as Remembers;
-
-impl Invariant<DiscoveryNode> for ChangesAreDurable {
+impl Invariant<DiscoveryNode> for RegistryDurability {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         let current = registry(step).map(|registry| &registry.list.shared);
         for effect in step.effects {
@@ -111,16 +108,13 @@ impl Invariant<DiscoveryNode> for ChangesAreDurable {
 
 /// `discovered`: eventually the list contains exactly the services that are up.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ServicesAreDiscovered {
+pub struct EventualDiscovery {
     up: SortedSet<NodeId>,
     list: Arc<ServiceList>,
     since: Option<Time>,
 }
 
-/// The former name of [`ServicesAreDiscovered`], kept for backward compatibility.
-pub use self::ServicesAreDiscovered as Discovered;
-
-impl ServicesAreDiscovered {
+impl EventualDiscovery {
     fn update(&mut self, now: Time) {
         let is_met = self.list.0.len() == self.up.len()
             && self.up.iter().all(|service| self.list.0.contains(&key(*service)));
@@ -128,7 +122,7 @@ impl ServicesAreDiscovered {
     }
 }
 
-impl Goal<DiscoveryNode> for ServicesAreDiscovered {
+impl Goal<DiscoveryNode> for EventualDiscovery {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) {
         let has_changed = match registry(step).map(|registry| &registry.list.shared) {
             Some(list) if Arc::ptr_eq(list, &self.list) => false,

@@ -32,6 +32,7 @@
 mod checks;
 mod early;
 mod flaw;
+mod released;
 mod rules;
 mod server;
 mod subject;
@@ -40,18 +41,13 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    ChangesAreDurable, Discovered, ExpiredServicesAreHidden, Leased, Remembers,
-    ServicesAreDiscovered, UpToDate,
+    EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
 };
 pub use self::flaw::Flaw;
+pub use self::released::{Change, Discovered, Discovery, Leased, List, Remembers, UpToDate};
 pub use self::server::Registry;
 pub use self::subject::ServiceDiscovery;
-pub use self::wire::{Change, Message, Request, ServiceList, Timer};
-
-/// The former name of [`DiscoveryNode`], kept for backward compatibility.
-pub use self::DiscoveryNode as Discovery;
-/// The former name of [`ServiceList`], kept for backward compatibility.
-pub use self::ServiceList as List;
+pub use self::wire::{Message, RegistryChange, Request, ServiceList, Timer};
 
 sim_protocol_parts::engine!(ServiceDiscovery);
 
@@ -97,14 +93,14 @@ impl Protocol for DiscoveryNode {
     type Timer = Timer;
     type Request = Request;
     type Reply = ServiceList;
-    type Record = Change;
+    type Record = RegistryChange;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
         if me == REGISTRY { Self::Registry(Registry::new(config)) } else { Self::Service(config) }
     }
 
-    fn restore(&mut self, found: Recovered<Change>) {
+    fn restore(&mut self, found: Recovered<RegistryChange>) {
         if let Self::Registry(registry) = self {
             found.records().for_each(|change| registry.apply(change, Time::ZERO));
         }

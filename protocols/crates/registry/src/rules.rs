@@ -1,11 +1,12 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::prelude::*;
 
 use super::server::Registry;
-use super::wire::Change;
+use super::wire::RegistryChange;
 use super::{DiscoveryNode, Flaw};
 
 impl Registry {
@@ -24,13 +25,13 @@ impl Registry {
     /// Returns whether to answer a watch immediately, because the list has changed since the client last received it.
     /// Another change may never come.
     pub(super) fn has_update_for(&self, client: ClientId) -> bool {
-        let told = self.sessions.get(&client).map(|session| &session.told);
-        told != Some(&self.list.shared)
-            && (told.is_none() || self.config.flaw != Some(Flaw::WaitsForTheNext))
+        let last_sent = self.sessions.get(&client).map(|session| &session.last_sent);
+        last_sent != Some(&self.list.shared)
+            && (last_sent.is_none() || self.config.flaw != Some(Flaw::WaitsForTheNext))
     }
 
     /// Syncs changes to the list before any client learns of them.
-    pub(super) fn write(&self, cx: &mut Context<DiscoveryNode>, changes: &[Change]) {
+    pub(super) fn write(&self, cx: &mut Context<DiscoveryNode>, changes: &[RegistryChange]) {
         changes.iter().for_each(|change| cx.write(*change));
         if self.config.flaw != Some(Flaw::TellsUnwritten) {
             cx.flush();

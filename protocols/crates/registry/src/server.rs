@@ -4,36 +4,36 @@ use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Request, ServiceList, Timer, key};
+use super::wire::{RegistryChange, Request, ServiceList, Timer, key};
 use super::{Config, DiscoveryNode};
 
 /// The node that maintains the service list and notifies clients of changes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Registry {
     pub(super) config: Config,
-    pub(super) list: CurrentList,
+    pub(super) list: SharedServiceList,
     /// The time of each registered service's last renewal.
     renewed: SortedMap<NodeId, Time>,
     /// The last reply to each client.
-    pub(super) sessions: SortedMap<ClientId, Session>,
+    pub(super) sessions: SortedMap<ClientId, ClientSession>,
     /// The time of the last reply, on the registry's clock.
-    pub(super) answered: Time,
+    pub(super) last_reply_at: Time,
     /// The pending watch request of each client.
     waiting: SortedMap<ClientId, RequestId>,
 }
 
 /// The last reply to a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Session {
+pub(super) struct ClientSession {
     id: RequestId,
-    pub(super) told: Arc<ServiceList>,
+    pub(super) last_sent: Arc<ServiceList>,
 }
 
 /// The service list, with a shared copy that sessions and checks can keep and compare cheaply.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{owned:?}")]
-pub(super) struct CurrentList {
-    /// Needed because [`Registry::list`] is `const` and so cannot dereference an `Arc`.
+pub(super) struct SharedServiceList {
+    /// An unshared copy of the list. [`Registry::list`] needs it because a `const fn` cannot dereference an `Arc`.
     owned: ServiceList,
     pub(super) shared: Arc<ServiceList>,
 }
@@ -58,19 +58,19 @@ impl Registry {
     #[must_use]
     pub fn left_behind(&self) -> Option<ClientId> {
         let is_behind = |client: &&ClientId| {
-            self.sessions.get(client).is_none_or(|session| session.told != self.list.shared)
+            self.sessions.get(client).is_none_or(|session| session.last_sent != self.list.shared)
         };
         self.waiting.keys().find(is_behind).copied()
     }
 
     /// Applies a new or recovered change.
-    pub(super) fn apply(&mut self, change: Change, now: Time) {
+    pub(super) fn apply(&mut self, change: RegistryChange, now: Time) {
         match change {
-            Change::Added(service) => {
+            RegistryChange::Added(service) => {
                 self.list.owned.0.insert(key(service));
                 self.renewed.insert(service, now);
             }
-            Change::Removed(service) => {
+            RegistryChange::Removed(service) => {
                 self.list.owned.0.remove(&key(service));
                 self.renewed.remove(&service);
             }
@@ -95,7 +95,7 @@ impl Registry {
             cx.reached("registered");
             let mut changes =
                 if self.checks_leases_first() { self.expired(cx) } else { Vec::new() };
-            changes.push(Change::Added(service));
+            changes.push(RegistryChange::Added(service));
             self.change(cx, &changes);
         }
     }
@@ -109,16 +109,17 @@ impl Registry {
     }
 
     /// Returns a removal for each service whose lease has expired.
-    fn expired(&self, cx: &mut Context<DiscoveryNode>) -> Vec<Change> {
+    fn expired(&self, cx: &mut Context<DiscoveryNode>) -> Vec<RegistryChange> {
         let over = self.renewed.iter().filter(|(_, renewed)| self.has_expired(**renewed, cx.now()));
-        let over: Vec<Change> = over.map(|(service, _)| Change::Removed(*service)).collect();
+        let over: Vec<RegistryChange> =
+            over.map(|(service, _)| RegistryChange::Removed(*service)).collect();
         if !over.is_empty() {
             cx.reached("lease_over");
         }
         over
     }
 
-    fn change(&mut self, cx: &mut Context<DiscoveryNode>, changes: &[Change]) {
+    fn change(&mut self, cx: &mut Context<DiscoveryNode>, changes: &[RegistryChange]) {
         for change in changes {
             self.apply(*change, cx.now());
         }
@@ -146,8 +147,9 @@ impl Registry {
     }
 
     fn answer(&mut self, cx: &mut Context<DiscoveryNode>, id: RequestId) {
-        self.sessions.insert(id.client, Session { id, told: Arc::clone(&self.list.shared) });
-        self.answered = cx.now();
+        self.sessions
+            .insert(id.client, ClientSession { id, last_sent: Arc::clone(&self.list.shared) });
+        self.last_reply_at = cx.now();
         cx.reply(id, self.list.owned.clone());
     }
 }
@@ -186,11 +188,11 @@ mod tests {
 
     #[test]
     fn an_earlier_change_is_reported_immediately() {
-        for (flaw, told) in [(None, 1), (Some(Flaw::WaitsForTheNext), 0)] {
+        for (flaw, last_sent) in [(None, 1), (Some(Flaw::WaitsForTheNext), 0)] {
             let mut node = registry(flaw);
             node.deliver_request(1, Request::List);
             node.deliver_message(2, Message::Renew);
-            assert_eq!(node.deliver_request(2, Request::Watch).len(), told, "{flaw:?}");
+            assert_eq!(node.deliver_request(2, Request::Watch).len(), last_sent, "{flaw:?}");
         }
     }
 }

@@ -8,7 +8,7 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::wire::{Message, Request, ServiceList, Timer};
 use super::{
-    ChangesAreDurable, DiscoveryNode, ExpiredServicesAreHidden, ServicesAreDiscovered, UpToDate,
+    DiscoveryNode, EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
 };
 
 /// Services that register with a lease, and clients that watch the service list.
@@ -29,7 +29,7 @@ impl Subject for ServiceDiscovery {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Leases assume that clocks keep running.
+        // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[2, 3, 4, 6])
         .survives(PermanentFailures::OneAfter(1))
@@ -60,10 +60,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ServiceDiscovery>] = &[
-    Property::invariant::<ExpiredServicesAreHidden>(),
-    Property::invariant::<UpToDate>(),
-    Property::invariant::<ChangesAreDurable>(),
-    Property::goal::<ServicesAreDiscovered>(),
+    Property::invariant::<NoExpiredServices>(),
+    Property::invariant::<NoMissedNotifications>(),
+    Property::invariant::<RegistryDurability>(),
+    Property::goal::<EventualDiscovery>(),
     Property::invariant::<StateIsDurable<DiscoveryNode>>(),
     Property::invariant::<TimersAreSet<DiscoveryNode>>(),
 ];

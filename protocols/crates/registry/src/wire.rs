@@ -35,7 +35,7 @@ pub enum Timer {
 
 /// A change to the service list, as stored on the registry's disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Change {
+pub enum RegistryChange {
     /// A service has registered.
     Added(NodeId),
     /// A service's lease has expired.
