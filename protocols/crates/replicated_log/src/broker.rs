@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::leader::Leadership;
+use super::leader::LeaderState;
 use super::log::Log;
 use super::wire::{DiskRecord, LeaderAndIsr, Message, Record, Timer};
 use super::{CONTROLLER, Config, ReplicatedLog};
@@ -12,7 +12,7 @@ use super::{CONTROLLER, Config, ReplicatedLog};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Broker {
     pub(super) me: NodeId,
-    /// All brokers.
+    /// The IDs of all brokers, including this one.
     replicas: NodeSet,
     pub(super) config: Config,
     pub(super) flaw: Option<Flaw>,
@@ -23,7 +23,7 @@ pub struct Broker {
     /// The number of records known to be committed.
     pub(super) high_watermark: u64,
     /// The volatile leader state, or `None` on a follower.
-    pub(super) leadership: Option<Leadership>,
+    pub(super) leadership: Option<LeaderState>,
 }
 
 impl Broker {
@@ -86,7 +86,7 @@ impl Broker {
         let resigns = self.state.leader == Some(self.me) && !self.is_leader();
         cx.send(CONTROLLER, Message::Heartbeat { version, resigns });
         cx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        if let Some(isr) = self.leadership.as_ref().and_then(|leads| leads.asked_for.clone()) {
+        if let Some(isr) = self.leadership.as_ref().and_then(|leads| leads.requested_isr.clone()) {
             cx.send(CONTROLLER, Message::AlterIsr { version, isr });
         }
     }

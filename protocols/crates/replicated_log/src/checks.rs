@@ -99,9 +99,6 @@ impl ConfirmedRecords {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AcknowledgedRecordsSurvive(ConfirmedRecords);
 
-/// The former name of [`AcknowledgedRecordsSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedRecordsSurvive as AcknowledgedIsKept;
-
 impl Invariant<ReplicatedLog> for AcknowledgedRecordsSurvive {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
@@ -115,9 +112,6 @@ impl Invariant<ReplicatedLog> for AcknowledgedRecordsSurvive {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ConsumedRecordsSurvive(ConfirmedRecords);
 
-/// The former name of [`ConsumedRecordsSurvive`], kept for backward compatibility.
-pub use self::ConsumedRecordsSurvive as ReadIsKept;
-
 impl Invariant<ReplicatedLog> for ConsumedRecordsSurvive {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
@@ -129,7 +123,7 @@ impl Invariant<ReplicatedLog> for ConsumedRecordsSurvive {
 
 /// `same_below_high_watermark`: logs agree up to the high watermark.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameBelowHighWatermark {
+pub struct CommittedPrefixAgreement {
     /// The digest of the log up to each committed record, and the first broker with that record
     /// below its high watermark.
     committed: Vec<(u64, NodeId)>,
@@ -137,11 +131,11 @@ pub struct SameBelowHighWatermark {
     compared: Vec<Option<u64>>,
 }
 
-impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
+impl Invariant<ReplicatedLog> for CommittedPrefixAgreement {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         let Some(broker) = broker(step) else { return Ok(()) };
         let (node, end) = (step.node, broker.high_watermark());
-        // The high watermark may move backwards after a crash.
+        // Check only the newly committed records. The range is empty if a crash has moved the high watermark backwards.
         let before = grow_to(&mut self.compared, node.index()).replace(end).unwrap_or(0);
         for offset in before..end {
             let Some(digest) = broker.log().digest(offset + 1) else { break };
@@ -167,10 +161,11 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
 
 /// `no_gaps`: the offsets in a log are consecutive.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct NoGaps;
+pub struct ContiguousOffsets;
 
-impl Invariant<ReplicatedLog> for NoGaps {
-    /// Records are appended in order, so a gap shows in the last one.
+impl Invariant<ReplicatedLog> for ContiguousOffsets {
+    /// Checks only the last record. Records are appended in order, so any gap makes its offset differ from its
+    /// position.
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         let Some(log) = broker(step).map(Broker::log) else { return Ok(()) };
         let last = log.end().offset.checked_sub(1);
@@ -189,13 +184,13 @@ impl Invariant<ReplicatedLog> for NoGaps {
 
 /// `appended_once`: no request results in two committed records.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AppendedOnce {
+pub struct NoDuplicateRecords {
     offsets: BTreeMap<RequestId, u64>,
     /// The offset up to which committed records have been checked.
     seen: u64,
 }
 
-impl Invariant<ReplicatedLog> for AppendedOnce {
+impl Invariant<ReplicatedLog> for NoDuplicateRecords {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         let Some(broker) = broker(step) else { return Ok(()) };
         while self.seen < broker.high_watermark()
@@ -219,13 +214,13 @@ impl Invariant<ReplicatedLog> for AppendedOnce {
 ///
 /// The controller is up, and has registered all replicas as in sync.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct AllInSync {
+pub struct IsrConvergence {
     replicas: usize,
     in_sync: usize,
     since: Option<Time>,
 }
 
-impl AllInSync {
+impl IsrConvergence {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub const fn new(cluster: &Cluster<Config>) -> Self {
@@ -238,7 +233,7 @@ impl AllInSync {
     }
 }
 
-impl Goal<ReplicatedLog> for AllInSync {
+impl Goal<ReplicatedLog> for IsrConvergence {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) {
         if let Some(ReplicatedLog::Controller(controller)) = step.state {
             self.update(step.time, controller.state().isr.len());
@@ -290,20 +285,21 @@ mod tests {
 
     #[test]
     fn a_later_leader_has_all_acknowledged_records_also_those_of_a_deposed_one() {
-        let tells = |offset| [Effect::Reply { request: request(1), reply: Reply::Offset(offset) }];
+        let acknowledges =
+            |offset| [Effect::Reply { request: request(1), reply: Reply::Offset(offset) }];
         let mut check = AcknowledgedRecordsSurvive::default();
         let (first, next) = (leader(1, 1, &[1, 1]), leader(2, 2, &[1]));
-        assert_eq!(check.observe(&step(1, &first, &tells(0))), Ok(()));
+        assert_eq!(check.observe(&step(1, &first, &acknowledges(0))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
-        assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
+        assert_eq!(check.observe(&step(1, &first, &acknowledges(1))), Ok(()));
         let error = check.observe(&step(2, &next, &[])).expect_err("the second record is missing");
-        let says = "n2 became leader in epoch 2, but was missing records up to offset 1 that had \
+        let expected = "n2 became leader in epoch 2, but was missing records up to offset 1 that had \
              been confirmed to c1#1 in epoch 1";
-        assert_eq!(error, says);
+        assert_eq!(error, expected);
         let reads =
             [Effect::Reply { request: request(1), reply: Reply::Record { value: 2, offset: 1 } }];
         let mut check = ConsumedRecordsSurvive::default();
-        assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
+        assert_eq!(check.observe(&step(1, &first, &acknowledges(1))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "no consumer has read it");
         assert_eq!(check.observe(&step(1, &first, &reads)), Ok(()));
         assert!(check.observe(&step(2, &next, &[])).is_err());
@@ -311,24 +307,25 @@ mod tests {
 
     #[test]
     fn committed_records_are_the_same_and_each_request_has_one() {
-        let mut same = SameBelowHighWatermark::default();
+        let mut same = CommittedPrefixAgreement::default();
         assert_eq!(same.observe(&step(1, &leader(1, 1, &[1, 1]), &[])), Ok(()));
         assert_eq!(same.observe(&step(2, &leader(2, 2, &[1]), &[])), Ok(()));
         let error =
             same.observe(&step(3, &leader(3, 3, &[1, 2]), &[])).expect_err("the logs differ");
-        let says = "n3 and n1 committed different records at offset 1";
-        assert_eq!(error, says);
+        let expected = "n3 and n1 committed different records at offset 1";
+        assert_eq!(error, expected);
 
         let mut node = node(1, None);
         let again = super::super::Record { offset: 1, ..record(0, 1) };
         node.restart_from([record(0, 1), again].map(DiskRecord::Appended));
         let state = registered(1, 1, &[1]);
         node.deliver_message(0, Message::LeaderAndIsr(state));
-        let error = AppendedOnce::default().observe(&step(1, &node, &[])).expect_err("two records");
+        let error =
+            NoDuplicateRecords::default().observe(&step(1, &node, &[])).expect_err("two records");
         assert_eq!(error, "c1#1 was committed twice, at offsets 0 and 1");
-        assert_eq!(NoGaps.observe(&step(1, &node, &[])), Ok(()));
+        assert_eq!(ContiguousOffsets.observe(&step(1, &node, &[])), Ok(()));
         node.restart_from([DiskRecord::Appended(record(5, 1))]);
-        let error = NoGaps.observe(&step(1, &node, &[])).expect_err("a gap");
+        let error = ContiguousOffsets.observe(&step(1, &node, &[])).expect_err("a gap");
         assert_eq!(
             error,
             "the offsets in n1's log were not consecutive: the log had length 3, but ended at \
@@ -338,7 +335,7 @@ mod tests {
 
     #[test]
     fn the_goal_is_met_when_the_controller_has_registered_all_replicas() {
-        let mut goal = AllInSync::new(&Cluster::new(vec![Config::default(); 4]));
+        let mut goal = IsrConvergence::new(&Cluster::new(vec![Config::default(); 4]));
         let mut controller = node(0, None);
         controller.boot();
         goal.observe(&step(0, &controller, &[]));

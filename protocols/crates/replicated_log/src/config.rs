@@ -27,7 +27,7 @@ pub struct Config {
     /// Whether an out-of-sync replica may become leader when no in-sync replica is up
     /// (`unclean.leader.election.enable`).
     pub unclean_election: bool,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,4 +1,5 @@
-//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
+//! which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Timers};
 

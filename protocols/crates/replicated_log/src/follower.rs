@@ -29,7 +29,7 @@ impl Broker {
         records: &Rc<[Record]>,
         high_watermark: u64,
     ) {
-        if !self.is_answer(cx, epoch, self.are_next(after)) {
+        if !self.is_current_response(cx, epoch, self.starts_at_log_end(after)) {
             return;
         }
         for record in records.iter() {
@@ -51,7 +51,7 @@ impl Broker {
         after: LogEnd,
         shared: LogEnd,
     ) {
-        if !self.is_answer(cx, epoch, after == self.log.end()) {
+        if !self.is_current_response(cx, epoch, after == self.log.end()) {
             return;
         }
         cx.reached("truncated");
@@ -61,7 +61,12 @@ impl Broker {
 
     /// Returns whether a response belongs to the current fetch. An older response may contain records that the follower
     /// already has, or refer to records that it has since truncated.
-    fn is_answer(&self, cx: &mut Context<ReplicatedLog>, epoch: Epoch, is_next: bool) -> bool {
+    fn is_current_response(
+        &self,
+        cx: &mut Context<ReplicatedLog>,
+        epoch: Epoch,
+        is_next: bool,
+    ) -> bool {
         if epoch == self.state.epoch && !is_next {
             cx.reached("late_answer");
         }
@@ -94,7 +99,7 @@ mod tests {
     }
 
     fn length(node: &Node) -> u64 {
-        let ReplicatedLog::Broker(broker) = &**node else { unreachable!("the node is a broker") };
+        let ReplicatedLog::Broker(broker) = &**node else { panic!("expected a broker") };
         broker.log().end().offset
     }
 

@@ -12,20 +12,20 @@ use super::{CONTROLLER, ReplicatedLog};
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Leadership {
+pub(super) struct LeaderState {
     /// The end of the log when this broker became leader. Earlier records may be committed even if they are above its
     /// high watermark.
     pub(super) start: u64,
-    followers: SortedMap<NodeId, Follower>,
+    followers: SortedMap<NodeId, FollowerProgress>,
     /// The in-sync replicas in the pending `AlterIsr` request, if any.
-    pub(super) asked_for: Option<NodeSet>,
+    pub(super) requested_isr: Option<NodeSet>,
     /// The produce requests waiting for their records to be committed, keyed by offset.
     waiting: SortedMap<u64, RequestId>,
 }
 
 /// The leader's view of a follower's progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Follower {
+struct FollowerProgress {
     /// The number of records that the follower has replicated.
     end: u64,
     /// The offset that the follower must reach to count as caught up.
@@ -80,7 +80,7 @@ impl Broker {
         let end = self.readable();
         let offset = offset.or_else(|| end.checked_sub(1)).filter(|offset| *offset < end);
         let record = offset.and_then(|offset| {
-            Some(Reply::Record { value: self.log.get(self.place_of(offset))?.value, offset })
+            Some(Reply::Record { value: self.log.get(self.position_of(offset))?.value, offset })
         });
         cx.reply(id, record.unwrap_or(Reply::Nothing));
     }
@@ -114,13 +114,13 @@ impl ReplyOracle for ReplicatedLog {
     }
 }
 
-/// Replication.
+/// Replicating records to followers and committing them.
 impl Broker {
     /// Becomes the leader of the current epoch.
     pub(super) fn lead(&mut self, cx: &mut Context<ReplicatedLog>) {
         let (followers, waiting) = (SortedMap::new(), SortedMap::new());
         let start = self.log.end().offset;
-        self.leadership = Some(Leadership { start, followers, asked_for: None, waiting });
+        self.leadership = Some(LeaderState { start, followers, requested_isr: None, waiting });
         for follower in self.state.isr.iter().filter(|replica| *replica != self.me) {
             cx.set_timer(Timer::Lag(follower), self.config.replica_lag);
         }
@@ -139,7 +139,8 @@ impl Broker {
             return;
         }
         if epoch < self.state.epoch {
-            // The follower may have truncated its log since sending this fetch (KIP-320).
+            // Ignore a fetch from an earlier epoch, because the follower may have truncated its log since sending it
+            // (KIP-320).
             cx.reached("old_fetch");
             return;
         }
@@ -154,19 +155,19 @@ impl Broker {
         if !self.counts(agrees) {
             return;
         }
-        let has = self.count(cx, from, end.offset);
+        let follower_end = self.count(cx, from, end.offset);
         self.advance(cx);
         if agrees {
-            self.answer_fetch(cx, from, has);
+            self.answer_fetch(cx, from, follower_end);
         }
     }
 
-    /// Records that a follower has replicated `has` records. Returns the highest count that it has reported.
-    fn count(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, has: u64) -> u64 {
-        let Some(leadership) = &mut self.leadership else { return has };
-        let new = Follower { end: 0, due: leadership.start, waits: false };
+    /// Records that a follower has replicated `follower_end` records. Returns the highest count that it has reported.
+    fn count(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, follower_end: u64) -> u64 {
+        let Some(leadership) = &mut self.leadership else { return follower_end };
+        let new = FollowerProgress { end: 0, due: leadership.start, waits: false };
         let follower = leadership.followers.entry(from).or_insert(new);
-        follower.end = follower.end.max(has);
+        follower.end = follower.end.max(follower_end);
         let end = follower.end;
         if end >= follower.due {
             follower.due = self.log.end().offset;
@@ -176,22 +177,22 @@ impl Broker {
             let mut isr = self.state.isr.clone();
             isr.insert(from);
             cx.set_timer(Timer::Lag(from), self.config.replica_lag);
-            self.ask_for(cx, isr);
+            self.request_isr(cx, isr);
         }
         end
     }
 
     /// Sends a follower the records that it lacks. If there are none, the fetch is held until a record arrives or the
     /// follower retries.
-    fn answer_fetch(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, has: u64) {
+    fn answer_fetch(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, follower_end: u64) {
         let end = self.log.end().offset;
         let leadership = self.leadership.as_mut();
         let Some(follower) = leadership.and_then(|leads| leads.followers.get_mut(&from)) else {
             return;
         };
-        follower.waits = has == end && !follower.waits;
+        follower.waits = follower_end == end && !follower.waits;
         if !follower.waits {
-            cx.send(from, self.fetched(has));
+            cx.send(from, self.fetched(follower_end));
         }
     }
 
@@ -204,15 +205,15 @@ impl Broker {
                 waiting.push((node, follower.end));
             }
         }
-        for (node, has) in waiting {
-            cx.send(node, self.fetched(has));
+        for (node, follower_end) in waiting {
+            cx.send(node, self.fetched(follower_end));
         }
     }
 
-    fn fetched(&self, has: u64) -> Message {
+    fn fetched(&self, follower_end: u64) -> Message {
         let (epoch, high_watermark) = (self.state.epoch, self.high_watermark);
-        let records = self.log.from(has).into();
-        Message::Fetched { epoch, after: has, records, high_watermark }
+        let records = self.log.from(follower_end).into();
+        Message::Fetched { epoch, after: follower_end, records, high_watermark }
     }
 
     /// Commits the records that all in-sync replicas have, and answers their producers.
@@ -222,8 +223,9 @@ impl Broker {
             return;
         }
         let followers = self.required_replicas(leadership);
-        let has = |node| leadership.followers.get(&node).map_or(0, |follower| follower.end);
-        let ends = followers.iter().filter(|node| *node != self.me).map(has);
+        let follower_end =
+            |node| leadership.followers.get(&node).map_or(0, |follower| follower.end);
+        let ends = followers.iter().filter(|node| *node != self.me).map(follower_end);
         let replicated = self.replicated(ends);
         self.commit_up_to(cx, replicated.unwrap_or_else(|| self.log.end().offset));
         let Some(leadership) = &mut self.leadership else { return };
@@ -238,27 +240,27 @@ impl Broker {
 
 /// Maintaining the set of in-sync replicas.
 impl Broker {
-    /// Returns whether a follower with `has` records may join the in-sync replicas.
-    fn may_join(&self, has: u64) -> bool {
+    /// Returns whether a follower with `follower_end` records may join the in-sync replicas.
+    fn may_join(&self, follower_end: u64) -> bool {
         let Some(leadership) = &self.leadership else { return false };
-        leadership.asked_for.is_none() && self.has_caught_up(leadership, has)
+        leadership.requested_isr.is_none() && self.has_caught_up(leadership, follower_end)
     }
 
     /// Asks the controller to remove a lagging follower from the in-sync replicas.
     pub(super) fn on_lag(&mut self, cx: &mut Context<ReplicatedLog>, follower: NodeId) {
         let Some(leadership) = &self.leadership else { return };
-        if leadership.asked_for.is_some() {
+        if leadership.requested_isr.is_some() {
             return cx.set_timer(Timer::Lag(follower), self.config.heartbeat);
         }
         let mut isr = self.state.isr.clone();
         if isr.remove(follower) && self.removes_lagging_followers() {
-            self.ask_for(cx, isr);
+            self.request_isr(cx, isr);
         }
     }
 
-    fn ask_for(&mut self, cx: &mut Context<ReplicatedLog>, isr: NodeSet) {
+    fn request_isr(&mut self, cx: &mut Context<ReplicatedLog>, isr: NodeSet) {
         if let Some(leadership) = &mut self.leadership {
-            leadership.asked_for = Some(isr.clone());
+            leadership.requested_isr = Some(isr.clone());
             cx.send(CONTROLLER, Message::AlterIsr { version: self.state.version, isr });
         }
     }
@@ -267,7 +269,7 @@ impl Broker {
     /// because its version is now outdated.
     pub(super) fn on_isr(&mut self, cx: &mut Context<ReplicatedLog>) {
         if let Some(leadership) = &mut self.leadership {
-            leadership.asked_for = None;
+            leadership.requested_isr = None;
             self.advance(cx);
         }
     }

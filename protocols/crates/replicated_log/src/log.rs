@@ -16,7 +16,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// The end of the log.
+    /// Returns the log's next offset and the epoch of its last record.
     #[must_use]
     pub fn end(&self) -> LogEnd {
         self.end_at(self.records.len() as u64)
@@ -36,7 +36,7 @@ impl Log {
         self.end_at(self.records.partition_point(|record| record.epoch <= epoch) as u64)
     }
 
-    /// The record at an offset.
+    /// Returns the record at `offset`, if there is one.
     #[must_use]
     pub fn get(&self, offset: u64) -> Option<&Record> {
         self.records.get(usize::try_from(offset).ok()?)

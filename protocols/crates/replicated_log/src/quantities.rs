@@ -4,16 +4,16 @@ use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
 use super::operations::Reply;
-use super::{Broker, PartitionLog, ReplicatedLog};
+use super::{Broker, ReplicatedLog, ReplicatedLogSubject};
 
-pub(super) const QUANTITIES: &[Quantity<PartitionLog>] = &[Quantity {
+pub(super) const QUANTITIES: &[Quantity<ReplicatedLogSubject>] = &[Quantity {
     name: "lost",
     about: "the share of acknowledged records that are missing from the last leader's log at the \
      end of the run",
     gauge: Gauge::Share(lost),
 }];
 
-fn lost(run: &RunOf<PartitionLog>) -> (u64, u64) {
+fn lost(run: &RunOf<ReplicatedLogSubject>) -> (u64, u64) {
     let brokers = run.processes().filter_map(|process| match process {
         ReplicatedLog::Broker(broker) => Some(broker),
         _ => None,

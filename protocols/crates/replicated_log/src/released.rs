@@ -1,5 +1,24 @@
 //! Items kept for compatibility with version 0.1.0.
 
+/// The former name of `AcknowledgedRecordsSurvive`, kept for backward compatibility.
+pub use crate::AcknowledgedRecordsSurvive as AcknowledgedIsKept;
+/// The former name of `CommittedPrefixAgreement`, kept for backward compatibility.
+pub use crate::CommittedPrefixAgreement as SameBelowHighWatermark;
+/// The former name of `ConsumedRecordsSurvive`, kept for backward compatibility.
+pub use crate::ConsumedRecordsSurvive as ReadIsKept;
+/// The former name of `ContiguousOffsets`, kept for backward compatibility.
+pub use crate::ContiguousOffsets as NoGaps;
+/// The former name of `DiskRecord`, kept for backward compatibility.
+pub use crate::DiskRecord as Stored;
+/// The former name of `IsrConvergence`, kept for backward compatibility.
+pub use crate::IsrConvergence as AllInSync;
+/// The former name of `LogEnd`, kept for backward compatibility.
+pub use crate::LogEnd as End;
+/// The former name of `NoDuplicateRecords`, kept for backward compatibility.
+pub use crate::NoDuplicateRecords as AppendedOnce;
+/// The former name of `ReplicatedLogSubject`, kept for backward compatibility.
+pub use crate::ReplicatedLogSubject as PartitionLog;
+
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:
     TruncatesToHighWatermark, ComparesOffsetsAlone, CountsDiverged, JoinsAtHighWatermark,

@@ -11,15 +11,16 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
-    AcknowledgedRecordsSurvive, AllInSync, AppendedOnce, Config, ConsumedRecordsSurvive, NoGaps,
-    OneLeaderPerEpoch, ReplicatedLog, Request, SameBelowHighWatermark,
+    AcknowledgedRecordsSurvive, CommittedPrefixAgreement, Config, ConsumedRecordsSurvive,
+    ContiguousOffsets, IsrConvergence, NoDuplicateRecords, OneLeaderPerEpoch, ReplicatedLog,
+    Request,
 };
 
-/// The log of one partition.
+/// The `replicated_log` protocol: the log of a single Kafka partition.
 #[derive(Clone, Copy, Debug)]
-pub struct PartitionLog;
+pub struct ReplicatedLogSubject;
 
-impl Subject for PartitionLog {
+impl Subject for ReplicatedLogSubject {
     type Protocol = ReplicatedLog;
     type Client = OneReply<ReplicatedLog>;
 
@@ -33,7 +34,7 @@ impl Subject for PartitionLog {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[3, 4, 6])
         .varies(&[
@@ -46,7 +47,8 @@ impl Subject for PartitionLog {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// A leader needs the controller only to replace an in-sync replica that is down.
+    /// Progress needs `min_insync_replicas` brokers. The controller is not counted, because a leader needs it only to
+    /// change the set of in-sync replicas.
     fn quorum(cluster: &Cluster<Config>) -> usize {
         let last = NodeId(cluster.size() - 1);
         cluster.config(last).min_insync_replicas.get()
@@ -70,13 +72,13 @@ const POINTS: &[Point] = &[
     point("asked_again", "a client retried a request whose record was already in the log"),
 ];
 
-const PROPERTIES: &[Property<PartitionLog>] = &[
+const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
     Property::invariant::<OneLeaderPerEpoch>(),
     Property::invariant::<AcknowledgedRecordsSurvive>(),
     Property::invariant::<ConsumedRecordsSurvive>(),
-    Property::invariant::<SameBelowHighWatermark>(),
-    Property::invariant::<NoGaps>(),
-    Property::invariant::<AppendedOnce>(),
+    Property::invariant::<CommittedPrefixAgreement>(),
+    Property::invariant::<ContiguousOffsets>(),
+    Property::invariant::<NoDuplicateRecords>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "each reply matches the leader's log",
@@ -89,7 +91,7 @@ const PROPERTIES: &[Property<PartitionLog>] = &[
         "same_log",
         "all brokers that are up have the same log and the same high watermark",
     ),
-    Property::of::<AllInSync>(Check::Goal(|cluster| Box::new(AllInSync::new(cluster)))),
+    Property::of::<IsrConvergence>(Check::Goal(|cluster| Box::new(IsrConvergence::new(cluster)))),
     Property::invariant::<StateIsDurable<ReplicatedLog>>(),
     Property::invariant::<TimersAreSet<ReplicatedLog>>(),
 ];

@@ -30,7 +30,7 @@ pub(super) fn record(offset: u32, epoch: u64) -> Record {
     Record { offset: u64::from(offset), epoch: Epoch(epoch), id, value: u64::from(id.number) }
 }
 
-/// A log with records of these epochs.
+/// Builds a log with one record for each element of `epochs`.
 pub(super) fn log(epochs: &[u64]) -> Log {
     let mut log = Log::default();
     (0..).zip(epochs).for_each(|(offset, epoch)| log.append(record(offset, *epoch)));

@@ -14,7 +14,7 @@ pub struct LeaderAndIsr {
     pub version: u64,
     /// The epoch of the leader.
     pub epoch: Epoch,
-    /// The leader.
+    /// The broker that leads in this epoch, or `None` before the first election.
     pub leader: Option<NodeId>,
     /// The in-sync replicas, including the leader.
     pub isr: NodeSet,
@@ -30,7 +30,7 @@ pub struct Record {
     pub epoch: Epoch,
     /// The producer's request ID.
     pub id: RequestId,
-    /// The payload.
+    /// The value that the producer sent.
     pub value: u64,
 }
 
@@ -62,7 +62,7 @@ pub enum Message {
     AlterIsr {
         /// The version that the request is based on.
         version: u64,
-        /// The new set.
+        /// The requested set of in-sync replicas.
         isr: NodeSet,
     },
     /// A follower requests more records, and acknowledges that its log is durable up to `end`.
