@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Attempt, Message, Outcome, Timer};
+use super::wire::{Attempt, CallOutcome, Message, Timer};
 use super::{Config, RetryNode, SERVICE};
 
 /// A node that calls the service on behalf of clients and retries with back-off.
@@ -10,13 +10,13 @@ use super::{Config, RetryNode, SERVICE};
 pub struct Caller {
     pub(super) config: Config,
     /// The requests in progress.
-    calls: SortedMap<RequestId, Call>,
-    pub(super) statistics: Statistics,
+    calls: SortedMap<RequestId, PendingCall>,
+    pub(super) statistics: RetryStatistics,
 }
 
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Call {
+struct PendingCall {
     /// The number of calls made so far.
     attempts: u32,
     /// When the last call was made or, if it has failed, when it timed out.
@@ -25,7 +25,7 @@ struct Call {
 
 /// Statistics about a caller's calls since it started.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Statistics {
+pub(super) struct RetryStatistics {
     /// The number of calls for each finished request.
     pub(super) attempts: Vec<u32>,
     /// The time of each retry, and the back-off that preceded it.
@@ -41,7 +41,7 @@ impl Config {
 
 impl Caller {
     pub(super) fn new(config: Config) -> Self {
-        Self { config, calls: SortedMap::new(), statistics: Statistics::default() }
+        Self { config, calls: SortedMap::new(), statistics: RetryStatistics::default() }
     }
 
     /// Calls the service for a client's request, unless that request is already in progress.
@@ -52,7 +52,7 @@ impl Caller {
     }
 
     fn call(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
-        self.calls.insert(attempt.id, Call { attempts: attempt.number, since: cx.now() });
+        self.calls.insert(attempt.id, PendingCall { attempts: attempt.number, since: cx.now() });
         cx.send(SERVICE, Message::Call(attempt));
         cx.set_timer(Timer::Silence(attempt.id), self.config.timeout);
     }
@@ -62,7 +62,7 @@ impl Caller {
         if self.calls.contains_key(&attempt.id) {
             cx.cancel_timer(Timer::Silence(attempt.id));
             cx.cancel_timer(Timer::Pause(attempt.id));
-            self.end(cx, attempt.id, Outcome::Answered);
+            self.end(cx, attempt.id, CallOutcome::Answered);
         }
     }
 
@@ -73,7 +73,7 @@ impl Caller {
         let attempts = call.attempts;
         if self.is_last(attempts) {
             cx.reached("gave_up");
-            return self.end(cx, id, Outcome::GaveUp);
+            return self.end(cx, id, CallOutcome::GaveUp);
         }
         let least = self.min_back_off(attempts);
         cx.set_timer(Timer::Pause(id), least..=least.saturating_add(self.config.jitter));
@@ -81,13 +81,13 @@ impl Caller {
 
     /// Retries a call after its back-off.
     pub(super) fn on_pause_over(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
-        let Some(&Call { attempts, since }) = self.calls.get(&id) else { return };
+        let Some(&PendingCall { attempts, since }) = self.calls.get(&id) else { return };
         cx.reached("retried");
         self.statistics.retries.push((cx.now(), cx.now().since(since)));
         self.call(cx, Attempt { id, number: attempts + 1 });
     }
 
-    fn end(&mut self, cx: &mut Context<RetryNode>, id: RequestId, outcome: Outcome) {
+    fn end(&mut self, cx: &mut Context<RetryNode>, id: RequestId, outcome: CallOutcome) {
         self.statistics.attempts.extend(self.calls.remove(&id).map(|call| call.attempts));
         cx.reply(id, outcome);
     }

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Message, Outcome};
+use super::wire::{CallOutcome, Message};
 use super::{Config, RetryNode};
 
 /// The number and time of the latest attempt for each caller and request.
@@ -18,14 +18,11 @@ fn config(step: &Step<'_, RetryNode>) -> Option<Config> {
 
 /// `backs_off`: a caller waits for the configured back-off delay, which doubles with each retry.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RetriesBackOff {
+pub struct MinimumBackoff {
     calls: LatestAttempts,
 }
 
-/// The former name of [`RetriesBackOff`], kept for backward compatibility.
-pub use self::RetriesBackOff as BacksOff;
-
-impl Invariant<RetryNode> for RetriesBackOff {
+impl Invariant<RetryNode> for MinimumBackoff {
     fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         for message in step.messages() {
@@ -38,7 +35,8 @@ impl Invariant<RetryNode> for RetriesBackOff {
             };
             let least = config.timeout.saturating_add(config.pause_after(number));
             let waited = step.time.since(made);
-            // The caller measures the delay with its own clock, which may run slightly fast.
+            // Allow 1 % of slack, because the caller measures the delay with its own clock, which may run slightly
+            // fast.
             if waited < Duration::from_nanos(least.as_nanos() / 100 * 99) {
                 let node = step.node;
                 return Err(format!(
@@ -55,14 +53,11 @@ impl Invariant<RetryNode> for RetriesBackOff {
 
 /// `tries_enough`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AttemptLimitIsExact {
+pub struct ExactAttemptLimit {
     calls: LatestAttempts,
 }
 
-/// The former name of [`AttemptLimitIsExact`], kept for backward compatibility.
-pub use self::AttemptLimitIsExact as TriesEnough;
-
-impl Invariant<RetryNode> for AttemptLimitIsExact {
+impl Invariant<RetryNode> for ExactAttemptLimit {
     fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         let attempts = config.attempts.get();
@@ -79,7 +74,7 @@ impl Invariant<RetryNode> for AttemptLimitIsExact {
         }
         for (id, reply) in step.replies() {
             let made = self.calls.remove(&(step.node, id)).map_or(0, |(number, _)| number);
-            if *reply == Outcome::GaveUp && made < attempts {
+            if *reply == CallOutcome::GaveUp && made < attempts {
                 return Err(format!(
                     "{} gave up on {id} too early, after attempt {made}",
                     step.node
@@ -116,7 +111,7 @@ mod tests {
 
     #[test]
     fn a_second_call_needs_the_timeout_and_a_pause() {
-        let mut check = RetriesBackOff::default();
+        let mut check = MinimumBackoff::default();
         assert_eq!(at(0, &mut check, calls(1)), Ok(()));
         assert_eq!(at(1_200, &mut check, calls(2)), Ok(()));
         let error = at(2_400, &mut check, calls(3)).expect_err("the pause did not double");
@@ -125,13 +120,13 @@ mod tests {
 
     #[test]
     fn a_caller_gives_up_after_three_calls() {
-        let mut check = AttemptLimitIsExact::default();
+        let mut check = ExactAttemptLimit::default();
         assert_eq!(at(0, &mut check, calls(3)), Ok(()));
         assert_eq!(
             at(1, &mut check, calls(4)),
             Err("n1 made attempt 4 for c1#1, although the limit was 3".into())
         );
-        let gives_up = || Effect::Reply { request: request(1), reply: Outcome::GaveUp };
+        let gives_up = || Effect::Reply { request: request(1), reply: CallOutcome::GaveUp };
         assert_eq!(at(2, &mut check, gives_up()), Ok(()));
         assert_eq!(at(3, &mut check, calls(2)), Ok(()));
         assert_eq!(

@@ -33,6 +33,7 @@ mod caller;
 mod checks;
 mod flaw;
 mod quantities;
+mod released;
 mod rules;
 mod subject;
 mod wire;
@@ -43,15 +44,13 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
 
 pub use self::caller::Caller;
-pub use self::checks::{AttemptLimitIsExact, BacksOff, RetriesBackOff, TriesEnough};
+pub use self::checks::{ExactAttemptLimit, MinimumBackoff};
 pub use self::flaw::Flaw;
-pub use self::subject::RetriedCalls;
-pub use self::wire::{Attempt, Message, Outcome, Request, Timer};
+pub use self::released::{BacksOff, Outcome, RetriedCalls, Retries, TriesEnough};
+pub use self::subject::RetriesSubject;
+pub use self::wire::{Attempt, CallOutcome, Message, Request, Timer};
 
-/// The former name of [`RetryNode`], kept for backward compatibility.
-pub use self::RetryNode as Retries;
-
-sim_protocol_parts::engine!(RetriedCalls);
+sim_protocol_parts::engine!(RetriesSubject);
 
 /// The service: the first node. All others are callers.
 pub const SERVICE: NodeId = NodeId(0);
@@ -89,7 +88,7 @@ impl Default for Config {
 /// A node: the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RetryNode {
-    /// Answers calls.
+    /// The service, which replies to every call that reaches it.
     Service,
     /// Calls the service for clients.
     Caller(Caller),
@@ -100,7 +99,7 @@ impl Protocol for RetryNode {
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
-    type Reply = Outcome;
+    type Reply = CallOutcome;
     type Record = Never;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {

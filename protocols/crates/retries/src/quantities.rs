@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::caller::{Caller, Statistics};
-use super::{RetriedCalls, RetryNode};
+use super::caller::{Caller, RetryStatistics};
+use super::{RetriesSubject, RetryNode};
 
 pub(super) const NUMBERS: &[&str] = &["attempts", "peak"];
 
-pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
+pub(super) const QUANTITIES: &[Quantity<RetriesSubject>] = &[
     Quantity {
         name: "pause",
         about: "the time between a failed call and the next one",
@@ -37,7 +37,7 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
     },
 ];
 
-fn all(run: &RunOf<RetriedCalls>) -> impl Iterator<Item = &Statistics> {
+fn all(run: &RunOf<RetriesSubject>) -> impl Iterator<Item = &RetryStatistics> {
     run.processes().filter_map(|node| match node {
         RetryNode::Caller(Caller { statistics, .. }) => Some(statistics),
         RetryNode::Service => None,

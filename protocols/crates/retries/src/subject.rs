@@ -5,14 +5,14 @@ use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
-use super::wire::{Message, Outcome, Request, Timer};
-use super::{AttemptLimitIsExact, RetriesBackOff, RetryNode};
+use super::wire::{CallOutcome, Message, Request, Timer};
+use super::{ExactAttemptLimit, MinimumBackoff, RetryNode};
 
 /// Retried calls to a service that may be down.
 #[derive(Clone, Copy, Debug)]
-pub struct RetriedCalls;
+pub struct RetriesSubject;
 
-impl Subject for RetriedCalls {
+impl Subject for RetriesSubject {
     type Protocol = RetryNode;
     type Client = OneReply<RetryNode>;
 
@@ -38,11 +38,11 @@ impl Subject for RetriedCalls {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 
-const OPERATIONS: OperationsOf<RetriedCalls> = Operations {
+const OPERATIONS: OperationsOf<RetriesSubject> = Operations {
     names: &["call"],
     draw: |_, _, _, _| Request,
     parse: |text, _| parse_word(text, &[Request]),
-    parse_told: |text| parse_word(text, &[Outcome::Answered, Outcome::GaveUp]),
+    parse_told: |text| parse_word(text, &[CallOutcome::Answered, CallOutcome::GaveUp]),
     ..Operations::NONE
 };
 
@@ -51,8 +51,8 @@ const POINTS: &[Point] = &[
     point("gave_up", "a caller received no reply to its final attempt"),
 ];
 
-const PROPERTIES: &[Property<RetriedCalls>] =
-    &[Property::invariant::<RetriesBackOff>(), Property::invariant::<AttemptLimitIsExact>()];
+const PROPERTIES: &[Property<RetriesSubject>] =
+    &[Property::invariant::<MinimumBackoff>(), Property::invariant::<ExactAttemptLimit>()];
 
 #[cfg(test)]
 mod tests {

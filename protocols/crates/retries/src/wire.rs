@@ -9,7 +9,7 @@ pub struct Request;
 
 /// The reply to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Outcome {
+pub enum CallOutcome {
     /// The service answered.
     #[debug("answered")]
     Answered,
@@ -33,7 +33,7 @@ pub struct Attempt {
 pub enum Message {
     /// A caller calls the service.
     Call(Attempt),
-    /// The service answers.
+    /// The service replies to the given attempt.
     Answer(Attempt),
 }
 

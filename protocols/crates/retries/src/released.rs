@@ -1,0 +1,12 @@
+//! Names kept for compatibility with earlier releases.
+
+/// The former name of `CallOutcome`, kept for backward compatibility.
+pub use crate::CallOutcome as Outcome;
+/// The former name of `ExactAttemptLimit`, kept for backward compatibility.
+pub use crate::ExactAttemptLimit as TriesEnough;
+/// The former name of `MinimumBackoff`, kept for backward compatibility.
+pub use crate::MinimumBackoff as BacksOff;
+/// The former name of `RetriesSubject`, kept for backward compatibility.
+pub use crate::RetriesSubject as RetriedCalls;
+/// The former name of `RetryNode`, kept for backward compatibility.
+pub use crate::RetryNode as Retries;
