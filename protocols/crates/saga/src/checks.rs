@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
-use super::{Node, Saga, SagaProtocol, Service};
+use super::{NamedSagaNode, Saga, SagaProtocol, Service};
 
 /// Returns the state after `step` if the node is a service.
 fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
@@ -15,16 +15,16 @@ fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
 
 /// Tracks which trips hold a reservation at which services.
 #[derive(Clone, Default, Hash, Debug)]
-struct Reservations {
+struct ReservationTracker {
     /// For each service, its last observed incarnation and the trips that hold a reservation there.
     services: SortedMap<NodeId, (u32, SortedSet<RequestId>)>,
-    /// The steps of each trip that uses a named definition.
+    /// The services that each trip visits, in order. Trips without an entry visit all services.
     steps: BTreeMap<RequestId, Vec<NodeId>>,
     /// The last seen incarnation of the coordinator.
     coordinator: u32,
 }
 
-impl Reservations {
+impl ReservationTracker {
     /// Updates the reservations from the step's records, and from the recovered state after a restart. Calls
     /// `on_change` for each trip whose reservations changed.
     fn update<P: SagaProtocol>(
@@ -53,7 +53,7 @@ impl Reservations {
             && self.coordinator != step.incarnation
         {
             self.coordinator = step.incarnation;
-            self.steps.extend(node.kinds().map(|(id, steps)| (id, steps.to_vec())));
+            self.steps.extend(node.trip_steps().map(|(id, steps)| (id, steps.to_vec())));
         }
         if let Some(service) = service(step) {
             let (incarnation, seats) = self.services.entry(step.node).or_default();
@@ -71,7 +71,7 @@ impl Reservations {
     }
 
     /// Returns the services that a trip visits, in order, each with whether it holds a reservation for the trip.
-    fn has(&self, id: RequestId) -> impl DoubleEndedIterator<Item = (NodeId, bool)> {
+    fn reserved(&self, id: RequestId) -> impl DoubleEndedIterator<Item = (NodeId, bool)> {
         let steps = self.steps.get(&id);
         let defined = steps.into_iter().flatten().map(move |service| {
             let seats = self.services.get(service);
@@ -85,18 +85,18 @@ impl Reservations {
 /// `all_or_nothing`: once a trip's saga has ended, either every service holds a reservation for the
 /// trip or none does.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AllOrNothing {
-    seats: Reservations,
+pub struct SagaAtomicity {
+    seats: ReservationTracker,
     /// The trips that have ended, and whether they are booked.
     ended: BTreeMap<RequestId, bool>,
     /// A reusable buffer for the trips that changed in the current step.
     changed: Vec<RequestId>,
 }
 
-impl AllOrNothing {
+impl SagaAtomicity {
     fn check(&self, id: RequestId) -> Result<(), String> {
         let Some(&is_booked) = self.ended.get(&id) else { return Ok(()) };
-        match self.seats.has(id).find(|(_, has)| *has != is_booked) {
+        match self.seats.reserved(id).find(|(_, reserved)| *reserved != is_booked) {
             Some((node, false)) => {
                 Err(format!("trip {id} was booked, but {node} held no reservation for it"))
             }
@@ -108,7 +108,7 @@ impl AllOrNothing {
     }
 }
 
-impl<P: SagaProtocol> Invariant<P> for AllOrNothing {
+impl<P: SagaProtocol> Invariant<P> for SagaAtomicity {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         self.seats.update(step, |id| self.changed.push(id));
         for record in step.records() {
@@ -125,14 +125,11 @@ impl<P: SagaProtocol> Invariant<P> for AllOrNothing {
 
 /// `done_once`: no service performs its step of a trip twice.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct StepsExecuteOnce {
-    seats: Reservations,
+pub struct NoDuplicateSteps {
+    seats: ReservationTracker,
 }
 
-/// The former name of [`StepsExecuteOnce`], kept for backward compatibility.
-pub use self::StepsExecuteOnce as DoneOnce;
-
-impl<P: SagaProtocol> Invariant<P> for StepsExecuteOnce {
+impl<P: SagaProtocol> Invariant<P> for NoDuplicateSteps {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             if let Some(Record::Done { id, .. }) = P::record(record)
@@ -148,20 +145,17 @@ impl<P: SagaProtocol> Invariant<P> for StepsExecuteOnce {
 
 /// `last_first`: steps are compensated in reverse order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CompensationIsReversed {
-    seats: Reservations,
+pub struct ReverseCompensationOrder {
+    seats: ReservationTracker,
 }
 
-/// The former name of [`CompensationIsReversed`], kept for backward compatibility.
-pub use self::CompensationIsReversed as LastFirst;
-
-impl<P: SagaProtocol> Invariant<P> for CompensationIsReversed {
+impl<P: SagaProtocol> Invariant<P> for ReverseCompensationOrder {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             let Some(Record::Undone(id)) = P::record(record) else { continue };
-            let later = self.seats.has(id).rev();
+            let later = self.seats.reserved(id).rev();
             let mut later = later.take_while(|(service, _)| *service != step.node);
-            if let Some((last, _)) = later.find(|(_, has)| *has) {
+            if let Some((last, _)) = later.find(|(_, reserved)| *reserved) {
                 return Err(format!(
                     "{} cancelled its reservation for trip {id} before {last} did, although \
                      steps must be undone in reverse order",
@@ -179,12 +173,10 @@ impl<P: SagaProtocol> Invariant<P> for CompensationIsReversed {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SagaIsolation {
     days: BTreeMap<RequestId, Key>,
-    /// For each reservation on a sold-out day, the last trip that the service rejected while it was held.
+    /// Maps a service and a trip that holds one of its seats to the last trip that the service rejected as sold out for
+    /// the same day.
     rejected_while_held: BTreeMap<(NodeId, RequestId), RequestId>,
 }
-
-/// The former name of [`SagaIsolation`], kept for backward compatibility.
-pub use self::SagaIsolation as Isolated;
 
 impl<P: SagaProtocol> Invariant<P> for SagaIsolation {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
@@ -218,8 +210,8 @@ impl<P: SagaProtocol> Invariant<P> for SagaIsolation {
 /// `settled`: at some moment every trip has a reservation at either all of the services or none of
 /// them.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct TripsAreSettled {
-    seats: Reservations,
+pub struct SagaTermination {
+    seats: ReservationTracker,
     /// The trips that hold reservations at only some of their services.
     partial: SortedSet<RequestId>,
     /// A reusable buffer for the trips that changed in the current step.
@@ -227,14 +219,11 @@ pub struct TripsAreSettled {
     since: Option<Time>,
 }
 
-/// The former name of [`TripsAreSettled`], kept for backward compatibility.
-pub use self::TripsAreSettled as Settled;
-
-impl TripsAreSettled {
+impl SagaTermination {
     fn update<P: SagaProtocol>(&mut self, step: &Step<'_, P>) {
         self.seats.update(step, |id| self.changed.push(id));
         for id in self.changed.drain(..) {
-            match self.seats.has(id).map(|(_, has)| has).all_equal() {
+            match self.seats.reserved(id).map(|(_, reserved)| reserved).all_equal() {
                 true => self.partial.remove(&id),
                 false => self.partial.insert(id),
             };
@@ -243,7 +232,7 @@ impl TripsAreSettled {
     }
 }
 
-impl Goal<Saga> for TripsAreSettled {
+impl Goal<Saga> for SagaTermination {
     fn observe(&mut self, step: &Step<'_, Saga>) {
         self.update(step);
     }
@@ -262,12 +251,12 @@ impl Goal<Saga> for TripsAreSettled {
     }
 }
 
-/// The [`TripsAreSettled`] property for nodes that support named saga definitions.
+/// The [`SagaTermination`] property for nodes that support named saga definitions.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct AllSettled(TripsAreSettled);
+pub struct NamedSagaTermination(SagaTermination);
 
-impl Goal<Node> for AllSettled {
-    fn observe(&mut self, step: &Step<'_, Node>) {
+impl Goal<NamedSagaNode> for NamedSagaTermination {
+    fn observe(&mut self, step: &Step<'_, NamedSagaNode>) {
         self.0.update(step);
     }
 
@@ -313,7 +302,7 @@ mod tests {
 
     #[test]
     fn all_services_have_a_seat_or_none() {
-        let run_check = run_check::<AllOrNothing>;
+        let run_check = run_check::<SagaAtomicity>;
         let (booked, sold_out) = (ended(Outcome::Booked), ended(Outcome::SoldOut));
         assert_eq!(run_check(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
         assert_eq!(run_check(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
@@ -326,7 +315,7 @@ mod tests {
 
     #[test]
     fn a_seat_outlives_a_crash() {
-        let mut check = AllOrNothing::default();
+        let mut check = SagaAtomicity::default();
         let mut observe = |me, incarnation, state: &Saga, record: Record| {
             let effects = writes(&[record]);
             check.observe(&Step { incarnation, ..step(me, state, &effects) })
@@ -342,9 +331,9 @@ mod tests {
 
     #[test]
     fn no_step_is_performed_twice_and_steps_are_undone_in_reverse_order() {
-        assert!(run_check::<StepsExecuteOnce>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
-        assert!(run_check::<StepsExecuteOnce>(&[(1, DONE), (1, DONE)]).is_err());
-        let run_check = run_check::<CompensationIsReversed>;
+        assert!(run_check::<NoDuplicateSteps>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
+        assert!(run_check::<NoDuplicateSteps>(&[(1, DONE), (1, DONE)]).is_err());
+        let run_check = run_check::<ReverseCompensationOrder>;
         assert_eq!(run_check(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
         let error = run_check(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
         assert_eq!(
@@ -374,7 +363,7 @@ mod tests {
 
     #[test]
     fn no_trip_may_stay_half_booked() {
-        let mut goal = TripsAreSettled::default();
+        let mut goal = SagaTermination::default();
         let mut update = |me, records: &[Record]| {
             goal.observe(&step(me, &*node(me, None), &writes(records)));
             goal.met_since().is_some()

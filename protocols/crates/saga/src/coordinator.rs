@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
-use super::wire::{Message, Outcome, Record, Timer, Trip};
+use super::wire::{BookingRequest, Message, Outcome, Record, Timer};
 use super::{COORDINATOR, Config, DefinitionName, Saga};
 
 /// The node that executes each trip's steps in order and compensates them if one fails.
@@ -12,41 +12,42 @@ use super::{COORDINATOR, Config, DefinitionName, Saga};
 pub struct Coordinator {
     config: Config,
     /// The trips in progress.
-    pub(super) trips: SortedMap<RequestId, Progress>,
+    pub(super) trips: SortedMap<RequestId, TripProgress>,
     /// The outcomes of finished trips.
     pub(super) ended: Sessions<Outcome>,
     /// All services, in order.
     pub(super) services: Vec<NodeId>,
-    /// The steps of each definition.
+    /// The services that each named saga definition visits, in order.
     pub(super) definitions: SortedMap<DefinitionName, Vec<NodeId>>,
-    /// The answered requests that started no trip: definitions, and bookings with an unknown definition.
+    /// The requests that were answered without starting a trip, so that their retries can be recognised. These either
+    /// defined a saga or tried to book with an unknown definition.
     answered: Sessions<()>,
     /// Each trip's definition, and its steps at the time the trip started. A trip without an entry visits all services.
-    pub(super) kinds: SortedMap<RequestId, (DefinitionName, Vec<NodeId>)>,
+    pub(super) trip_steps: SortedMap<RequestId, (DefinitionName, Vec<NodeId>)>,
     pub(super) flaw: Option<Flaw>,
 }
 
 /// The progress of a trip.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Progress {
+pub(super) struct TripProgress {
     pub(super) day: Key,
     /// The service that the coordinator is waiting for.
     service: NodeId,
     /// The last service that may have received a request for this trip.
     furthest: NodeId,
     /// The number of consecutive timeouts while waiting for `service`.
-    silent: u32,
+    timeouts: u32,
     /// The reason for the failure, if the trip is being compensated.
     pub(super) failed: Option<Outcome>,
 }
 
-impl Progress {
+impl TripProgress {
     const fn new(day: Key, first: NodeId) -> Self {
-        Self { day, service: first, furthest: first, silent: 0, failed: None }
+        Self { day, service: first, furthest: first, timeouts: 0, failed: None }
     }
 
     const fn go_to(&mut self, service: NodeId) {
-        (self.service, self.silent) = (service, 0);
+        (self.service, self.timeouts) = (service, 0);
     }
 }
 
@@ -59,7 +60,7 @@ impl Coordinator {
             services,
             definitions: SortedMap::new(),
             answered: Sessions::default(),
-            kinds: SortedMap::new(),
+            trip_steps: SortedMap::new(),
             flaw,
         }
     }
@@ -83,14 +84,14 @@ impl Coordinator {
         self.definitions.insert(name, steps);
     }
 
-    /// Fixes the steps of a trip that is about to start.
+    /// Records the steps of a trip that is about to start, so that later changes to its definition do not affect it.
     pub(super) fn pin_steps(&mut self, id: RequestId, name: DefinitionName, steps: Vec<NodeId>) {
-        self.kinds.insert(id, (name, steps));
+        self.trip_steps.insert(id, (name, steps));
     }
 
     /// Returns the steps of each unfinished trip that uses a named definition.
-    pub(super) fn kinds(&self) -> impl Iterator<Item = (RequestId, &[NodeId])> {
-        self.kinds.iter().map(|(id, (_, steps))| (*id, steps.as_slice()))
+    pub(super) fn trip_steps(&self) -> impl Iterator<Item = (RequestId, &[NodeId])> {
+        self.trip_steps.iter().map(|(id, (_, steps))| (*id, steps.as_slice()))
     }
 
     /// Returns the services before and after `service` in the trip.
@@ -108,7 +109,12 @@ impl Coordinator {
     }
 
     /// Starts a trip, unless the request is a retry.
-    pub(super) fn on_request(&mut self, cx: &mut Context<Saga>, id: RequestId, Trip(day): Trip) {
+    pub(super) fn on_request(
+        &mut self,
+        cx: &mut Context<Saga>,
+        id: RequestId,
+        BookingRequest(day): BookingRequest,
+    ) {
         if self.ended.is_past(id) {
             return self.ended.output(id).into_iter().for_each(|outcome| cx.reply(id, *outcome));
         }
@@ -116,7 +122,7 @@ impl Coordinator {
             return;
         }
         self.persist(cx, Record::Begun { id, day });
-        self.trips.insert(id, Progress::new(day, self.first(id)));
+        self.trips.insert(id, TripProgress::new(day, self.first(id)));
         self.send_request(cx, id);
     }
 
@@ -168,8 +174,8 @@ impl Coordinator {
     /// Handles a request timeout. The service may have performed its step anyway, or may still do so.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Saga>, id: RequestId) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
-        trip.silent += 1;
-        let (service, is_over) = (trip.service, trip.silent >= self.config.attempts);
+        trip.timeouts += 1;
+        let (service, is_over) = (trip.service, trip.timeouts >= self.config.attempts);
         if trip.failed.is_some() {
             cx.reached("undo_unanswered");
             self.retry_undo(cx, service, id);
@@ -201,19 +207,19 @@ impl Coordinator {
 
     fn forget(&mut self, id: RequestId, outcome: Outcome) {
         self.trips.remove(&id);
-        self.kinds.remove(&id);
+        self.trip_steps.remove(&id);
         self.ended.remember(id, outcome);
     }
 
     /// Returns the trip's progress if it is waiting for a reply from `from`.
-    fn awaited(&mut self, from: NodeId, id: RequestId) -> Option<&mut Progress> {
+    fn awaited(&mut self, from: NodeId, id: RequestId) -> Option<&mut TripProgress> {
         self.trips.get_mut(&id).filter(|trip| trip.service == from)
     }
 
     pub(super) fn restore(&mut self, record: &Record) {
         match *record {
             Record::Begun { id, day } => {
-                self.trips.insert(id, Progress::new(day, self.first(id)));
+                self.trips.insert(id, TripProgress::new(day, self.first(id)));
             }
             Record::Failed { id, outcome } => {
                 if let Some(trip) = self.trips.get_mut(&id) {
@@ -258,19 +264,22 @@ mod tests {
     fn a_trip_goes_from_one_service_to_the_next() {
         let mut node = coordinator(None);
         let begins = ["write Begun(c1#1, x)", "flush", "-> n1 Do(c1#1, x)", RETRY];
-        assert_eq!(node.deliver_request(1, Trip(X)), begins);
-        assert!(node.deliver_request(1, Trip(X)).is_empty(), "the request is in progress");
+        assert_eq!(node.deliver_request(1, BookingRequest(X)), begins);
+        assert!(
+            node.deliver_request(1, BookingRequest(X)).is_empty(),
+            "the request is in progress"
+        );
         assert_eq!(node.deliver_message(1, Message::Done(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
         assert!(node.deliver_message(1, Message::Done(ID)).is_empty(), "a duplicate");
         let ends = ["cancel Silence(c1#1)", "write Ended(c1#1, booked)", "flush", "=> c1#1 booked"];
         assert_eq!(node.deliver_message(2, Message::Done(ID)), ends);
-        assert_eq!(node.deliver_request(1, Trip(X)), ["=> c1#1 booked"]);
+        assert_eq!(node.deliver_request(1, BookingRequest(X)), ["=> c1#1 booked"]);
     }
 
     #[test]
     fn a_failed_trip_is_compensated_in_reverse_order() {
         let mut node = coordinator(None);
-        node.deliver_request(1, Trip(X));
+        node.deliver_request(1, BookingRequest(X));
         node.deliver_message(1, Message::Done(ID));
         let back = node.deliver_message(2, Message::Full(ID));
         let failed = "write Failed(c1#1, sold_out)";
@@ -288,7 +297,7 @@ mod tests {
     #[test]
     fn an_unresponsive_service_may_have_performed_its_step() {
         let mut correct = coordinator(None);
-        correct.deliver_request(1, Trip(X));
+        correct.deliver_request(1, BookingRequest(X));
         correct.deliver_message(1, Message::Done(ID));
         for _ in 0..2 {
             assert_eq!(correct.fire_timer(Timer::Silence(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
@@ -303,8 +312,8 @@ mod tests {
         assert_eq!(flawed.fire_timer(Timer::Silence(ID))[6..], ["-> n1 Undo(c1#1)", RETRY]);
     }
 
-    /// Regression test, found by a sweep: compensation began at the current service, while the
-    /// last one had performed its step before the crash.
+    /// Regression test: after a crash, compensation used to begin at the service being retried, and so missed a later
+    /// service that had performed its step before the crash.
     #[test]
     fn after_a_crash_compensation_begins_at_the_last_service() {
         let begun = Record::Begun { id: ID, day: X };
@@ -313,8 +322,8 @@ mod tests {
         assert_eq!(node.deliver_message(1, Message::Full(ID))[3], "-> n2 Undo(c1#1)");
     }
 
-    /// Regression test, found by a sweep: the trip was resumed, and the first service undid its
-    /// step when a delayed message arrived.
+    /// Regression test: after a crash, the coordinator used to resume booking a trip that it had been compensating. A
+    /// delayed `Undo` then cancelled the first service's reservation.
     #[test]
     fn a_trip_that_was_being_compensated_before_a_crash_still_is() {
         let begun = Record::Begun { id: ID, day: X };

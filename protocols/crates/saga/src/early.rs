@@ -1,8 +1,9 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
+//! which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
-use super::kinds::Node;
+use super::definitions::NamedSagaNode;
 use super::{Saga, Timer};
 
 impl Durable for Saga {
@@ -14,7 +15,7 @@ impl Durable for Saga {
                 }
                 state.part("outcomes", &coordinator.ended);
                 state.part("definitions", &coordinator.definitions);
-                state.part("steps of the trips", &coordinator.kinds);
+                state.part("steps of the trips", &coordinator.trip_steps);
             }
             Self::Service(service) => {
                 state.part("seats", &service.seats);
@@ -24,7 +25,7 @@ impl Durable for Saga {
     }
 }
 
-impl Durable for Node {
+impl Durable for NamedSagaNode {
     fn must_survive(&self, state: &mut DurableState) {
         self.0.must_survive(state);
     }
@@ -38,7 +39,7 @@ impl Timers for Saga {
     }
 }
 
-impl Timers for Node {
+impl Timers for NamedSagaNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         self.0.needed_timers(needs);
     }

@@ -42,9 +42,9 @@
 
 mod checks;
 mod coordinator;
+mod definitions;
 mod early;
 pub mod flaw;
-mod kinds;
 mod released;
 mod rules;
 mod service;
@@ -56,17 +56,22 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    AllOrNothing, AllSettled, CompensationIsReversed, DoneOnce, Isolated, LastFirst, SagaIsolation,
-    Settled, StepsExecuteOnce, TripsAreSettled,
+    NamedSagaTermination, NoDuplicateSteps, ReverseCompensationOrder, SagaAtomicity, SagaIsolation,
+    SagaTermination,
 };
 pub use self::coordinator::Coordinator;
-pub use self::kinds::{DefinitionName, Entry, Node, Reply, Request, SagaProtocol};
-pub use self::released::{Flaw, Name, Sagas};
+pub use self::definitions::{
+    DefinitionName, NamedSagaNode, NamedSagaRecord, Reply, Request, SagaProtocol,
+};
+pub use self::released::{
+    AllOrNothing, AllSettled, DoneOnce, Entry, Flaw, Isolated, KindsOfTrips, LastFirst, Name, Node,
+    Sagas, Settled, Trip, Trips,
+};
 pub use self::service::Service;
-pub use self::subject::{KindsOfTrips, Trips};
-pub use self::wire::{Message, Outcome, Record, Timer, Trip};
+pub use self::subject::{NamedSagaSubject, SagaSubject};
+pub use self::wire::{BookingRequest, Message, Outcome, Record, Timer};
 
-sim_protocol_parts::engine!(KindsOfTrips);
+sim_protocol_parts::engine!(NamedSagaSubject);
 
 /// The coordinator: the first node. All others are services, in the order in which trips visit
 /// them.
@@ -105,7 +110,7 @@ impl Protocol for Saga {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
-    type Request = Trip;
+    type Request = BookingRequest;
     type Reply = Outcome;
     type Record = Record;
 
@@ -155,7 +160,7 @@ impl Protocol for Saga {
         }
     }
 
-    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, trip: Trip) {
+    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, trip: BookingRequest) {
         match self {
             Self::Coordinator(coordinator) => coordinator.on_request(cx, id, trip),
             Self::Service(_) => cx.redirect(id, Some(COORDINATOR)),

@@ -1,6 +1,7 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::prelude::*;
 
@@ -28,7 +29,7 @@ impl Coordinator {
 
     /// Returns the trip's services in order. A trip keeps its original steps even if its definition changes.
     pub(super) fn steps(&self, id: RequestId) -> &[NodeId] {
-        let Some((name, steps)) = self.kinds.get(&id) else { return &self.services };
+        let Some((name, steps)) = self.trip_steps.get(&id) else { return &self.services };
         if self.flaw != Some(Flaw::FollowsNewDefinitions) { steps } else { &self.definitions[name] }
     }
 

@@ -9,17 +9,18 @@ use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
-use super::wire::{Message, Outcome, Timer, Trip};
+use super::wire::{BookingRequest, Message, Outcome, Timer};
 use super::{
-    AllOrNothing, AllSettled, COORDINATOR, CompensationIsReversed, Config, DefinitionName, Node,
-    Reply, Request, Saga, SagaIsolation, SagaProtocol, StepsExecuteOnce, TripsAreSettled,
+    COORDINATOR, Config, DefinitionName, NamedSagaNode, NamedSagaTermination, NoDuplicateSteps,
+    Reply, Request, ReverseCompensationOrder, Saga, SagaAtomicity, SagaIsolation, SagaProtocol,
+    SagaTermination,
 };
 
 /// Sagas that book a trip at every service, in node order.
 #[derive(Clone, Copy, Debug)]
-pub struct Trips;
+pub struct SagaSubject;
 
-impl Subject for Trips {
+impl Subject for SagaSubject {
     type Protocol = Saga;
     type Client = OneReply<Saga>;
 
@@ -33,14 +34,14 @@ impl Subject for Trips {
         names: &["book"],
         draw: |_, scope, _, draw| trip(scope, draw),
         parse: |text, _| match text.split_once(' ') {
-            Some(("book", day)) => parse_key(day.trim()).map(Trip),
+            Some(("book", day)) => parse_key(day.trim()).map(BookingRequest),
             _ => Err("write `book x`, or name another day, such as `y` or `k7`".into()),
         },
         parse_told: parse_outcome,
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, TripsAreSettled>();
+    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
@@ -58,14 +59,14 @@ impl Subject for Trips {
 
 /// Sagas with named definitions, each of which lists the services that a trip visits.
 #[derive(Clone, Copy, Debug)]
-pub struct KindsOfTrips;
+pub struct NamedSagaSubject;
 
-impl Subject for KindsOfTrips {
-    type Protocol = Node;
-    type Client = OneReply<Node>;
+impl Subject for NamedSagaSubject {
+    type Protocol = NamedSagaNode;
+    type Client = OneReply<NamedSagaNode>;
 
-    const NAME: &'static str = Trips::NAME;
-    const PROMISE: &'static str = Trips::PROMISE;
+    const NAME: &'static str = SagaSubject::NAME;
+    const PROMISE: &'static str = SagaSubject::PROMISE;
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = ROLES;
@@ -82,7 +83,7 @@ impl Subject for KindsOfTrips {
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, AllSettled>();
+    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 6])
@@ -97,11 +98,11 @@ impl Subject for KindsOfTrips {
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut Review<'_, Config>) {
-        Trips::review(review);
+        SagaSubject::review(review);
     }
 }
 
-/// The operations whose replies no property checks, each with the reason.
+/// The operations whose replies are not checked by any property, each with an explanation of why.
 const UNJUDGED: &[Point] = &[
     point(
         "book",
@@ -115,8 +116,8 @@ const UNJUDGED: &[Point] = &[
 
 const ROLES: &[&str] = &["coordinator", "service"];
 
-fn trip(scope: Scope, draw: &mut Draw) -> Trip {
-    Trip(Key(below(scope.keys, draw)))
+fn trip(scope: Scope, draw: &mut Draw) -> BookingRequest {
+    BookingRequest(Key(below(scope.keys, draw)))
 }
 
 fn name(draw: &mut Draw) -> DefinitionName {
@@ -126,7 +127,7 @@ fn name(draw: &mut Draw) -> DefinitionName {
 /// Generates a random request. A definition has one of three names, and a random subset of the services in random
 /// order.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
-    match KindsOfTrips::OPERATIONS.names[operation] {
+    match NamedSagaSubject::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),
         "book as" => Request::BookAs(trip(scope, draw), name(draw)),
         _ => {
@@ -147,9 +148,9 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     const HELP: &str = "write `book x`, `book x as sale` or `define sale A,B`";
     match *text.split_whitespace().collect::<Vec<_>>().as_slice() {
-        ["book", day] => Ok(Request::Book(Trip(parse_key(day)?))),
+        ["book", day] => Ok(Request::Book(BookingRequest(parse_key(day)?))),
         ["book", day, "as", name] => {
-            Ok(Request::BookAs(Trip(parse_key(day)?), DefinitionName(name.to_owned())))
+            Ok(Request::BookAs(BookingRequest(parse_key(day)?), DefinitionName(name.to_owned())))
         }
         ["define", name, steps] => {
             let mut services = Vec::new();
@@ -203,9 +204,9 @@ where
     G: Goal<S::Protocol> + Default + 'static,
 {
     [
-        Property::invariant::<AllOrNothing>(),
-        Property::invariant::<StepsExecuteOnce>(),
-        Property::invariant::<CompensationIsReversed>(),
+        Property::invariant::<SagaAtomicity>(),
+        Property::invariant::<NoDuplicateSteps>(),
+        Property::invariant::<ReverseCompensationOrder>(),
         Property::invariant::<SagaIsolation>(),
         Property::eventually::<G>(
             "settled",
@@ -224,11 +225,12 @@ mod tests {
     #[test]
     fn a_trip_is_written_as_in_a_script() {
         let parsed =
-            |text| (Trips::OPERATIONS.parse)(text, &|_| None).map(|trip| format!("{trip:?}"));
+            |text| (SagaSubject::OPERATIONS.parse)(text, &|_| None).map(|trip| format!("{trip:?}"));
         assert_eq!(parsed("book k7"), Ok("book k7".into()));
         assert!(parsed("book").is_err() && parsed("cancel x").is_err());
         for outcome in ["booked", "sold_out", "given_up"] {
-            let parsed_outcome = (Trips::OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+            let parsed_outcome =
+                (SagaSubject::OPERATIONS.parse_told)(outcome).expect("a valid outcome");
             assert_eq!(format!("{parsed_outcome:?}"), outcome);
         }
     }

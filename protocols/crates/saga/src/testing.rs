@@ -9,7 +9,7 @@ use super::{Config, Saga};
 pub(super) const ID: RequestId = request(1);
 pub(super) const X: Key = Key(0);
 
-/// Node `me` of a cluster of three.
+/// Creates node `me` of a three-node cluster, in which node 0 is the coordinator.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Saga> {
     TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 /// A request to reserve a seat at every service on the given day.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("book {_0:?}")]
-pub struct Trip(pub Key);
+pub struct BookingRequest(pub Key);
 
 /// The outcome of a trip, which is also the reply to its client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
@@ -27,7 +27,7 @@ pub enum Message {
     /// The coordinator requests a seat.
     #[debug("Do({id}, {day:?})")]
     Do {
-        /// The trip.
+        /// The ID of the client request that started the trip.
         id: RequestId,
         /// The day of the trip.
         day: Key,
@@ -38,7 +38,7 @@ pub enum Message {
     /// The service has no seat left.
     #[debug("Full({_0})")]
     Full(RequestId),
-    /// The coordinator compensates the trip.
+    /// The coordinator asks a service to cancel the trip's reservation.
     #[debug("Undo({_0})")]
     Undo(RequestId),
     /// The service holds no reservation for the trip, and will never make one.
@@ -59,7 +59,7 @@ pub enum Record {
     /// The coordinator has begun a trip.
     #[debug("Begun({id}, {day:?})")]
     Begun {
-        /// The trip.
+        /// The ID of the client request that started the trip.
         id: RequestId,
         /// The day of the trip.
         day: Key,
@@ -67,7 +67,7 @@ pub enum Record {
     /// The coordinator has started to compensate a trip.
     #[debug("Failed({id}, {outcome:?})")]
     Failed {
-        /// The trip.
+        /// The ID of the client request that started the trip.
         id: RequestId,
         /// The reason for the failure.
         outcome: Outcome,
@@ -75,7 +75,7 @@ pub enum Record {
     /// A trip's saga has ended.
     #[debug("Ended({id}, {outcome:?})")]
     Ended {
-        /// The trip.
+        /// The ID of the client request that started the trip.
         id: RequestId,
         /// The outcome reported to the client.
         outcome: Outcome,
@@ -83,7 +83,7 @@ pub enum Record {
     /// A service has reserved a seat.
     #[debug("Done({id}, {day:?})")]
     Done {
-        /// The trip.
+        /// The ID of the client request that started the trip.
         id: RequestId,
         /// The day of the trip.
         day: Key,

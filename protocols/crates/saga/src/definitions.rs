@@ -3,9 +3,9 @@
 use sim_core::context::Lift;
 use sim_protocol_parts::prelude::*;
 
-use super::{COORDINATOR, Config, Message, Outcome, Record, Saga, Timer, Trip};
+use super::{BookingRequest, COORDINATOR, Config, Message, Outcome, Record, Saga, Timer};
 
-/// The name of a definition.
+/// The name by which a booking refers to a saga definition.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{_0}")]
 pub struct DefinitionName(pub String);
@@ -16,10 +16,10 @@ pub struct DefinitionName(pub String);
 pub enum Request {
     /// Books a seat at every service, in node order.
     #[debug("{_0:?}")]
-    Book(Trip),
+    Book(BookingRequest),
     /// Books a trip using the named definition.
     #[debug("{_0:?} as {_1:?}")]
-    BookAs(Trip, DefinitionName),
+    BookAs(BookingRequest, DefinitionName),
     /// Defines a saga that books a seat at each of these services, in order. Trips in progress keep their original
     /// steps.
     #[debug("define {_0:?} {}", _1.iter().format(","))]
@@ -44,7 +44,7 @@ pub enum Reply {
 /// A record on disk.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
-pub enum Entry {
+pub enum NamedSagaRecord {
     /// A record of a saga's progress.
     #[debug("{_0:?}")]
     Saga(Record),
@@ -61,9 +61,9 @@ pub enum Entry {
 
 /// A saga node that also supports named definitions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Node(pub(super) Saga);
+pub struct NamedSagaNode(pub(super) Saga);
 
-/// Gives the invariants uniform access to [`Saga`] and [`Node`].
+/// Gives the invariants uniform access to [`Saga`] and [`NamedSagaNode`].
 pub trait SagaProtocol: Protocol<Message = Message> {
     /// Returns the underlying coordinator or service.
     fn saga(&self) -> &Saga;
@@ -88,31 +88,31 @@ impl SagaProtocol for Saga {
     }
 }
 
-impl SagaProtocol for Node {
+impl SagaProtocol for NamedSagaNode {
     fn saga(&self) -> &Saga {
         &self.0
     }
 
-    fn record(record: &Entry) -> Option<Record> {
+    fn record(record: &NamedSagaRecord) -> Option<Record> {
         match record {
-            Entry::Saga(record) => Some(*record),
+            NamedSagaRecord::Saga(record) => Some(*record),
             _ => None,
         }
     }
 
-    fn steps(record: &Entry) -> Option<(RequestId, &[NodeId])> {
+    fn steps(record: &NamedSagaRecord) -> Option<(RequestId, &[NodeId])> {
         match record {
-            Entry::Steps(id, _, steps) => Some((*id, steps)),
+            NamedSagaRecord::Steps(id, _, steps) => Some((*id, steps)),
             _ => None,
         }
     }
 }
 
-/// Converts the effects of the inner [`Saga`] to effects of [`Node`].
+/// Converts the effects of the inner [`Saga`] to effects of [`NamedSagaNode`].
 struct SagaAdapter;
 
 impl Lift<Saga> for SagaAdapter {
-    type Outer = Node;
+    type Outer = NamedSagaNode;
 
     fn message(&mut self, message: Message) -> Message {
         message
@@ -122,39 +122,39 @@ impl Lift<Saga> for SagaAdapter {
         timer
     }
 
-    fn record(&mut self, record: Record) -> Entry {
-        Entry::Saga(record)
+    fn record(&mut self, record: Record) -> NamedSagaRecord {
+        NamedSagaRecord::Saga(record)
     }
 
-    fn reply(&mut self, cx: &mut Context<Node>, id: RequestId, outcome: Outcome) {
+    fn reply(&mut self, cx: &mut Context<NamedSagaNode>, id: RequestId, outcome: Outcome) {
         cx.reply(id, Reply::Ended(outcome));
     }
 }
 
-impl Protocol for Node {
+impl Protocol for NamedSagaNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
     type Reply = Reply;
-    type Record = Entry;
+    type Record = NamedSagaRecord;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         Self(Saga::new(me, cluster))
     }
 
-    fn restore(&mut self, found: Recovered<Entry>) {
+    fn restore(&mut self, found: Recovered<NamedSagaRecord>) {
         for entry in found.records() {
             match (&mut self.0, entry) {
-                (Saga::Coordinator(node), Entry::Saga(record)) => node.restore(&record),
-                (Saga::Service(node), Entry::Saga(record)) => node.restore(&record),
-                (Saga::Coordinator(node), Entry::Defined(id, name, steps)) => {
+                (Saga::Coordinator(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
+                (Saga::Service(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
+                (Saga::Coordinator(node), NamedSagaRecord::Defined(id, name, steps)) => {
                     node.define(id, name, steps);
                 }
-                (Saga::Coordinator(node), Entry::Steps(id, name, steps)) => {
+                (Saga::Coordinator(node), NamedSagaRecord::Steps(id, name, steps)) => {
                     node.pin_steps(id, name, steps);
                 }
-                (Saga::Coordinator(node), Entry::Unknown(id)) => node.answer(id),
+                (Saga::Coordinator(node), NamedSagaRecord::Unknown(id)) => node.answer(id),
                 (Saga::Service(_), _) => {}
             }
         }
@@ -183,18 +183,18 @@ impl Protocol for Node {
             Request::BookAs(..) if node.has_answered(id) => return cx.reply(id, Reply::Unknown),
             Request::BookAs(trip, name) => {
                 let Some(steps) = node.definitions.get(&name).cloned() else {
-                    cx.persist(Entry::Unknown(id));
+                    cx.persist(NamedSagaRecord::Unknown(id));
                     node.answer(id);
                     return cx.reply(id, Reply::Unknown);
                 };
                 // This record is flushed together with the `Begun` record that follows.
-                cx.write(Entry::Steps(id, name.clone(), steps.clone()));
+                cx.write(NamedSagaRecord::Steps(id, name.clone(), steps.clone()));
                 node.pin_steps(id, name, steps);
                 trip
             }
             Request::Define(name, steps) => {
                 if !node.has_answered(id) {
-                    cx.persist(Entry::Defined(id, name.clone(), steps.clone()));
+                    cx.persist(NamedSagaRecord::Defined(id, name.clone(), steps.clone()));
                     node.define(id, name, steps);
                 }
                 return cx.reply(id, Reply::Defined);
@@ -212,8 +212,9 @@ impl Protocol for Node {
     }
 }
 
-/// Requests, replies and records are part of a run's fingerprint. Variants that wrap a plain [`Saga`] value hash like
-/// that value, so runs without definitions keep their fingerprints.
+/// Variants that wrap a plain [`Saga`] value hash exactly like that value. Requests, replies and records are hashed
+/// into the fingerprint that identifies a run, so this keeps the fingerprints of runs without named definitions
+/// unchanged.
 impl Hash for Request {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
@@ -234,7 +235,7 @@ impl Hash for Reply {
     }
 }
 
-impl Hash for Entry {
+impl Hash for NamedSagaRecord {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Saga(record) => record.hash(state),
@@ -256,13 +257,13 @@ mod tests {
         DefinitionName("tour".into())
     }
 
-    fn define(node: &mut TestNode<Node>, number: u32, steps: &[u32]) -> Vec<String> {
+    fn define(node: &mut TestNode<NamedSagaNode>, number: u32, steps: &[u32]) -> Vec<String> {
         let steps = steps.iter().copied().map(NodeId).collect();
         node.deliver_request(number, Request::Define(name(), steps))
     }
 
     /// Returns a coordinator of three services, with `tour` defined to visit the third and then the first.
-    fn coordinator() -> TestNode<Node> {
+    fn coordinator() -> TestNode<NamedSagaNode> {
         let mut node = TestNode::new(0, 4, Config::default());
         let defined = ["write Defined(c1#1, tour, n3,n1)", "flush", "=> c1#1 defined"];
         assert_eq!(define(&mut node, 1, &[3, 1]), defined);
@@ -277,7 +278,7 @@ mod tests {
     fn a_trip_visits_the_services_of_its_definition_in_their_order() {
         let mut node = coordinator();
         let id = request(2);
-        let begins = node.deliver_request(2, Request::BookAs(Trip(X), name()));
+        let begins = node.deliver_request(2, Request::BookAs(BookingRequest(X), name()));
         assert_eq!(begins[0], "write Steps(c1#2, tour, n3,n1)");
         assert_eq!(sent(begins), ["-> n3 Do(c1#2, x)"]);
         assert_eq!(sent(node.deliver_message(3, Message::Done(id))), ["-> n1 Do(c1#2, x)"]);
@@ -285,31 +286,34 @@ mod tests {
         assert_eq!(sent(node.deliver_message(1, Message::Undone(id))), ["-> n3 Undo(c1#2)"]);
         let ends = node.deliver_message(3, Message::Undone(id));
         assert_eq!(ends.last(), Some(&"=> c1#2 sold_out".to_owned()));
-        let other =
-            node.deliver_request(3, Request::BookAs(Trip(X), DefinitionName("walk".into())));
+        let other = node
+            .deliver_request(3, Request::BookAs(BookingRequest(X), DefinitionName("walk".into())));
         assert_eq!(other, ["write Unknown(c1#3)", "flush", "=> c1#3 unknown"]);
-        assert_eq!(sent(node.deliver_request(4, Request::Book(Trip(X)))), ["-> n1 Do(c1#4, x)"]);
+        assert_eq!(
+            sent(node.deliver_request(4, Request::Book(BookingRequest(X)))),
+            ["-> n1 Do(c1#4, x)"]
+        );
     }
 
     #[test]
     fn a_trip_keeps_the_steps_with_which_it_began() {
         let mut node = coordinator();
-        node.deliver_request(2, Request::BookAs(Trip(X), name()));
+        node.deliver_request(2, Request::BookAs(BookingRequest(X), name()));
         define(&mut node, 3, &[2]);
         assert_eq!(define(&mut node, 1, &[3, 1]), ["=> c1#1 defined"], "a delayed retry");
         assert_eq!(sent(node.deliver_message(3, Message::Done(request(2)))), ["-> n1 Do(c1#2, x)"]);
         assert_eq!(
-            sent(node.deliver_request(4, Request::BookAs(Trip(X), name()))),
+            sent(node.deliver_request(4, Request::BookAs(BookingRequest(X), name()))),
             ["-> n2 Do(c1#4, x)"]
         );
     }
 
     #[test]
     fn a_restarted_coordinator_knows_the_steps_of_a_trip() {
-        let steps = Entry::Steps(ID, name(), vec![NodeId(2), NodeId(1)]);
-        let begun = Entry::Saga(Record::Begun { id: ID, day: X });
-        let failed = Entry::Saga(Record::Failed { id: ID, outcome: Outcome::GivenUp });
-        let mut node: TestNode<Node> = TestNode::new(0, 4, Config::default());
+        let steps = NamedSagaRecord::Steps(ID, name(), vec![NodeId(2), NodeId(1)]);
+        let begun = NamedSagaRecord::Saga(Record::Begun { id: ID, day: X });
+        let failed = NamedSagaRecord::Saga(Record::Failed { id: ID, outcome: Outcome::GivenUp });
+        let mut node: TestNode<NamedSagaNode> = TestNode::new(0, 4, Config::default());
         assert_eq!(sent(node.restart_from([steps, begun, failed])), ["-> n1 Undo(c1#1)"]);
     }
 }
