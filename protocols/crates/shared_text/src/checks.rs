@@ -7,12 +7,12 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::edit_map::EditMap;
-use super::wire::{Change, Edit, Reply};
+use super::wire::{Edit, Reply, TextChange};
 use super::{NodeConfig, SharedText};
 
 /// The view of a collaborative editor that the generic invariants need, so that they can also check other
 /// implementations.
-pub trait Editor: HasCopy<Copy = String> {
+pub trait CollaborativeEditor: HasCopy<Copy = String> {
     /// Returns a version vector, which is equal on two nodes exactly when they have received the same edits.
     fn knows(&self) -> Cow<'_, [u32]>;
     /// Returns the number of edits that must survive a crash once this node confirms an edit.
@@ -21,7 +21,7 @@ pub trait Editor: HasCopy<Copy = String> {
     fn confirms(reply: &Self::Reply) -> bool;
 }
 
-impl<C: NodeConfig> Editor for SharedText<C> {
+impl<C: NodeConfig> CollaborativeEditor for SharedText<C> {
     fn knows(&self) -> Cow<'_, [u32]> {
         self.known().into()
     }
@@ -37,11 +37,11 @@ impl<C: NodeConfig> Editor for SharedText<C> {
 
 /// `one_edit_per_name`: no two edits have the same ID.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneEditPerName {
+pub struct UniqueEditIds {
     edits: EditMap<Edit>,
 }
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for OneEditPerName {
+impl<C: NodeConfig> Invariant<SharedText<C>> for UniqueEditIds {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         for edit in edits(step) {
             let first = self.edits.get_or_insert(edit.name, *edit);
@@ -59,15 +59,12 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for OneEditPerName {
 
 /// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive {
+pub struct NoLostEdits {
     /// For each node, how many edits it had made when it last confirmed one to a user.
     acknowledged: SortedMap<NodeId, u32>,
 }
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl<E: Editor> Invariant<E> for AcknowledgedWritesSurvive {
+impl<E: CollaborativeEditor> Invariant<E> for NoLostEdits {
     fn observe(&mut self, step: &Step<'_, E>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (node, has) = (step.node, state.keeps());
@@ -90,12 +87,12 @@ impl<E: Editor> Invariant<E> for AcknowledgedWritesSurvive {
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameEditsSameText {
+pub struct StrongConvergence {
     /// Each node's version vector and text after its last change.
     nodes: SortedMap<NodeId, (Vec<u32>, String)>,
 }
 
-impl<E: Editor> Invariant<E> for SameEditsSameText {
+impl<E: CollaborativeEditor> Invariant<E> for StrongConvergence {
     fn observe(&mut self, step: &Step<'_, E>) -> Result<(), String> {
         let Some(state) = step.state.filter(|_| step.records().next().is_some()) else {
             return Ok(());
@@ -124,14 +121,11 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
 /// `shows_what_was_typed`: a node shows exactly the letters that it has received and that have not
 /// been erased.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TextMatchesEdits {
+pub struct TextIntegrity {
     nodes: SortedMap<NodeId, (u32, EditMap<()>)>,
 }
 
-/// The former name of [`TextMatchesEdits`], kept for backward compatibility.
-pub use self::TextMatchesEdits as ShowsWhatWasTyped;
-
-impl<C: NodeConfig> Invariant<SharedText<C>> for TextMatchesEdits {
+impl<C: NodeConfig> Invariant<SharedText<C>> for TextIntegrity {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
@@ -146,10 +140,10 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for TextMatchesEdits {
         }
         for edit in edits(step) {
             match edit.change {
-                Change::Type { .. } => {
+                TextChange::Type { .. } => {
                     typed.get_or_insert(edit.name, ());
                 }
-                Change::Erase(letter) => typed.remove(letter),
+                TextChange::Erase(letter) => typed.remove(letter),
             }
         }
         let (node, shows, typed) = (step.node, state.text().visible(), typed.len());
@@ -163,18 +157,15 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for TextMatchesEdits {
 /// `keeps_its_place`: a letter stays between the two letters that were its neighbours when it was
 /// typed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InsertionOrderIsPreserved;
+pub struct InsertionOrderPreservation;
 
-/// The former name of [`InsertionOrderIsPreserved`], kept for backward compatibility.
-pub use self::InsertionOrderIsPreserved as KeepsItsPlace;
-
-impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderIsPreserved {
+impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderPreservation {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for edit in edits(step) {
-            let Change::Type { letter, after, before, .. } = edit.change else { continue };
+            let TextChange::Type { letter, after, before, .. } = edit.change else { continue };
             let [left, here, right] =
-                [Some(after), Some(edit.name), before].map(|name| state.text().place(name?));
+                [Some(after), Some(edit.name), before].map(|name| state.text().position(name?));
             if left >= here || right.is_some_and(|right| here > Some(right)) {
                 let node = step.node;
                 return Err(format!(
@@ -194,9 +185,9 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderIsPreserved {
 /// are collected, because concurrent words are ordered by the letters that they were typed after, which may no longer
 /// exist.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WordsStayWhole;
+pub struct NoInterleaving;
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for WordsStayWhole {
+impl<C: NodeConfig> Invariant<SharedText<C>> for NoInterleaving {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         if state.settings().collect_tombstones {
@@ -204,9 +195,9 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for WordsStayWhole {
         }
         let text = state.text();
         for edit in edits(step) {
-            let Some(here) = text.place(edit.name) else { continue };
+            let Some(here) = text.position(edit.name) else { continue };
             // An insertion creates two new adjacent pairs, one on each side of the letter.
-            if [here - 1, here].into_iter().any(|place| text.is_interleaved(place)) {
+            if [here - 1, here].into_iter().any(|position| text.is_interleaved(position)) {
                 let (node, text) = (step.node, text.shown());
                 return Err(format!("{node} interleaved the letters of different words: {text:?}"));
             }
@@ -218,12 +209,12 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for WordsStayWhole {
 /// `few_tombstones`: with `collect_tombstones`, no running node retains more erased letters than
 /// visible ones.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FewTombstones {
+pub struct BoundedTombstones {
     /// The nodes with too many tombstones, each with its counts of erased and visible letters.
     many: Waiting<(usize, usize)>,
 }
 
-impl<C: NodeConfig> Goal<SharedText<C>> for FewTombstones {
+impl<C: NodeConfig> Goal<SharedText<C>> for BoundedTombstones {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) {
         let Some(text) = step.state.map(SharedText::text) else { return };
         let (erased, visible) = (text.tombstones(), text.visible());
@@ -266,7 +257,8 @@ mod tests {
         [Effect::Write { record: Record { edits: edits.clone(), asked: None } }]
     }
 
-    /// Two nodes type a word each, and a third receives both.
+    /// Makes two nodes type a word concurrently. Returns a third node that has received both words, and the message
+    /// that carried the second.
     fn two_words(flaw: Option<Flaw>) -> (Node, Message) {
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
         let words = [typed(&mut nodes[0], 1, "Hello", 0), typed(&mut nodes[1], 1, "World", 0)];
@@ -280,9 +272,9 @@ mod tests {
     #[test]
     fn two_words_are_not_mixed() {
         let (correct, world) = two_words(None);
-        assert_eq!(WordsStayWhole.observe(&step(2, &correct, &writes(&world))), Ok(()));
+        assert_eq!(NoInterleaving.observe(&step(2, &correct, &writes(&world))), Ok(()));
         let (flawed, world) = two_words(Some(Flaw::InterleavesWords));
-        let error = WordsStayWhole.observe(&step(2, &flawed, &writes(&world)));
+        let error = NoInterleaving.observe(&step(2, &flawed, &writes(&world)));
         assert_eq!(
             error.expect_err("mixed"),
             "n2 interleaved the letters of different words: \"HWeolrllod\""
@@ -293,7 +285,7 @@ mod tests {
     fn nodes_that_know_the_same_edits_have_the_same_text() {
         let mut nodes = [0, 1].map(|me| node(me, Some(Flaw::TieByArrival)));
         let words = [typed(&mut nodes[0], 1, "a", 0), typed(&mut nodes[1], 1, "b", 0)];
-        let mut check = SameEditsSameText::default();
+        let mut check = StrongConvergence::default();
         assert_eq!(check.observe(&step(0, &*nodes[0], &writes(&words[0]))), Ok(()));
         nodes[0].deliver_message(1, words[1].clone());
         assert_eq!(check.observe(&step(0, &*nodes[0], &writes(&words[1]))), Ok(()));
@@ -311,11 +303,11 @@ mod tests {
         let mut before = node(0, None);
         let mut after = node(0, None);
         let [a, b] = [typed(&mut before, 1, "a", 0), typed(&mut after, 1, "b", 0)];
-        let mut names = OneEditPerName::default();
+        let mut names = UniqueEditIds::default();
         assert_eq!(names.observe(&step(0, &*before, &writes(&a))), Ok(()));
         assert_eq!(names.observe(&step(1, &*before, &writes(&a))), Ok(()));
         assert!(names.observe(&step(0, &*after, &writes(&b))).is_err());
-        let mut kept = AcknowledgedWritesSurvive::default();
+        let mut kept = NoLostEdits::default();
         let answers = [Effect::Reply { request: request(1), reply: Reply::Done }];
         assert_eq!(kept.observe(&step(0, &*before, &answers)), Ok(()));
         let error = kept.observe(&step(0, &*node(0, None), &[])).expect_err("forgotten");
@@ -326,14 +318,14 @@ mod tests {
     fn letters_are_shown_where_they_were_typed() {
         let mut writer = node(0, None);
         let a = typed(&mut writer, 1, "ab", 0);
-        let mut shows = TextMatchesEdits::default();
+        let mut shows = TextIntegrity::default();
         assert_eq!(shows.observe(&step(0, &writer, &writes(&a))), Ok(()));
-        assert_eq!(InsertionOrderIsPreserved.observe(&step(0, &writer, &writes(&a))), Ok(()));
+        assert_eq!(InsertionOrderPreservation.observe(&step(0, &writer, &writes(&a))), Ok(()));
         let c = typed(&mut writer, 2, "c", 1);
         let other = node(1, None);
         assert!(shows.observe(&step(0, &other, &writes(&c))).is_err(), "nothing is shown");
         assert!(
-            InsertionOrderIsPreserved.observe(&step(0, &other, &writes(&c))).is_err(),
+            InsertionOrderPreservation.observe(&step(0, &other, &writes(&c))).is_err(),
             "the letter is missing"
         );
     }

@@ -6,18 +6,19 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Edit};
+use super::wire::{Edit, TextChange};
 use super::{NodeConfig, SharedText};
 
 impl<C: NodeConfig> SharedText<C> {
     /// Records the version vector of the edits that `from` has on disk.
-    pub(super) fn note_report(&mut self, from: NodeId, has: &[u32]) {
-        if has[from.index()] > self.known[from.index()] {
-            // We are missing edits from that node, which it may have made before it saw a deletion.
+    pub(super) fn note_report(&mut self, from: NodeId, peer_version: &[u32]) {
+        if peer_version[from.index()] > self.known[from.index()] {
+            // Ignore the report until all of that node's own edits have arrived, because one of them may still refer to
+            // a deleted letter.
             return;
         }
-        for (reported, has) in self.reported[from.index()].iter_mut().zip(has) {
-            *reported = (*reported).max(*has);
+        for (reported, peer_version) in self.reported[from.index()].iter_mut().zip(peer_version) {
+            *reported = (*reported).max(*peer_version);
         }
     }
 
@@ -33,7 +34,7 @@ impl<C: NodeConfig> SharedText<C> {
         }
         let is_stable = |edit: &mut Edit| edit.name.number <= stable[edit.name.by.index()];
         for edit in self.edits.extract_if(.., is_stable) {
-            if let Change::Erase(letter) = edit.change
+            if let TextChange::Erase(letter) = edit.change
                 && self.text.forget(letter)
             {
                 cx.reached("collected");
@@ -53,7 +54,7 @@ mod tests {
     use sim_protocol_parts::testing::step;
 
     use super::super::wire::{Command, Message, Timer};
-    use super::super::{InsertionOrderIsPreserved, SameEditsSameText, Settings, TextMatchesEdits};
+    use super::super::{InsertionOrderPreservation, Settings, StrongConvergence, TextIntegrity};
     use super::*;
 
     type Node = SharedText<Settings>;
@@ -71,9 +72,9 @@ mod tests {
             };
             let mut nodes = [0, 1, 2].map(|me| Node::new(NodeId(me), &cluster));
             let mut invariants: [Box<dyn Invariant<Node>>; 3] = [
-                Box::new(SameEditsSameText::default()),
-                Box::new(TextMatchesEdits::default()),
-                Box::new(InsertionOrderIsPreserved),
+                Box::new(StrongConvergence::default()),
+                Box::new(TextIntegrity::default()),
+                Box::new(InsertionOrderPreservation),
             ];
             let mut messages: Vec<(u32, u32, Message)> = Vec::new();
             for number in 1..400 {

@@ -6,13 +6,14 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The originally released subset of a node's configuration. Scenarios use [`Settings`], which has more options.
+/// A subset of a node's configuration, kept for backward compatibility. Scenarios use [`Settings`], which has more
+/// options.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// How often a node asks a random peer for missing edits.
     pub anti_entropy: Duration,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -30,10 +31,10 @@ pub struct Settings {
     /// How often a node exchanges missing edits with a random peer.
     pub anti_entropy: Duration,
     /// Whether nodes send individual edits or their full state.
-    pub spread: Spread,
+    pub spread: PropagationMode,
     /// Whether a node drops an erased letter once every node knows that it is erased.
     pub collect_tombstones: bool,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -41,7 +42,7 @@ pub struct Settings {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Spread {
+pub enum PropagationMode {
     /// Broadcasts each edit immediately, and resends lost edits later.
     Edits,
     /// Periodically sends the full state, which the receiver merges with its own.
@@ -56,7 +57,7 @@ impl Default for Settings {
 
 impl From<Config> for Settings {
     fn from(Config { anti_entropy, flaw }: Config) -> Self {
-        Self { anti_entropy, spread: Spread::Edits, collect_tombstones: false, flaw }
+        Self { anti_entropy, spread: PropagationMode::Edits, collect_tombstones: false, flaw }
     }
 }
 

@@ -2,8 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Command, Edit, EditId, Message, Record, Reply};
-use super::{NodeConfig, SharedText, Spread};
+use super::wire::{Command, Edit, EditId, Message, Record, Reply, TextChange};
+use super::{NodeConfig, PropagationMode, SharedText};
 
 impl<C: NodeConfig> SharedText<C> {
     /// Executes a request locally without waiting for other nodes, and broadcasts the resulting edits.
@@ -19,7 +19,7 @@ impl<C: NodeConfig> SharedText<C> {
         };
         self.done.insert(id.client, id.number);
         self.persist(cx, Record { edits: Rc::clone(&edits), asked: Some(id) });
-        if self.settings().spread == Spread::Edits {
+        if self.settings().spread == PropagationMode::Edits {
             cx.broadcast(Message::Edits(edits));
         }
         cx.reply(id, Reply::Done);
@@ -30,7 +30,7 @@ impl<C: NodeConfig> SharedText<C> {
         let (mut after, before) = self.text.gap(at);
         let letters = word.chars().map(|letter| {
             let side = self.text.side(after, before);
-            let edit = self.next_edit(Change::Type { letter, after, before, side });
+            let edit = self.next_edit(TextChange::Type { letter, after, before, side });
             after = edit.name;
             edit
         });
@@ -39,11 +39,11 @@ impl<C: NodeConfig> SharedText<C> {
 
     fn erase(&mut self, letters: u32, at: u32) -> Rc<[Edit]> {
         let erased: Vec<EditId> = self.text.shown_from(at, letters).collect();
-        erased.into_iter().map(|letter| self.next_edit(Change::Erase(letter))).collect()
+        erased.into_iter().map(|letter| self.next_edit(TextChange::Erase(letter))).collect()
     }
 
     /// Creates a local edit with the next sequence number, and applies it.
-    fn next_edit(&mut self, change: Change) -> Edit {
+    fn next_edit(&mut self, change: TextChange) -> Edit {
         let number = self.known[self.me.index()] + 1;
         let edit = Edit { name: EditId { number, by: self.me }, change };
         self.apply(&edit);

@@ -1,4 +1,4 @@
-//! The flaws that a shared text can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 

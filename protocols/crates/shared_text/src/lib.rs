@@ -21,7 +21,7 @@
 //! earlier edit from the same node, or a letter that the edit refers to. Each node periodically sends its version
 //! vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node catches up.
 //!
-//! With [`Spread::State`], nodes periodically send their entire set of edits instead of individual ones. The receiver
+//! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The receiver
 //! takes the union with its own set, so states can safely be reordered or duplicated.
 //!
 //! With [`Settings::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
@@ -68,29 +68,27 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    AcknowledgedWritesSurvive, AnsweredIsKept, Editor, FewTombstones, InsertionOrderIsPreserved,
-    KeepsItsPlace, OneEditPerName, SameEditsSameText, ShowsWhatWasTyped, TextMatchesEdits,
-    WordsStayWhole,
+    BoundedTombstones, CollaborativeEditor, InsertionOrderPreservation, NoInterleaving,
+    NoLostEdits, StrongConvergence, TextIntegrity, UniqueEditIds,
 };
-pub use self::config::{Config, NodeConfig, Settings, Spread};
-pub use self::released::Flaw;
-pub use self::subject::{CollaborativeText, WrittenTogether};
+pub use self::config::{Config, NodeConfig, PropagationMode, Settings};
+pub use self::released::{
+    AnsweredIsKept, Change, CollaborativeText, Configures, Editor, FewTombstones, Flaw,
+    KeepsItsPlace, Name, OneEditPerName, SameEditsSameText, ShowsWhatWasTyped, Side, Spread,
+    WordsStayWhole, WrittenTogether,
+};
+pub use self::subject::{LegacySharedTextSubject, SharedTextSubject};
 pub use self::text::{Letter, Text};
-pub use self::wire::{Change, Command, Edit, EditId, Message, Record, Reply, Side, Timer};
+pub use self::wire::{ChildSide, Command, Edit, EditId, Message, Record, Reply, TextChange, Timer};
 
-/// The former name of [`NodeConfig`], kept for backward compatibility.
-pub use self::config::NodeConfig as Configures;
-/// The former name of [`EditId`], kept for backward compatibility.
-pub use self::wire::EditId as Name;
-
-sim_protocol_parts::engine!(CollaborativeText);
+sim_protocol_parts::engine!(SharedTextSubject);
 
 /// A node with a copy of the text. `C` is either [`Config`] or [`Settings`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SharedText<C = Config> {
     me: NodeId,
     config: C,
-    /// The flaw enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     text: Text,
     /// The applied edits that a peer may still need, in causal order.

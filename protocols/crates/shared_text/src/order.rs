@@ -1,7 +1,7 @@
 //! The sequence of letters, stored as a counted B-tree so that any position can be found in logarithmic time. Each leaf
 //! caches its part of the visible text, which makes assembling the whole text fast.
 
-use super::wire::Side;
+use super::wire::ChildSide;
 
 /// The maximum number of entries in a B-tree node.
 const MAX_ENTRIES: usize = 32;
@@ -9,16 +9,16 @@ const MAX_ENTRIES: usize = 32;
 /// Letters in reading order, each identified by a number that the caller chooses.
 #[derive(Clone, Debug)]
 pub(super) struct LetterSequence {
-    nodes: Vec<Node>,
+    nodes: Vec<BTreeNode>,
     root: u32,
     /// Indexes of empty nodes that can be reused.
     unused: Vec<u32>,
     /// The location of each letter in the tree.
-    places: Vec<LetterLocation>,
+    locations: Vec<LetterLocation>,
 }
 
 #[derive(Clone, Debug)]
-struct Node {
+struct BTreeNode {
     parent: Option<u32>,
     is_leaf: bool,
     /// Letters if this is a leaf, or child nodes otherwise.
@@ -28,6 +28,7 @@ struct Node {
     text: String,
 }
 
+/// The total number of letters in a subtree, and how many of them are visible.
 #[derive(Clone, Copy, Default, Debug)]
 struct LetterCount {
     letters: u32,
@@ -42,13 +43,13 @@ struct LetterLocation {
 }
 
 impl LetterSequence {
-    /// Creates a sequence that contains only the hidden letter 0.
+    /// Creates a sequence that contains only letter 0, an invisible marker for the start of the text.
     pub(super) fn new() -> Self {
         let below = LetterCount { letters: 1, visible: 0 };
         let leaf =
-            Node { parent: None, is_leaf: true, entries: vec![0], below, text: String::new() };
-        let place = LetterLocation { leaf: Some(0), visible: None };
-        Self { nodes: vec![leaf], root: 0, unused: Vec::new(), places: vec![place] }
+            BTreeNode { parent: None, is_leaf: true, entries: vec![0], below, text: String::new() };
+        let position = LetterLocation { leaf: Some(0), visible: None };
+        Self { nodes: vec![leaf], root: 0, unused: Vec::new(), locations: vec![position] }
     }
 
     /// The number of letters, and how many of them are visible.
@@ -57,23 +58,23 @@ impl LetterSequence {
         (letters as usize, visible as usize)
     }
 
-    pub(super) fn has(&self, letter: u32) -> bool {
+    pub(super) fn contains(&self, letter: u32) -> bool {
         self.leaf(letter).is_some()
     }
 
     fn leaf(&self, letter: u32) -> Option<u32> {
-        self.places.get(letter as usize).and_then(|place| place.leaf)
+        self.locations.get(letter as usize).and_then(|position| position.leaf)
     }
 
     /// Inserts a visible letter on the given side of the letter `beside`.
-    pub(super) fn insert(&mut self, letter: u32, character: char, side: Side, beside: u32) {
+    pub(super) fn insert(&mut self, letter: u32, character: char, side: ChildSide, beside: u32) {
         let leaf = self.leaf(beside).expect("the neighbour is in the sequence");
         let entries = &mut self.nodes[leaf as usize].entries;
-        let at = place_of(entries, beside) + usize::from(side == Side::After);
+        let at = position_of(entries, beside) + usize::from(side == ChildSide::After);
         entries.insert(at, letter);
-        let length = self.places.len().max(letter as usize + 1);
-        self.places.resize(length, LetterLocation::default());
-        self.places[letter as usize] =
+        let length = self.locations.len().max(letter as usize + 1);
+        self.locations.resize(length, LetterLocation::default());
+        self.locations[letter as usize] =
             LetterLocation { leaf: Some(leaf), visible: Some(character) };
         self.count(leaf, |below| {
             below.letters += 1;
@@ -86,11 +87,11 @@ impl LetterSequence {
 
     /// Hides a letter without removing it from the sequence.
     pub(super) fn hide(&mut self, letter: u32) {
-        let place = &mut self.places[letter as usize];
-        if let Some(leaf) = place.leaf.filter(|_| place.visible.is_some()) {
-            place.visible = None;
+        let position = &mut self.locations[letter as usize];
+        if let Some(leaf) = position.leaf.filter(|_| position.visible.is_some()) {
+            position.visible = None;
             self.count(leaf, |below| below.visible -= 1);
-            let at = place_of(&self.nodes[leaf as usize].entries, letter);
+            let at = position_of(&self.nodes[leaf as usize].entries, letter);
             let offset = self.text_offset(leaf, at);
             self.nodes[leaf as usize].text.remove(offset);
         }
@@ -98,18 +99,18 @@ impl LetterSequence {
 
     /// Removes a hidden letter.
     pub(super) fn remove(&mut self, letter: u32) {
-        let Some(leaf) = self.places[letter as usize].leaf.take() else { return };
+        let Some(leaf) = self.locations[letter as usize].leaf.take() else { return };
         self.count(leaf, |below| below.letters -= 1);
         let (mut node, mut entry) = (leaf, letter);
         loop {
-            let Node { parent, entries, .. } = &mut self.nodes[node as usize];
-            entries.remove(place_of(entries, entry));
+            let BTreeNode { parent, entries, .. } = &mut self.nodes[node as usize];
+            entries.remove(position_of(entries, entry));
             let Some(parent) = parent.filter(|_| entries.is_empty()) else { break };
             self.unused.push(node);
             (node, entry) = (parent, node);
         }
         // Collapse roots with a single child, so that the tree gets shallower as it shrinks.
-        while let Node { is_leaf: false, entries, .. } = &self.nodes[self.root as usize]
+        while let BTreeNode { is_leaf: false, entries, .. } = &self.nodes[self.root as usize]
             && let &[only] = entries.as_slice()
         {
             self.unused.push(self.root);
@@ -151,12 +152,12 @@ impl LetterSequence {
         let mut before = 0;
         while let Some(index) = at {
             let node = &self.nodes[index as usize];
-            let earlier = &node.entries[..place_of(&node.entries, entry)];
+            let earlier = &node.entries[..position_of(&node.entries, entry)];
             let letters = earlier.iter().map(|&entry| self.nodes[entry as usize].below.letters);
             before += if node.is_leaf { earlier.len() } else { letters.sum::<u32>() as usize };
             (entry, at) = (index, node.parent);
         }
-        self.has(letter).then_some(before)
+        self.contains(letter).then_some(before)
     }
 
     /// All letters in order.
@@ -171,7 +172,7 @@ impl LetterSequence {
         text
     }
 
-    fn leaves(&self) -> impl Iterator<Item = &Node> {
+    fn leaves(&self) -> impl Iterator<Item = &BTreeNode> {
         let mut levels = vec![std::slice::from_ref(&self.root).iter()];
         std::iter::from_fn(move || {
             loop {
@@ -189,19 +190,22 @@ impl LetterSequence {
     /// Returns the byte offset of entry `at` in the cached text of a leaf.
     fn text_offset(&self, leaf: u32, at: usize) -> usize {
         let earlier = self.nodes[leaf as usize].entries[..at].iter();
-        earlier.filter_map(|letter| self.places[*letter as usize].visible).map(char::len_utf8).sum()
+        earlier
+            .filter_map(|letter| self.locations[*letter as usize].visible)
+            .map(char::len_utf8)
+            .sum()
     }
 
     /// Rebuilds the cached text of a leaf.
     fn rebuild_text(&mut self, leaf: u32) {
-        let Node { entries, text, .. } = &mut self.nodes[leaf as usize];
+        let BTreeNode { entries, text, .. } = &mut self.nodes[leaf as usize];
         text.clear();
-        text.extend(entries.iter().filter_map(|letter| self.places[*letter as usize].visible));
+        text.extend(entries.iter().filter_map(|letter| self.locations[*letter as usize].visible));
     }
 
     fn below(&self, is_letter: bool, entry: u32) -> LetterCount {
         if is_letter {
-            let visible = self.places[entry as usize].visible.is_some().into();
+            let visible = self.locations[entry as usize].visible.is_some().into();
             LetterCount { letters: 1, visible }
         } else {
             self.nodes[entry as usize].below
@@ -219,7 +223,7 @@ impl LetterSequence {
     }
 
     fn split_if_full(&mut self, full: u32) {
-        let Node { parent, is_leaf, entries, below, .. } = &mut self.nodes[full as usize];
+        let BTreeNode { parent, is_leaf, entries, below, .. } = &mut self.nodes[full as usize];
         if entries.len() <= MAX_ENTRIES {
             return;
         }
@@ -229,7 +233,7 @@ impl LetterSequence {
             None => {
                 let (entries, text) = (vec![full], String::new());
                 self.root =
-                    self.add(Node { parent: None, is_leaf: false, entries, below: all, text });
+                    self.add(BTreeNode { parent: None, is_leaf: false, entries, below: all, text });
                 self.nodes[full as usize].parent = Some(self.root);
                 self.root
             }
@@ -241,11 +245,11 @@ impl LetterSequence {
             below.visible += count.visible;
         }
         let text = String::new();
-        let new = self.add(Node { parent: Some(parent), is_leaf, entries, below, text });
+        let new = self.add(BTreeNode { parent: Some(parent), is_leaf, entries, below, text });
         for at in 0..self.nodes[new as usize].entries.len() {
             let entry = self.nodes[new as usize].entries[at] as usize;
             if is_leaf {
-                self.places[entry].leaf = Some(new);
+                self.locations[entry].leaf = Some(new);
             } else {
                 self.nodes[entry].parent = Some(new);
             }
@@ -258,11 +262,11 @@ impl LetterSequence {
             self.rebuild_text(new);
         }
         let siblings = &mut self.nodes[parent as usize].entries;
-        siblings.insert(place_of(siblings, full) + 1, new);
+        siblings.insert(position_of(siblings, full) + 1, new);
         self.split_if_full(parent);
     }
 
-    fn add(&mut self, node: Node) -> u32 {
+    fn add(&mut self, node: BTreeNode) -> u32 {
         if let Some(unused) = self.unused.pop() {
             self.nodes[unused as usize] = node;
             return unused;
@@ -272,7 +276,7 @@ impl LetterSequence {
     }
 }
 
-fn place_of(entries: &[u32], entry: u32) -> usize {
+fn position_of(entries: &[u32], entry: u32) -> usize {
     entries.iter().position(|other| *other == entry).expect("an entry is listed in its parent node")
 }
 
@@ -295,9 +299,13 @@ mod tests {
                 usize::try_from(draw.below(list.len() as u64)).expect("the index fits in usize");
             let is_growing = step / 2_000 % 2 == 0;
             if draw.below(10) < if is_growing { 8 } else { 1 } || list.len() == 1 {
-                let side = if at == 0 || draw.below(2) == 0 { Side::After } else { Side::Before };
+                let side = if at == 0 || draw.below(2) == 0 {
+                    ChildSide::After
+                } else {
+                    ChildSide::Before
+                };
                 order.insert(letters, read(letters), side, list[at].0);
-                list.insert(at + usize::from(side == Side::After), (letters, true));
+                list.insert(at + usize::from(side == ChildSide::After), (letters, true));
                 letters += 1;
             } else if at > 0 {
                 order.hide(list[at].0);
@@ -312,7 +320,8 @@ mod tests {
             assert_eq!(order.index(list[at].0), Some(at));
             if step % 100 == 0 {
                 assert!(order.iter().eq(list.iter().map(|(letter, _)| *letter)));
-                let visible: Vec<u32> = list.iter().filter(|it| it.1).map(|it| it.0).collect();
+                let visible: Vec<u32> =
+                    list.iter().filter(|entry| entry.1).map(|entry| entry.0).collect();
                 assert_eq!(order.size(), (list.len(), visible.len()));
                 assert_eq!(order.text(), visible.iter().copied().map(read).collect::<String>());
                 assert!(

@@ -8,22 +8,22 @@ use sim_protocol_parts::prelude::*;
 
 use super::wire::EditId;
 
-/// A digit, and the node that chose it.
+/// One level of a position identifier: a digit, and the ID of the node that chose it.
 type PathSegment = (u32, NodeId);
 
-/// The paths of all letters.
+/// The Logoot position identifier (path) of each letter, and the letters sorted by path.
 #[derive(Clone, Debug)]
-pub(super) struct Positions {
+pub(super) struct LogootPositions {
     paths: BTreeMap<EditId, Vec<PathSegment>>,
     order: BTreeSet<(Vec<PathSegment>, EditId)>,
     /// Whether each path segment includes a node ID. Without one, two letters can get the same path, leaving no room
     /// between them.
-    has_sites: bool,
+    has_node_ids: bool,
 }
 
-impl Positions {
-    pub(super) const fn new(has_sites: bool) -> Self {
-        Self { paths: BTreeMap::new(), order: BTreeSet::new(), has_sites }
+impl LogootPositions {
+    pub(super) const fn new(has_node_ids: bool) -> Self {
+        Self { paths: BTreeMap::new(), order: BTreeSet::new(), has_node_ids }
     }
 
     /// Assigns `letter` a path between its neighbours, and returns the letter that now precedes it.
@@ -33,7 +33,7 @@ impl Positions {
         after: EditId,
         before: Option<EditId>,
     ) -> EditId {
-        let site = if self.has_sites { letter.by } else { NodeId(0) };
+        let site = if self.has_node_ids { letter.by } else { NodeId(0) };
         let path = |letter: EditId| self.paths.get(&letter).map(Vec::as_slice);
         let path = between(path(after).unwrap_or_default(), before.and_then(path), site);
         let entry = (path.clone(), letter);

@@ -2,8 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Edit, EditId, Message, Record, Timer};
-use super::{NodeConfig, Settings, SharedText, Spread};
+use super::wire::{Edit, EditId, Message, Record, TextChange, Timer};
+use super::{NodeConfig, PropagationMode, Settings, SharedText};
 
 /// The result of receiving an edit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,10 +24,10 @@ impl<C: NodeConfig> SharedText<C> {
         if collect_tombstones {
             self.clean_up(cx);
         }
-        if spread == Spread::State {
+        if spread == PropagationMode::State {
             cx.multicast(another.clone(), Message::Edits(self.edits.as_slice().into()));
         }
-        if spread == Spread::Edits || collect_tombstones {
+        if spread == PropagationMode::Edits || collect_tombstones {
             self.report(cx, another);
         }
         cx.set_timer(Timer::AntiEntropy, anti_entropy);
@@ -48,7 +48,7 @@ impl<C: NodeConfig> SharedText<C> {
         if collect_tombstones {
             self.note_report(from, known);
         }
-        if spread == Spread::State {
+        if spread == PropagationMode::State {
             return;
         }
         // Search backwards from the newest edit, and stop once all missing edits have been found.
@@ -91,7 +91,7 @@ impl<C: NodeConfig> SharedText<C> {
 
     /// Records coverage points for concurrent edits at the same position.
     fn note_concurrency(&self, cx: &mut Context<Self>, edit: &Edit) {
-        let Change::Type { after, before, side, .. } = edit.change else { return };
+        let TextChange::Type { after, before, side, .. } = edit.change else { return };
         if self.text.is_contested(after, before, side) {
             cx.reached("typed_at_one_place");
         }
@@ -105,7 +105,7 @@ impl<C: NodeConfig> SharedText<C> {
         let EditId { number, by } = edit.name;
         let known = self.known[by.index()];
         if number <= known {
-            self.known[by.index()] = self.known_after_copy(known);
+            self.known[by.index()] = self.version_after_duplicate(known);
             return ApplyOutcome::Known;
         }
         if !self.is_next(number, known) || !self.change(edit) {
@@ -120,8 +120,8 @@ impl<C: NodeConfig> SharedText<C> {
     pub(super) fn knows_letters_of(&self, edit: &Edit) -> bool {
         let knows = |letter: EditId| letter.number <= self.known[letter.by.index()];
         match edit.change {
-            Change::Type { after, before, .. } => knows(after) && before.is_none_or(knows),
-            Change::Erase(letter) => knows(letter),
+            TextChange::Type { after, before, .. } => knows(after) && before.is_none_or(knows),
+            TextChange::Erase(letter) => knows(letter),
         }
     }
 }
@@ -167,7 +167,7 @@ mod tests {
 
     #[test]
     fn states_are_merged_in_any_order_and_any_number_of_times() {
-        let settings = Settings { spread: Spread::State, ..Settings::default() };
+        let settings = Settings { spread: PropagationMode::State, ..Settings::default() };
         let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedText<Settings>>::new(me, 3, settings));
         let types = |word: &str| Command::Type { word: word.into(), at: 0 };
         let does = nodes[0].deliver_request(1, types("ab"));
@@ -218,8 +218,8 @@ mod tests {
         let mut writer = node(0, None);
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 0));
         let mut flawed = node(1, Some(Flaw::TakesTheLatest));
-        let hears_b = flawed.deliver_message(0, b);
-        assert_eq!(hears_b[0], "reached heard_too_early", "b depends on a");
+        let effects_of_b = flawed.deliver_message(0, b);
+        assert_eq!(effects_of_b[0], "reached heard_too_early", "b depends on a");
         flawed.deliver_message(0, a);
         let erases = typed(&mut writer, 3, "c", 9);
         flawed.deliver_message(0, erases);

@@ -4,10 +4,10 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::positions::Positions;
+use super::positions::LogootPositions;
 use super::text::Text;
-use super::wire::{Change, Edit, EditId, Message, Record, Side};
-use super::{NodeConfig, SharedText, Spread};
+use super::wire::{ChildSide, Edit, EditId, Message, Record, TextChange};
+use super::{NodeConfig, PropagationMode, SharedText};
 
 /// Rules for edits.
 impl<C: NodeConfig> SharedText<C> {
@@ -32,7 +32,9 @@ impl<C: NodeConfig> SharedText<C> {
     /// Merges a peer's edits or full state. Local edits must be kept, because the peer may not have them.
     #[track_caller]
     pub(super) fn merge(&mut self, cx: &mut Context<Self>, edits: &[Edit]) {
-        if self.flaw != Some(Flaw::ReplacesTheState) || self.settings().spread != Spread::State {
+        if self.flaw != Some(Flaw::ReplacesTheState)
+            || self.settings().spread != PropagationMode::State
+        {
             return self.on_edits(cx, edits);
         }
         self.text = Text::new(false, None);
@@ -42,7 +44,7 @@ impl<C: NodeConfig> SharedText<C> {
     }
 
     /// Returns the author's version vector entry after a duplicate edit arrives. A duplicate must leave it unchanged.
-    pub(super) fn known_after_copy(&self, known: u32) -> u32 {
+    pub(super) fn version_after_duplicate(&self, known: u32) -> u32 {
         if self.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
     }
 
@@ -59,7 +61,7 @@ impl<C: NodeConfig> SharedText<C> {
             self.text.change(edit);
             return true;
         }
-        self.flaw == Some(Flaw::DropsEarlyErasures) && matches!(edit.change, Change::Erase(_))
+        self.flaw == Some(Flaw::DropsEarlyErasures) && matches!(edit.change, TextChange::Erase(_))
     }
 
     /// Discards the tombstones that no future edit can refer to, so that memory use does not grow forever.
@@ -71,26 +73,27 @@ impl<C: NodeConfig> SharedText<C> {
     }
 }
 
-/// Returns `None`, because letters should be ordered by the tree, in which each word is a subtree.
+/// Returns an empty Logoot index if `flaw` orders letters by position identifiers. A correct node gets `None` and
+/// orders letters by the tree, which keeps each word together in a subtree.
 ///
 /// With Logoot's paths, words typed at the same position interleave. If the paths omit node IDs, two letters can also
 /// share a path.
-pub(super) fn paths(flaw: Option<Flaw>) -> Option<Positions> {
+pub(super) fn paths(flaw: Option<Flaw>) -> Option<LogootPositions> {
     if !matches!(flaw, Some(Flaw::PositionPaths | Flaw::NoSiteInPath)) {
         return None;
     }
-    Some(Positions::new(flaw == Some(Flaw::PositionPaths)))
+    Some(LogootPositions::new(flaw == Some(Flaw::PositionPaths)))
 }
 
 impl Text {
     /// Hides an erased letter but keeps its tombstone, because a user who has not seen the deletion may be typing next
     /// to it.
     pub(super) fn hide(&mut self, index: u32) {
-        if self.order.has(index) {
+        if self.order.contains(index) {
             self.order.hide(index);
         }
         if self.flaw == Some(Flaw::ForgetsErased) && index != 0 {
-            self.take_out(index);
+            self.remove_from_order(index);
         }
     }
 
@@ -99,21 +102,21 @@ impl Text {
         &self,
         after: EditId,
         before: Option<EditId>,
-        side: Side,
-    ) -> (EditId, Side) {
+        side: ChildSide,
+    ) -> (EditId, ChildSide) {
         match (side, before) {
-            (Side::Before, Some(before)) => (before, side),
+            (ChildSide::Before, Some(before)) => (before, side),
             _ if self.flaw != Some(Flaw::InterleavesWords) || before.is_some() => (after, side),
-            // Every letter becomes a child of the root, so letters are sorted individually instead of as words.
+            // Bug: every letter becomes a child of the root, so letters are sorted individually instead of as words.
             _ => (EditId::BEGINNING, side),
         }
     }
 
     /// Returns the index at which `letter` belongs among its concurrently typed siblings. Sorting by ID gives the same
     /// order on every node.
-    pub(super) fn place_among(&self, siblings: &[u32], letter: u32) -> usize {
+    pub(super) fn sibling_position(&self, siblings: &[u32], letter: u32) -> usize {
         let key = self.key(letter);
-        let place = siblings.partition_point(|other| self.key(*other) < key);
-        if self.flaw == Some(Flaw::TieByArrival) { siblings.len() } else { place }
+        let position = siblings.partition_point(|other| self.key(*other) < key);
+        if self.flaw == Some(Flaw::TieByArrival) { siblings.len() } else { position }
     }
 }

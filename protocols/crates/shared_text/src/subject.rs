@@ -9,17 +9,17 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AcknowledgedWritesSurvive, Config, FewTombstones, InsertionOrderIsPreserved, NodeConfig,
-    OneEditPerName, SameEditsSameText, Settings, SharedText, TextMatchesEdits, WordsStayWhole,
+    BoundedTombstones, Config, InsertionOrderPreservation, NoInterleaving, NoLostEdits, NodeConfig,
+    Settings, SharedText, StrongConvergence, TextIntegrity, UniqueEditIds,
 };
 
 /// A text that users edit together.
 #[derive(Clone, Copy, Debug)]
-pub struct CollaborativeText;
+pub struct SharedTextSubject;
 
-/// Like [`CollaborativeText`], but limited to the options in [`Config`].
+/// Like [`SharedTextSubject`], but limited to the options in [`Config`].
 #[derive(Clone, Copy, Debug)]
-pub struct WrittenTogether;
+pub struct LegacySharedTextSubject;
 
 macro_rules! subject {
     ($subject:ty, $config:ty) => {
@@ -49,10 +49,10 @@ macro_rules! subject {
     };
 }
 
-subject!(CollaborativeText, Settings);
-subject!(WrittenTogether, Config);
+subject!(SharedTextSubject, Settings);
+subject!(LegacySharedTextSubject, Config);
 
-const OPERATIONS: OperationsOf<WrittenTogether> = Operations {
+const OPERATIONS: OperationsOf<LegacySharedTextSubject> = Operations {
     names: &["type", "erase", "read"],
     draw,
     parse: |text, _| command(text),
@@ -95,7 +95,7 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
     }
 }
 
-/// The operations whose replies no property checks, and the reason for each.
+/// The operations whose replies are not checked by any property, each with an explanation of why.
 const UNJUDGED: &[Point] = &[point(
     "read",
     "a node may be missing any of the other nodes' edits; the nodes' texts are compared \
@@ -121,17 +121,17 @@ const POINTS: &[Point] = &[
 
 const fn properties<C: NodeConfig, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
     [
-        Property::invariant::<SameEditsSameText>(),
-        Property::invariant::<TextMatchesEdits>(),
-        Property::invariant::<InsertionOrderIsPreserved>(),
-        Property::invariant::<WordsStayWhole>(),
-        Property::invariant::<OneEditPerName>(),
-        Property::invariant::<AcknowledgedWritesSurvive>(),
+        Property::invariant::<StrongConvergence>(),
+        Property::invariant::<TextIntegrity>(),
+        Property::invariant::<InsertionOrderPreservation>(),
+        Property::invariant::<NoInterleaving>(),
+        Property::invariant::<UniqueEditIds>(),
+        Property::invariant::<NoLostEdits>(),
         Property::eventually::<SameCopies<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),
-        Property::goal::<FewTombstones>(),
+        Property::goal::<BoundedTombstones>(),
     ]
 }
 

@@ -9,7 +9,7 @@ use super::{Config, SharedText};
 
 pub(super) type Node = TestNode<SharedText>;
 
-/// Node `me` of a cluster of three.
+/// Creates node `me` of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

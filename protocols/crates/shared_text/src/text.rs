@@ -10,27 +10,28 @@ use sim_protocol_parts::prelude::*;
 use super::edit_map::EditMap;
 use super::flaw::Flaw;
 use super::order::LetterSequence;
-use super::positions::Positions;
+use super::positions::LogootPositions;
 use super::rules::paths;
-use super::wire::{Change, Edit, EditId, Side};
+use super::wire::{ChildSide, Edit, EditId, TextChange};
 
 /// A replica of the text, including its tombstones.
 #[derive(Clone)]
 pub struct Text {
     /// The nodes of the tree, which refer to each other by index. Index 0 is the root, which marks the start of the
     /// text.
-    tree: Vec<Node>,
+    tree: Vec<LetterNode>,
     indexes: EditMap<u32>,
     /// Indexes of dropped letters, for reuse.
     unused: Vec<u32>,
     pub(super) order: LetterSequence,
     /// A cache for `letters()`, which is cleared on every change.
-    listed: OnceLock<Vec<Letter>>,
+    letters_cache: OnceLock<Vec<Letter>>,
     /// Whether tombstones are eventually discarded, in which case new letters must not refer to them.
-    drops_erased: bool,
+    collects_tombstones: bool,
     pub(super) flaw: Option<Flaw>,
-    /// Logoot paths, which replace the tree order when certain flaws are enabled.
-    positions: Option<Positions>,
+    /// Logoot position identifiers, which replace the tree order when the `PositionPaths` or `NoSiteInPath` bug is
+    /// enabled.
+    positions: Option<LogootPositions>,
 }
 
 /// A letter of the text.
@@ -38,7 +39,7 @@ pub struct Text {
 pub struct Letter {
     /// The letter's unique ID.
     pub name: EditId,
-    /// The character.
+    /// The character that was typed.
     pub letter: char,
     /// Whether the letter has been erased.
     pub is_erased: bool,
@@ -48,30 +49,30 @@ pub struct Letter {
 
 /// A letter in the tree.
 #[derive(Clone, Debug)]
-struct Node {
+struct LetterNode {
     letter: Letter,
-    parent: (u32, Side),
+    parent: (u32, ChildSide),
     /// The sort key among siblings: the letter's own ID, or the ID of the discarded tombstone that it replaced.
     key: EditId,
     children: [Vec<u32>; 2],
     /// The number of letters that were typed directly after this one.
     followers: u32,
     /// Whether this is a tombstone that no future edit can refer to.
-    is_done: bool,
+    is_collectable: bool,
 }
 
 const BEGINNING: u32 = 0;
 
 impl Text {
     /// An empty text.
-    pub(super) fn new(drops_erased: bool, flaw: Option<Flaw>) -> Self {
+    pub(super) fn new(collects_tombstones: bool, flaw: Option<Flaw>) -> Self {
         let mut text = Self {
             tree: Vec::new(),
             indexes: EditMap::default(),
             unused: Vec::new(),
             order: LetterSequence::new(),
-            listed: OnceLock::new(),
-            drops_erased,
+            letters_cache: OnceLock::new(),
+            collects_tombstones,
             flaw,
             positions: paths(flaw),
         };
@@ -82,7 +83,8 @@ impl Text {
     /// Returns the start marker followed by all letters in order, including tombstones.
     #[must_use]
     pub fn letters(&self) -> &[Letter] {
-        self.listed.get_or_init(|| self.order.iter().map(|index| self.at(index).letter).collect())
+        self.letters_cache
+            .get_or_init(|| self.order.iter().map(|index| self.at(index).letter).collect())
     }
 
     /// The visible text.
@@ -103,24 +105,31 @@ impl Text {
     }
 
     /// Returns the position of `letter`, including tombstones in the count.
-    pub(super) fn place(&self, letter: EditId) -> Option<usize> {
+    pub(super) fn position(&self, letter: EditId) -> Option<usize> {
         self.order.index(*self.indexes.get(letter)?)
     }
 
-    /// Returns whether an unrelated letter separates the letter at `place` from the letters that were typed directly
+    /// Returns whether an unrelated letter separates the letter at `position` from the letters that were typed directly
     /// after it.
-    pub(super) fn is_interleaved(&self, place: usize) -> bool {
-        let letter = |place| self.order.letter(place).map(|index| self.at(index));
-        let (Some(left), Some(right)) = (letter(place), letter(place + 1)) else { return false };
+    pub(super) fn is_interleaved(&self, position: usize) -> bool {
+        let letter = |position| self.order.letter(position).map(|index| self.at(index));
+        let (Some(left), Some(right)) = (letter(position), letter(position + 1)) else {
+            return false;
+        };
         left.followers > 0 && right.letter.after != left.letter.name
     }
 
-    fn at(&self, index: u32) -> &Node {
+    fn at(&self, index: u32) -> &LetterNode {
         &self.tree[index as usize]
     }
 
     /// Returns whether several letters were typed concurrently at this position, which makes them siblings.
-    pub(super) fn is_contested(&self, after: EditId, before: Option<EditId>, side: Side) -> bool {
+    pub(super) fn is_contested(
+        &self,
+        after: EditId,
+        before: Option<EditId>,
+        side: ChildSide,
+    ) -> bool {
         let (parent, side) = self.parent(after, before, side);
         let parent = self.indexes.get(parent);
         parent.is_some_and(|parent| self.at(*parent).children[side as usize].len() > 1)
@@ -136,7 +145,7 @@ impl Text {
     pub(super) fn gap(&self, at: u32) -> (EditId, Option<EditId>) {
         let at = self.visible().min(at as usize);
         let left = at.checked_sub(1).and_then(|left| self.order.visible(left)).unwrap_or(BEGINNING);
-        let right = if self.drops_erased {
+        let right = if self.collects_tombstones {
             self.order.visible(at)
         } else {
             self.order.index(left).and_then(|left| self.order.letter(left + 1))
@@ -147,29 +156,31 @@ impl Text {
 
     /// Returns the side on which to attach a new letter. It goes after its left neighbour, so that a word forms one
     /// subtree. If that neighbour already has right children, it goes before its right neighbour instead.
-    pub(super) fn side(&self, after: EditId, before: Option<EditId>) -> Side {
+    pub(super) fn side(&self, after: EditId, before: Option<EditId>) -> ChildSide {
         let index = |name| self.indexes.get(name).copied();
         let after = index(after).unwrap_or(BEGINNING);
-        if self.at(after).children[Side::After as usize].is_empty() {
-            return Side::After;
+        if self.at(after).children[ChildSide::After as usize].is_empty() {
+            return ChildSide::After;
         }
-        // When tombstones are collected, `before` is the next visible letter, so tombstones may lie between the
-        // neighbours. If `before` is in the right subtree of `after`, so are they. Otherwise that entire subtree has
-        // been erased.
-        let is_below = |before| self.is_below(before, after);
-        let is_last = self.drops_erased && !before.and_then(index).is_some_and(is_below);
-        if is_last { Side::After } else { Side::Before }
+        // When tombstones are collected, `before` is the next visible letter, which need not be a descendant of
+        // `after`. If it is one, the new letter becomes its left child as usual. Otherwise, the whole right subtree of
+        // `after` has been erased, and the new letter can be another right child of `after`.
+        let is_descendant = |before| self.is_descendant(before, after);
+        let is_last =
+            self.collects_tombstones && !before.and_then(index).is_some_and(is_descendant);
+        if is_last { ChildSide::After } else { ChildSide::Before }
     }
 
     /// Returns whether the visible `letter` is a descendant of `last`, the visible letter that precedes it.
-    fn is_below(&self, mut letter: u32, last: u32) -> bool {
+    fn is_descendant(&self, mut letter: u32, last: u32) -> bool {
         while letter != BEGINNING {
             let (parent, side) = self.at(letter).parent;
             if parent == last {
                 return true;
             }
-            // This ancestor is visible and precedes `letter`, so it also precedes `last`.
-            if side == Side::After && !self.at(parent).letter.is_erased {
+            // Stop at a visible ancestor that precedes `letter`. It must precede `last` too, so `last` cannot be
+            // further up the tree.
+            if side == ChildSide::After && !self.at(parent).letter.is_erased {
                 return false;
             }
             letter = parent;
@@ -186,21 +197,22 @@ impl Text {
 
     /// Applies an edit. All letters that it refers to must be known.
     pub(super) fn change(&mut self, edit: &Edit) {
-        self.listed.take();
+        self.letters_cache.take();
         match edit.change {
-            Change::Type { letter, after, before, side } => {
+            TextChange::Type { letter, after, before, side } => {
                 let index = self.index(edit.name);
                 let (side, beside) = if let Some(positions) = &mut self.positions {
                     let last = positions.insert(edit.name, after, before);
-                    (Side::After, self.index(last))
+                    (ChildSide::After, self.index(last))
                 } else {
                     let (parent, side) = self.parent(after, before, side);
                     let parent = self.index(parent);
                     self.attach(index, (parent, side))
                 };
-                // Keep the start marker first, even if a flaw has removed this letter's parent.
-                if beside == BEGINNING || !self.order.has(beside) {
-                    self.order.insert(index, letter, Side::After, BEGINNING);
+                // Insert directly after the start marker if the adjacent letter is the marker itself, which must stay
+                // first, or if a simulated bug has removed that letter.
+                if beside == BEGINNING || !self.order.contains(beside) {
+                    self.order.insert(index, letter, ChildSide::After, BEGINNING);
                 } else {
                     self.order.insert(index, letter, side, beside);
                 }
@@ -209,7 +221,7 @@ impl Text {
                 let after = self.index(after);
                 self.tree[after as usize].followers += 1;
             }
-            Change::Erase(name) => {
+            TextChange::Erase(name) => {
                 let index = self.index(name);
                 self.tree[index as usize].letter.is_erased = true;
                 self.hide(index);
@@ -223,8 +235,9 @@ impl Text {
             return *index;
         }
         let letter = Letter { name, letter: ' ', is_erased: true, after: EditId::BEGINNING };
-        let (parent, children) = ((BEGINNING, Side::After), [Vec::new(), Vec::new()]);
-        let node = Node { letter, parent, key: name, children, followers: 0, is_done: false };
+        let (parent, children) = ((BEGINNING, ChildSide::After), [Vec::new(), Vec::new()]);
+        let node =
+            LetterNode { letter, parent, key: name, children, followers: 0, is_collectable: false };
         let index = if let Some(unused) = self.unused.pop() {
             self.tree[unused as usize] = node;
             unused
@@ -243,27 +256,28 @@ impl Text {
 
     /// Attaches a letter to its parent, and returns where to insert it in the reading order, as a side and an adjacent
     /// letter.
-    fn attach(&mut self, letter: u32, (parent, side): (u32, Side)) -> (Side, u32) {
+    fn attach(&mut self, letter: u32, (parent, side): (u32, ChildSide)) -> (ChildSide, u32) {
         let siblings = &self.at(parent).children[side as usize];
-        let nth = self.place_among(siblings, letter);
+        let nth = self.sibling_position(siblings, letter);
         let next = siblings.get(nth).copied();
         let last = nth.checked_sub(1).map(|nth| siblings[nth]);
         self.tree[parent as usize].children[side as usize].insert(nth, letter);
         self.tree[letter as usize].parent = (parent, side);
         match (next, side) {
-            (Some(next), _) => (Side::Before, self.outermost(next, Side::Before)),
-            (None, Side::Before) => (Side::Before, parent),
-            (None, Side::After) => {
-                (Side::After, last.map_or(parent, |last| self.outermost(last, Side::After)))
-            }
+            (Some(next), _) => (ChildSide::Before, self.outermost(next, ChildSide::Before)),
+            (None, ChildSide::Before) => (ChildSide::Before, parent),
+            (None, ChildSide::After) => (
+                ChildSide::After,
+                last.map_or(parent, |last| self.outermost(last, ChildSide::After)),
+            ),
         }
     }
 
     /// Returns the first or last letter of the subtree rooted at `letter`.
-    fn outermost(&self, mut letter: u32, side: Side) -> u32 {
+    fn outermost(&self, mut letter: u32, side: ChildSide) -> u32 {
         loop {
             let children = &self.at(letter).children[side as usize];
-            let outer = if side == Side::Before { children.first() } else { children.last() };
+            let outer = if side == ChildSide::Before { children.first() } else { children.last() };
             let Some(outer) = outer else { return letter };
             letter = *outer;
         }
@@ -275,29 +289,30 @@ impl Text {
     /// two subtrees that end in visible letters, so there are fewer such tombstones than visible letters.
     pub(super) fn forget(&mut self, name: EditId) -> bool {
         let Some(&letter) = self.indexes.get(name) else { return false };
-        self.listed.take();
-        self.tree[letter as usize].is_done = true;
+        self.letters_cache.take();
+        self.tree[letter as usize].is_collectable = true;
         let (mut next, mut is_dropped) = (letter, false);
-        while self.at(next).is_done
+        while self.at(next).is_collectable
             && self.at(next).children.iter().map(Vec::len).sum::<usize>() < 2
         {
-            let Node { letter: Letter { name, .. }, parent: (parent, side), key, .. } =
+            let LetterNode { letter: Letter { name, .. }, parent: (parent, side), key, .. } =
                 *self.at(next);
-            let heir = self.at(next).children.iter().flatten().next().copied();
+            let only_child = self.at(next).children.iter().flatten().next().copied();
             let siblings = &mut self.tree[parent as usize].children[side as usize];
-            // With Logoot paths, letters are never attached to a parent.
+            // The tombstone may be missing from `siblings`, because letters that are ordered by Logoot paths are never
+            // attached to a parent.
             if let Some(nth) = siblings.iter().position(|sibling| *sibling == next) {
-                siblings.splice(nth..=nth, heir);
+                siblings.splice(nth..=nth, only_child);
             }
-            if let Some(heir) = heir {
+            if let Some(only_child) = only_child {
                 // Inherit the sort key, because nodes that still have the tombstone order its siblings by that key.
-                let heir = &mut self.tree[heir as usize];
-                (heir.parent, heir.key) = ((parent, side), key);
+                let only_child = &mut self.tree[only_child as usize];
+                (only_child.parent, only_child.key) = ((parent, side), key);
             }
             if let Some(positions) = &mut self.positions {
                 positions.remove(name);
             }
-            self.take_out(next);
+            self.remove_from_order(next);
             self.indexes.remove(name);
             self.unused.push(next);
             (next, is_dropped) = (parent, true);
@@ -306,8 +321,8 @@ impl Text {
     }
 
     /// Removes a tombstone from the reading order.
-    pub(super) fn take_out(&mut self, letter: u32) {
-        if self.order.has(letter) {
+    pub(super) fn remove_from_order(&mut self, letter: u32) {
+        if self.order.contains(letter) {
             self.order.remove(letter);
             if let Some(&after) = self.indexes.get(self.at(letter).letter.after) {
                 self.tree[after as usize].followers -= 1;
@@ -356,7 +371,7 @@ mod tests {
     fn word(text: &Text, word: &str, at: u32, (first, by): (u32, u32)) -> Vec<Edit> {
         let (mut after, before) = text.gap(at);
         let edits = (first..).zip(word.chars()).map(|(number, letter)| {
-            let change = Change::Type { letter, after, before, side: text.side(after, before) };
+            let change = TextChange::Type { letter, after, before, side: text.side(after, before) };
             after = name(number, by);
             Edit { name: after, change }
         });
@@ -383,13 +398,13 @@ mod tests {
     fn by_position_paths_words_interleave_and_without_sites_letters_have_no_room_between_them() {
         let by_paths = |flaw| Text::new(false, Some(flaw));
         let [hello, world] =
-            [("Hello", 0), ("World", 1)].map(|(it, by)| word(&empty(), it, 0, (1, by)));
+            [("Hello", 0), ("World", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));
         for flaw in [Flaw::PositionPaths, Flaw::NoSiteInPath] {
             let one = with(with(by_paths(flaw), &hello), &world);
             let other = with(with(by_paths(flaw), &world), &hello);
             assert_eq!((one.shown().as_str(), one), ("HWeolrllod", other));
         }
-        let [a, b] = [("a", 0), ("b", 1)].map(|(it, by)| word(&empty(), it, 0, (1, by)));
+        let [a, b] = [("a", 0), ("b", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));
         for (flaw, shown) in [(Flaw::PositionPaths, "aXb"), (Flaw::NoSiteInPath, "abX")] {
             let text = with(with(by_paths(flaw), &a), &b);
             let x = word(&text, "X", 1, (2, 0));
@@ -397,7 +412,8 @@ mod tests {
         }
     }
 
-    /// Two nodes type and erase, and one of them drops erased letters much earlier.
+    /// Two replicas apply the same edits, but one discards its tombstones much earlier than the other. Their visible
+    /// texts must stay equal.
     #[test]
     fn texts_are_equal_whenever_erased_letters_are_dropped() {
         let mut draw = Key::new(1).draw();
@@ -410,18 +426,18 @@ mod tests {
             let text = [&one, &other][below(2) as usize];
             let at = below(text.visible() + 1);
             let change = match text.shown_from(at, 1).next() {
-                Some(letter) if below(100) < 50 => Change::Erase(letter),
+                Some(letter) if below(100) < 50 => TextChange::Erase(letter),
                 _ => {
                     let (after, before) = text.gap(at);
                     let letter = char::from_digit(number % 36, 36).expect("a digit");
-                    Change::Type { letter, after, before, side: text.side(after, before) }
+                    TextChange::Type { letter, after, before, side: text.side(after, before) }
                 }
             };
             let edit = Edit { name: name(number, below(3)), change };
             one.change(&edit);
             other.change(&edit);
             assert_eq!(one.shown(), other.shown());
-            if let Change::Erase(letter) = change {
+            if let TextChange::Erase(letter) = change {
                 one.forget(letter);
                 erased.push(letter);
             }
@@ -439,20 +455,22 @@ mod tests {
     fn a_letter_typed_beside_an_erased_one_keeps_its_place() {
         let text = with(empty(), &word(&empty(), "abc", 0, (1, 0)));
         let typed = word(&text, "xy", 2, (1, 1));
-        let erases = |number, erased| Edit { name: name(number, 0), change: Change::Erase(erased) };
+        let erases =
+            |number, erased| Edit { name: name(number, 0), change: TextChange::Erase(erased) };
         let erased = [erases(4, name(2, 0)), erases(5, name(3, 0))];
         let one = with(with(text.clone(), &typed), &erased);
         let other = with(with(text, &erased), &typed);
         assert_eq!((one.shown().as_str(), one), ("axy", other));
     }
 
-    /// Regression test, found by a sweep: `a`, `m` and `b` were typed in an empty text, `y` before
-    /// `b`, and then `p` between `a` and `y` by a user who did not know `m`. `p` became a child of
-    /// `y`, as if `y` were a child of `a`, and `m` came between `a` and `p`.
+    /// Regression test. Three users concurrently type `a`, `m` and `b`, and `y` is inserted before `b`. A user who has
+    /// not seen `m` then types `p` between `a` and `y`. `p` used to become a child of `y`, which wrongly placed `m`
+    /// between `a` and `p`.
     #[test]
     fn neighbours_may_be_siblings() {
         let empty = empty();
-        let [a, m, b] = [("a", 0), ("m", 1), ("b", 2)].map(|(it, by)| word(&empty, it, 0, (1, by)));
+        let [a, m, b] =
+            [("a", 0), ("m", 1), ("b", 2)].map(|(letters, by)| word(&empty, letters, 0, (1, by)));
         let y = word(&with(empty.clone(), &b), "y", 0, (2, 2));
         let knows = [a, b, y].concat();
         let text = with(empty, &knows);

@@ -22,24 +22,24 @@ impl EditId {
 pub struct Edit {
     /// The edit's unique ID.
     pub name: EditId,
-    /// The change.
-    pub change: Change,
+    /// The insertion or deletion that the edit makes.
+    pub change: TextChange,
 }
 
 /// An insertion or deletion of one letter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Change {
+pub enum TextChange {
     /// Inserts a letter.
     Type {
-        /// The character.
+        /// The character to insert.
         letter: char,
         /// The left neighbour.
         after: EditId,
         /// The right neighbour, which may be a tombstone, or `None` at the end of the text.
         before: Option<EditId>,
-        /// The side of its parent on which the letter is attached. The parent is `after` for `Side::After`, and
+        /// The side of its parent on which the letter is attached. The parent is `after` for `ChildSide::After`, and
         /// `before` otherwise.
-        side: Side,
+        side: ChildSide,
     },
     /// Erases a letter.
     Erase(EditId),
@@ -47,7 +47,7 @@ pub enum Change {
 
 /// The side of its parent on which a letter is attached.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Side {
+pub enum ChildSide {
     /// A left child, which precedes its parent in the text.
     Before,
     /// A right child, which follows its parent in the text.
@@ -60,7 +60,7 @@ pub enum Command {
     /// Type a word.
     #[debug("type {word} at {at}")]
     Type {
-        /// The word.
+        /// The text to insert.
         word: String,
         /// The position in the visible text. A position past the end appends the word.
         at: u32,
@@ -78,13 +78,13 @@ pub enum Command {
     Read,
 }
 
-/// A reply to a user, which is formatted as in scripts.
+/// A reply to a user. `Debug` prints it in the syntax that scenario scripts use for expected replies.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The edit has been applied locally, and will reach the other nodes eventually.
     #[debug("done")]
     Done,
-    /// The text.
+    /// The visible text, in reply to a read.
     #[debug("{}", if _0.is_empty() { "nothing" } else { _0 })]
     Text(String),
 }
@@ -110,7 +110,7 @@ pub enum Timer {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("Edits({:?})", edits.iter().format(", "))]
 pub struct Record {
-    /// The edits.
+    /// The edits, in the order in which they were applied.
     pub edits: Rc<[Edit]>,
     /// The request that produced the edits, or `None` if they came from another node.
     pub asked: Option<RequestId>,
@@ -135,11 +135,11 @@ impl fmt::Debug for EditId {
 impl fmt::Debug for Edit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.change {
-            Change::Type { letter, after, before, .. } => {
+            TextChange::Type { letter, after, before, .. } => {
                 write!(f, "{letter} {:?} after {after:?}", self.name)?;
                 before.map_or(Ok(()), |before| write!(f, " before {before:?}"))
             }
-            Change::Erase(letter) => write!(f, "{:?} erases {letter:?}", self.name),
+            TextChange::Erase(letter) => write!(f, "{:?} erases {letter:?}", self.name),
         }
     }
 }

@@ -13,7 +13,7 @@ mod trace;
 
 use std::process::ExitCode;
 
-use trace::Trace;
+use trace::EditingTrace;
 
 fn main() -> ExitCode {
     match run() {
@@ -33,8 +33,8 @@ fn run() -> Result<(), String> {
         );
     };
     let trace = match from.parse() {
-        Ok(keystrokes) => Trace::generate(keystrokes),
-        Err(_) => Trace::read(&from)?,
+        Ok(keystrokes) => EditingTrace::generate(keystrokes),
+        Err(_) => EditingTrace::read(&from)?,
     };
     println!("{} edits, {} bytes in the end", trace.patches.len(), trace.end.len());
     let [typed, received, merged] = replay::replay(&trace)?;

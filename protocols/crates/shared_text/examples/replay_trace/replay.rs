@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use sim_protocol_parts::prelude::*;
 use sim_shared_text::{Command, Config, Edit, Message, SharedText};
 
-use super::trace::{Patch, Trace};
+use super::trace::{EditingTrace, Patch};
 
 /// Returns the time that each node took, or an error if a node ends up with the wrong text.
-pub(crate) fn replay(trace: &Trace) -> Result<[Duration; 3], String> {
+pub(crate) fn replay(trace: &EditingTrace) -> Result<[Duration; 3], String> {
     let cluster = Cluster::new(vec![Config::default(); 3]);
     let mut nodes = [0, 1, 2].map(|me| SharedText::new(NodeId(me), &cluster));
     let mut cx = Context::bare(NodeId(0), 3);

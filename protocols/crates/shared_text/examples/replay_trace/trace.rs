@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 /// A recorded editing session.
-pub(crate) struct Trace {
+pub(crate) struct EditingTrace {
     /// The edits, in order.
     pub(crate) patches: Vec<Patch>,
     /// The final text.
@@ -16,7 +16,7 @@ pub(crate) struct Patch(pub(crate) u32, pub(crate) u32, pub(crate) String);
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct File {
+struct TraceFile {
     start_content: String,
     end_content: String,
     txns: Vec<Transaction>,
@@ -27,14 +27,14 @@ struct Transaction {
     patches: Vec<Patch>,
 }
 
-impl Trace {
+impl EditingTrace {
     /// Loads a trace from a JSON file.
     pub(crate) fn read(path: &str) -> Result<Self, String> {
         let bytes = std::fs::read(path).map_err(|error| format!("{path}: {error}"))?;
         if bytes.starts_with(&[0x1f, 0x8b]) {
             return Err(format!("{path} is compressed: `gunzip --keep {path}` unpacks it"));
         }
-        let file: File = serde_json::from_slice(&bytes)
+        let file: TraceFile = serde_json::from_slice(&bytes)
             .map_err(|error| format!("{path} is not an editing trace: {error}"))?;
         let mut patches = vec![Patch(0, 0, file.start_content)];
         patches.extend(file.txns.into_iter().flat_map(|transaction| transaction.patches));
@@ -42,7 +42,7 @@ impl Trace {
     }
 
     /// Generates a synthetic trace. Text is typed in bursts at a cursor that usually moves only a short distance. Three
-    /// in ten keystrokes are backspaces, as in the recorded writing of a paper.
+    /// in ten keystrokes are backspaces, as in the real `automerge-paper` trace.
     pub(crate) fn generate(keystrokes: usize) -> Self {
         // Knuth's linear congruential generator.
         let mut state = 1_u64;
