@@ -4,17 +4,17 @@ use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::wire::{Health, Payload, Status, Timer};
+use super::wire::{Health, MemberStatus, Payload, Timer};
 use super::{Config, Swim};
 
 /// A node with a failure detector. Implementing this lets [`Completeness`] and [`Accuracy`] check protocols other than
 /// SWIM.
-pub trait Detector: Protocol {
+pub trait FailureDetector: Protocol {
     /// Returns the members that this node believes to be dead.
     fn dead(&self) -> &NodeSet;
 }
 
-impl Detector for Swim {
+impl FailureDetector for Swim {
     fn dead(&self) -> &NodeSet {
         self.dead()
     }
@@ -23,15 +23,12 @@ impl Detector for Swim {
 /// `own_incarnation`: no member is reported with an incarnation number that it has not reached
 /// itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct IncarnationsAreValid {
+pub struct IncarnationValidity {
     /// The highest incarnation that each member has reached.
     latest: Vec<u32>,
 }
 
-/// The former name of [`IncarnationsAreValid`], kept for backward compatibility.
-pub use self::IncarnationsAreValid as OwnIncarnation;
-
-impl Invariant<Swim> for IncarnationsAreValid {
+impl Invariant<Swim> for IncarnationValidity {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         let own = grow_to(&mut self.latest, step.node.index());
         let current = step.state.map_or(0, Swim::incarnation).max(*own);
@@ -50,18 +47,19 @@ impl Invariant<Swim> for IncarnationsAreValid {
     }
 }
 
-/// A reported status, preceded by the number of times that its sender had restarted.
-type Report = (u32, Status);
+/// The sender's restart count and a status that it reported. The count comes first, so that a report sent after a
+/// restart always compares as newer.
+type Report = (u32, MemberStatus);
 
 /// `views_never_regress`: the status that a member reports for a peer never reverts to an older
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ViewsNeverRegress {
+pub struct MonotonicMemberStatus {
     /// For each sender, its last report about each member.
     reported: Vec<SortedMap<NodeId, Report>>,
 }
 
-impl Invariant<Swim> for ViewsNeverRegress {
+impl Invariant<Swim> for MonotonicMemberStatus {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         for &(member, status) in step.messages().flat_map(|message| message.news.iter()) {
             let now = (step.incarnation, status);
@@ -84,12 +82,12 @@ impl Invariant<Swim> for ViewsNeverRegress {
 ///
 /// Each incarnation must have been suspected for the full suspicion timeout.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct TimeToRefute {
+pub struct MinimumSuspicionPeriod {
     suspicion: Duration,
     suspected: SortedMap<(NodeId, u32), Time>,
 }
 
-impl TimeToRefute {
+impl MinimumSuspicionPeriod {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
@@ -101,7 +99,7 @@ impl TimeToRefute {
     }
 }
 
-impl Invariant<Swim> for TimeToRefute {
+impl Invariant<Swim> for MinimumSuspicionPeriod {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         for effect in step.effects {
             match effect {
@@ -134,9 +132,9 @@ impl Invariant<Swim> for TimeToRefute {
 /// `helpers_are_alive`: a member never requests an indirect ping from a peer that it believes to be
 /// dead.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct HelpersAreAlive;
+pub struct NoProbesViaDeadPeers;
 
-impl Invariant<Swim> for HelpersAreAlive {
+impl Invariant<Swim> for NoProbesViaDeadPeers {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for effect in step.effects {
@@ -158,23 +156,23 @@ impl Invariant<Swim> for HelpersAreAlive {
 /// `news_is_bounded`: a message carries a bounded number of updates, and a member sends each update
 /// O(log n) times.
 ///
-/// See §4.1. An update about the receiver itself does not count, because it is always included so that the receiver can
-/// refute it.
+/// See §4.1 of the SWIM paper. An update about the receiver itself does not count, because it is always included so
+/// that the receiver can refute it.
 #[derive(Clone, Hash, Debug, Described)]
-pub(super) struct NewsIsBounded {
+pub(super) struct BoundedGossip {
     /// The number of bits in the group size, which approximates its base-2 logarithm.
     logarithm: u32,
     /// For each sender, its last report about each member and how many times it has sent that report.
     sent: Vec<SortedMap<NodeId, (Report, u32)>>,
 }
 
-impl NewsIsBounded {
+impl BoundedGossip {
     pub(super) fn new(cluster: &Cluster<Config>) -> Self {
         Self { logarithm: cluster.size().max(1).ilog2() + 1, sent: Vec::new() }
     }
 }
 
-impl Invariant<Swim> for NewsIsBounded {
+impl Invariant<Swim> for BoundedGossip {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         let (Some(Swim { config, .. }), node) = (step.state, step.node) else { return Ok(()) };
         for effect in step.effects {
@@ -210,9 +208,10 @@ struct BeliefTracker {
     dead: Vec<NodeSet>,
     /// For each member, the number of running members that believe it to be dead.
     believers: Vec<u64>,
-    /// The sum of `believers` over all running members. `rightly` is the sum over all crashed members.
-    wrongly: u64,
-    rightly: u64,
+    /// The number of beliefs that a member is dead when it is actually running. `true_positives` counts those about
+    /// members that really have crashed.
+    false_positives: u64,
+    true_positives: u64,
 }
 
 impl BeliefTracker {
@@ -225,8 +224,8 @@ impl BeliefTracker {
             self.up.insert(node);
             self.count += 1;
             let believers = self.believers[node.index()];
-            self.rightly -= believers;
-            self.wrongly += believers;
+            self.true_positives -= believers;
+            self.false_positives += believers;
         }
         if self.dead[node.index()] == *dead {
             return;
@@ -242,7 +241,7 @@ impl BeliefTracker {
         }
     }
 
-    fn lose(&mut self, node: NodeId) {
+    fn record_crash(&mut self, node: NodeId) {
         if !self.up.contains(node) {
             return;
         }
@@ -250,17 +249,17 @@ impl BeliefTracker {
         self.up.remove(node);
         self.count -= 1;
         let believers = self.believers[node.index()];
-        self.wrongly -= believers;
-        self.rightly += believers;
+        self.false_positives -= believers;
+        self.true_positives += believers;
     }
 
     fn sum(&mut self, member: NodeId) -> &mut u64 {
-        if self.up.contains(member) { &mut self.wrongly } else { &mut self.rightly }
+        if self.up.contains(member) { &mut self.false_positives } else { &mut self.true_positives }
     }
 
     /// Returns the number of pairs in which a running member believes a crashed member to be alive.
     fn missed(&self) -> u64 {
-        self.count * (self.dead.len() as u64 - self.count) - self.rightly
+        self.count * (self.dead.len() as u64 - self.count) - self.true_positives
     }
 
     /// Describes which members are wrongly believed to be in the state `health`, and by whom.
@@ -307,8 +306,8 @@ impl Completeness {
         Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
     }
 
-    /// Observes a step of any protocol that implements [`Detector`].
-    pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
+    /// Observes a step of any protocol that implements [`FailureDetector`].
+    pub fn see<D: FailureDetector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
             self.update_since(step.time);
@@ -327,7 +326,7 @@ impl Goal<Swim> for Completeness {
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.beliefs.lose(node);
+        self.beliefs.record_crash(node);
         self.update_since(time);
     }
 
@@ -354,8 +353,8 @@ impl Accuracy {
         Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
     }
 
-    /// Observes a step of any protocol that implements [`Detector`].
-    pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
+    /// Observes a step of any protocol that implements [`FailureDetector`].
+    pub fn see<D: FailureDetector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
             self.update_since(step.time);
@@ -363,7 +362,7 @@ impl Accuracy {
     }
 
     fn update_since(&mut self, time: Time) {
-        self.since = (self.beliefs.wrongly == 0).then(|| self.since.unwrap_or(time));
+        self.since = (self.beliefs.false_positives == 0).then(|| self.since.unwrap_or(time));
     }
 }
 
@@ -373,7 +372,7 @@ impl Goal<Swim> for Accuracy {
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.beliefs.lose(node);
+        self.beliefs.record_crash(node);
         self.update_since(time);
     }
 
@@ -400,14 +399,14 @@ mod tests {
     }
 
     /// Returns a member that has learned that n2 has the given status.
-    fn believing(me: u32, status: Status) -> Swim {
+    fn believing(me: u32, status: MemberStatus) -> Swim {
         let mut node = Swim::new(NodeId(me), &cluster());
         node.learn(&mut Context::bare(NodeId(me), 3), NodeId(2), status);
         node
     }
 
     fn reports(incarnation: u32, health: Health) -> Vec<Effect<Swim>> {
-        let news = [(NodeId(2), Status { incarnation, health })].into();
+        let news = [(NodeId(2), MemberStatus { incarnation, health })].into();
         let what = Payload::Ping { number: 1, asked_by: None };
         let message = Message { what, incarnation: 0, news };
         vec![Effect::Send { to: Destination::One(NodeId(1)), message }]
@@ -415,7 +414,7 @@ mod tests {
 
     #[test]
     fn only_a_member_itself_begins_an_incarnation_of_it() {
-        let (mut check, node) = (IncarnationsAreValid::default(), Swim::new(NodeId(0), &cluster()));
+        let (mut check, node) = (IncarnationValidity::default(), Swim::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
         let later = reports(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");
@@ -424,7 +423,7 @@ mod tests {
             "{error}"
         );
         let mut third = Swim::new(NodeId(2), &cluster());
-        let suspected = Status { incarnation: 0, health: Health::Suspect };
+        let suspected = MemberStatus { incarnation: 0, health: Health::Suspect };
         third.learn(&mut Context::bare(NodeId(2), 3), NodeId(2), suspected);
         assert_eq!(check.observe(&step(2, &third, &[])), Ok(()));
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
@@ -432,7 +431,8 @@ mod tests {
 
     #[test]
     fn a_reported_status_never_regresses() {
-        let (mut check, node) = (ViewsNeverRegress::default(), Swim::new(NodeId(0), &cluster()));
+        let (mut check, node) =
+            (MonotonicMemberStatus::default(), Swim::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
         let error = check.clone().observe(&step(0, &node, &reports(0, Health::Suspect)));
         assert_eq!(
@@ -445,18 +445,19 @@ mod tests {
 
     #[test]
     fn a_suspected_member_has_time() {
-        let (mut check, node) = (TimeToRefute::new(&cluster()), Swim::new(NodeId(0), &cluster()));
+        let (mut check, node) =
+            (MinimumSuspicionPeriod::new(&cluster()), Swim::new(NodeId(0), &cluster()));
         let suspicion = Config::default().suspicion;
         let timer = Timer::Suspicion { of: NodeId(2), incarnation: 0 };
         let suspects = [Effect::SetTimer { timer, delay: suspicion.into() }];
         assert_eq!(check.observe(&step(0, &node, &suspects)), Ok(()));
-        let buries = reports(0, Health::Dead);
-        let error = check.observe(&step(0, &node, &buries)).expect_err("at once");
+        let reports_dead = reports(0, Health::Dead);
+        let error = check.observe(&step(0, &node, &reports_dead)).expect_err("at once");
         assert_eq!(
             error,
             "n0 reported n2 as `Dead 0` after allowing it only 0s to refute the suspicion"
         );
-        let later = Step { time: Time::from_nanos(1) + suspicion, ..step(0, &node, &buries) };
+        let later = Step { time: Time::from_nanos(1) + suspicion, ..step(0, &node, &reports_dead) };
         assert_eq!(check.observe(&later), Ok(()));
     }
 
@@ -465,16 +466,16 @@ mod tests {
         let what = Payload::PingReq { number: 1, target: NodeId(1) };
         let message = Message { what, incarnation: 0, news: [].into() };
         let asks = [Effect::Send { to: Destination::One(NodeId(2)), message }];
-        let dead = believing(0, Status { incarnation: 0, health: Health::Dead });
+        let dead = believing(0, MemberStatus { incarnation: 0, health: Health::Dead });
         let alive = Swim::new(NodeId(0), &cluster());
-        assert_eq!(HelpersAreAlive.observe(&step(0, &alive, &asks)), Ok(()));
+        assert_eq!(NoProbesViaDeadPeers.observe(&step(0, &alive, &asks)), Ok(()));
         let error = "n0 asked n2 to ping n1, although it believed that n2 was dead";
-        assert_eq!(HelpersAreAlive.observe(&step(0, &dead, &asks)), Err(error.into()));
+        assert_eq!(NoProbesViaDeadPeers.observe(&step(0, &dead, &asks)), Err(error.into()));
     }
 
     #[test]
     fn the_dead_are_believed_to_be_dead_and_no_others() {
-        let dead = Status { incarnation: 0, health: Health::Dead };
+        let dead = MemberStatus { incarnation: 0, health: Health::Dead };
         let (mut complete, mut accurate) =
             (Completeness::new(&cluster()), Accuracy::new(&cluster()));
         let all_alive = |me| Swim::new(NodeId(me), &cluster());
@@ -501,12 +502,12 @@ mod tests {
     #[test]
     fn updates_are_limited_in_repetitions_and_per_message() {
         let (mut check, mut node) =
-            (NewsIsBounded::new(&cluster()), Swim::new(NodeId(0), &cluster()));
-        let buries = reports(0, Health::Dead);
+            (BoundedGossip::new(&cluster()), Swim::new(NodeId(0), &cluster()));
+        let reports_dead = reports(0, Health::Dead);
         for _ in 0..6 {
-            assert_eq!(check.observe(&step(0, &node, &buries)), Ok(()));
+            assert_eq!(check.observe(&step(0, &node, &reports_dead)), Ok(()));
         }
-        let error = check.observe(&step(0, &node, &buries));
+        let error = check.observe(&step(0, &node, &reports_dead));
         assert_eq!(error, Err("n0 reported n2 as `Dead 0` 7 times".into()));
         let later = reports(1, Health::Alive);
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));

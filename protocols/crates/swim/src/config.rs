@@ -18,10 +18,11 @@ pub struct Config {
     /// How long a suspected member has to refute the suspicion.
     pub suspicion: Duration,
     /// How the next member to ping is selected.
-    pub targets: Targets,
+    pub targets: TargetSelection,
     /// The maximum number of updates piggybacked on a message.
     pub news: u32,
-    /// A member sends each update this many times, multiplied by the logarithm of the group size: `λ` in the paper.
+    /// The retransmission multiplier, called `λ` in the SWIM paper. In a group of `n` members, each update is sent
+    /// about `repeats * log2(n)` times.
     pub repeats: u32,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
@@ -34,7 +35,7 @@ impl Default for Config {
             timeout: Duration::from_millis(50),
             helpers: 3,
             suspicion: Duration::from_secs(1),
-            targets: Targets::InTurn,
+            targets: TargetSelection::InTurn,
             news: 6,
             repeats: 3,
             flaw: None,
@@ -46,7 +47,7 @@ impl Default for Config {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Targets {
+pub enum TargetSelection {
     /// Round-robin, in a new random order for each cycle, so that every member is pinged within two cycles (§4.3).
     InTurn,
     /// Uniformly at random (§3.1).

@@ -1,13 +1,13 @@
 //! The theoretical time for SWIM to detect a crash, which barely depends on the size of the group.
 
-#![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
+#![expect(clippy::float_arithmetic, reason = "the formulas compute probabilities")]
 
 use sim_core::fault::FaultKind;
 use sim_core::world::World;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, Membership, Targets};
+use super::{Config, SwimSubject, TargetSelection};
 
 /// Returns the expected number of periods until a crash is first detected in a group of `n` members. It approaches
 /// `e / (e − 1)`, or 1.58 (Das, Gupta and Motivala 2002, §3.1).
@@ -15,36 +15,38 @@ use super::{Config, Membership, Targets};
 /// With random targets, each of the `n − 1` peers pings the crashed member with probability `1 / (n − 1)` per period.
 /// With round-robin, the probability that a peer has not pinged it after `t` periods of a cycle is `1 − t / (n − 1)`.
 #[must_use]
-pub fn detection(n: u32, targets: Targets) -> f64 {
+pub fn detection(n: u32, targets: TargetSelection) -> f64 {
     let others = f64::from(n - 1);
     match targets {
-        Targets::Random => 1.0 / (1.0 - libm::pow(1.0 - 1.0 / others, others)),
-        Targets::InTurn => (0..n - 1).map(|t| libm::pow(1.0 - f64::from(t) / others, others)).sum(),
+        TargetSelection::Random => 1.0 / (1.0 - libm::pow(1.0 - 1.0 / others, others)),
+        TargetSelection::InTurn => {
+            (0..n - 1).map(|t| libm::pow(1.0 - f64::from(t) / others, others)).sum()
+        }
     }
 }
 
-pub(super) const LAWS: &[Law<Membership>] = &[Law {
+pub(super) const LAWS: &[Law<SwimSubject>] = &[Law {
     of: "detection_time",
     source: "Das, Gupta and Motivala 2002",
     says: |world, cluster| {
-        let config = plain(world, cluster)?;
+        let config = ideal_config(world, cluster)?;
         let [fault] = &world.faults[..] else { return None };
         let FaultKind::Crash { seats, .. } = &fault.kind else { return None };
         let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
         // The round-robin formula assumes that the crash is detected within the same cycle.
         let cycle = f64::from(cluster.size() - 1);
-        let is_within = periods % cycle + 15.0 < cycle || config.targets == Targets::Random;
+        let is_within = periods % cycle + 15.0 < cycle || config.targets == TargetSelection::Random;
         (seats.len() == 1 && fault.until.is_none() && is_within)
             .then(|| detection(cluster.size(), config.targets) * seconds(config.period))
     },
 }];
 
-/// Returns the configuration that all members share, provided that no message is lost and every acknowledgement arrives
-/// in time.
-fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
+/// Returns the members' shared configuration if the scenario meets the assumptions of the detection-time formula: all
+/// members are configured alike, no message is lost, and every acknowledgement arrives in time.
+fn ideal_config<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let link = &world.network.link;
-    let is_plain = world.traps.is_empty()
+    let is_ideal = world.traps.is_empty()
         && world.late.is_empty()
         && world.network.overrides.is_empty()
         && link.loss.is_never()
@@ -53,7 +55,7 @@ fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> 
         && seconds(link.latency.longest()) * 2.0 < seconds(config.timeout)
         && cluster.size() > 2
         && (1..cluster.size()).all(|node| cluster.config(NodeId(node)) == config);
-    is_plain.then_some(config)
+    is_ideal.then_some(config)
 }
 
 #[cfg(test)]
@@ -63,7 +65,7 @@ mod tests {
     #[test]
     fn a_crash_is_noticed_as_soon_in_a_group_of_any_size() {
         let limit = 1.0 / (1.0 - libm::exp(-1.0));
-        for targets in [Targets::Random, Targets::InTurn] {
+        for targets in [TargetSelection::Random, TargetSelection::InTurn] {
             let [small, large] = [30, 10_000].map(|n| detection(n, targets));
             assert!((large - limit).abs() < 0.001, "{large}, not {limit}");
             assert!((small - limit).abs() < 0.05, "{small}, not {limit}");

@@ -58,20 +58,23 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::probe::Probe;
+use self::probe::ProbeState;
 
 pub use self::checks::{
-    Accuracy, Completeness, Detector, HelpersAreAlive, IncarnationsAreValid, OwnIncarnation,
-    TimeToRefute, ViewsNeverRegress,
+    Accuracy, Completeness, FailureDetector, IncarnationValidity, MinimumSuspicionPeriod,
+    MonotonicMemberStatus, NoProbesViaDeadPeers,
 };
-pub use self::config::{Config, Targets};
+pub use self::config::{Config, TargetSelection};
 pub use self::flaw::Flaw;
-pub use self::released::What;
-pub use self::subject::Membership;
-pub use self::views::View;
-pub use self::wire::{Health, Message, News, Payload, Status, Timer};
+pub use self::released::{
+    Detector, HelpersAreAlive, Membership, News, OwnIncarnation, Status, Targets, TimeToRefute,
+    View, ViewsNeverRegress, What,
+};
+pub use self::subject::SwimSubject;
+pub use self::views::PeerView;
+pub use self::wire::{Health, MemberStatus, MembershipUpdates, Message, Payload, Timer};
 
-sim_protocol_parts::engine!(Membership);
+sim_protocol_parts::engine!(SwimSubject);
 
 /// A member of a SWIM group.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -81,12 +84,12 @@ pub struct Swim {
     /// This member's incarnation number.
     incarnation: u32,
     /// What this member knows about its peers. A peer without an entry is assumed to be alive.
-    views: BTreeMap<NodeId, View>,
+    views: BTreeMap<NodeId, PeerView>,
     /// The peers that this member believes to be dead.
     dead: NodeSet,
     /// The members whose status is being disseminated, and how many times each status has been sent.
     news: SortedMap<NodeId, u32>,
-    probe: Probe,
+    probe: ProbeState,
 }
 
 impl Swim {
@@ -104,7 +107,7 @@ impl Swim {
 
     /// Returns what this member knows about its peers. A peer without an entry is assumed to be alive.
     #[must_use]
-    pub const fn views(&self) -> &BTreeMap<NodeId, View> {
+    pub const fn views(&self) -> &BTreeMap<NodeId, PeerView> {
         &self.views
     }
 }
@@ -125,7 +128,7 @@ impl Protocol for Swim {
             views: BTreeMap::new(),
             dead: NodeSet::new(),
             news: SortedMap::new(),
-            probe: Probe::default(),
+            probe: ProbeState::default(),
         }
     }
 

@@ -3,12 +3,12 @@
 use sim_protocol_parts::prelude::*;
 
 use super::Swim;
-use super::wire::{Health, Message, News, Payload, Status};
+use super::wire::{Health, MemberStatus, MembershipUpdates, Message, Payload};
 
 impl Swim {
     /// Sends a message with piggybacked updates.
     pub(super) fn send(&mut self, cx: &mut Context<Self>, to: NodeId, what: Payload) {
-        let news = self.news_for(cx, to);
+        let news = self.updates_for(cx, to);
         cx.send(to, Message { what, incarnation: self.incarnation, news });
     }
 
@@ -18,9 +18,9 @@ impl Swim {
         cx: &mut Context<Self>,
         from: NodeId,
         incarnation: u32,
-        news: &News,
+        news: &MembershipUpdates,
     ) {
-        let alive = Status { incarnation, health: Health::Alive };
+        let alive = MemberStatus { incarnation, health: Health::Alive };
         if alive > self.status_of(from) {
             self.learn(cx, from, alive);
         }
@@ -31,7 +31,7 @@ impl Swim {
 
     /// Selects the updates for a message: any status that the receiver needs to refute, followed by the least
     /// frequently sent updates.
-    fn news_for(&mut self, cx: &Context<Self>, to: NodeId) -> News {
+    fn updates_for(&mut self, cx: &Context<Self>, to: NodeId) -> MembershipUpdates {
         let receiver = self.status_of(to);
         let refutes = (receiver.health != Health::Alive).then_some((to, receiver));
         if self.news.is_empty() {

@@ -4,17 +4,17 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Payload, Timer};
-use super::{Swim, Targets};
+use super::{Swim, TargetSelection};
 
 /// The current probe, and the position in the round-robin cycle.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Probe {
+pub(super) struct ProbeState {
     number: u32,
     /// The member that was pinged, until it answers.
     awaited: Option<NodeId>,
-    /// The number of peers left in this cycle. `place` is the index of the last target, and advances by `stride`.
+    /// The number of peers left in this cycle. `position` is the index of the last target, and advances by `stride`.
     left: u32,
-    place: u32,
+    position: u32,
     stride: u32,
 }
 
@@ -86,8 +86,8 @@ impl Swim {
         let others = cx.peers().len() as u64;
         let target = match self.config.targets {
             _ if others == 0 => return None,
-            Targets::InTurn => self.step(cx),
-            Targets::Random => cx
+            TargetSelection::InTurn => self.step(cx),
+            TargetSelection::Random => cx
                 .peers()
                 .get(usize::try_from(cx.choose(others)).expect("a peer index fits in a usize")),
         };
@@ -101,7 +101,7 @@ impl Swim {
             let mut draw = || {
                 u32::try_from(cx.choose(u64::from(others))).expect("the group size fits in a u32")
             };
-            self.probe.place = draw();
+            self.probe.position = draw();
             // A stride that is coprime to the number of peers visits each of them exactly once.
             let is_coprime = |stride: &u32| gcd(*stride, others) == 1;
             self.probe.stride =
@@ -109,10 +109,10 @@ impl Swim {
             self.probe.left = others;
         }
         self.probe.left -= 1;
-        let place = u64::from(self.probe.place) + u64::from(self.probe.stride);
-        self.probe.place =
-            u32::try_from(place % u64::from(others)).expect("the group size fits in a u32");
-        self.member_at(cx, self.probe.place)
+        let position = u64::from(self.probe.position) + u64::from(self.probe.stride);
+        self.probe.position =
+            u32::try_from(position % u64::from(others)).expect("the group size fits in a u32");
+        self.member_at(cx, self.probe.position)
     }
 }
 

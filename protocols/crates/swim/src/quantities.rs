@@ -3,9 +3,9 @@
 use sim_core::fault::FaultKind;
 use sim_protocol_parts::prelude::*;
 
-use super::Membership;
+use super::SwimSubject;
 
-pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
+pub(super) const QUANTITIES: &[Quantity<SwimSubject>] = &[
     Quantity {
         name: "detection_time",
         about: "the time from a scheduled crash until another member suspects it, in whole periods",
@@ -23,12 +23,12 @@ pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
     },
 ];
 
-type Run = RunOf<Membership>;
+type Run = RunOf<SwimSubject>;
 
 /// Returns the members that the scenario crashes permanently, with the time of each crash.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
-    let for_good = run.world().faults.iter().filter(|fault| fault.until.is_none());
-    for_good.flat_map(|fault| {
+    let permanent = run.world().faults.iter().filter(|fault| fault.until.is_none());
+    permanent.flat_map(|fault| {
         let seats = match &fault.kind {
             FaultKind::Crash { seats, .. } => &seats[..],
             kill if kill.is_kill() => kill.seats(),
@@ -39,7 +39,7 @@ fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
 }
 
 /// Returns the time at which each running member stopped believing that `member` is alive.
-fn doubts(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Time>> {
+fn suspicion_times(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Time>> {
     run.processes().map(move |other| other.views().get(&member).and_then(|view| view.doubted))
 }
 
@@ -50,7 +50,7 @@ fn detection_times(run: &Run) -> Vec<Duration> {
         return Vec::new();
     };
     let detected = crashes(run).filter_map(|(member, at)| {
-        let first = doubts(run, member).flatten().min()?;
+        let first = suspicion_times(run, member).flatten().min()?;
         let periods = (first.as_nanos() / period).saturating_sub(at.as_nanos().div_ceil(period));
         Some(Duration::from_nanos(periods * period))
     });
@@ -59,9 +59,9 @@ fn detection_times(run: &Run) -> Vec<Duration> {
 
 fn spreading_times(run: &Run) -> Vec<Duration> {
     let spread = crashes(run).filter_map(|(member, _)| {
-        let doubts: Option<Vec<Time>> = doubts(run, member).collect();
-        let doubts = doubts?;
-        Some(doubts.iter().max()?.since(*doubts.iter().min()?))
+        let suspicion_times: Option<Vec<Time>> = suspicion_times(run, member).collect();
+        let suspicion_times = suspicion_times?;
+        Some(suspicion_times.iter().max()?.since(*suspicion_times.iter().min()?))
     });
     spread.collect()
 }

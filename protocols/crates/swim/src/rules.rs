@@ -1,30 +1,35 @@
 //! The rules that the correctness of SWIM depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::peers::sample_without;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Health, Status};
+use super::wire::{Health, MemberStatus};
 use super::{Flaw, Swim};
 
 impl Swim {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
 
-    /// Returns the peer at position `place` in the cycle. Every peer must have a position, so that every crash is
+    /// Returns the peer at `position` in the cycle. Every peer must have a position, so that every crash is
     /// detected.
-    pub(super) fn member_at(&self, cx: &Context<Self>, place: u32) -> NodeId {
-        let (peers, place) = (cx.peers(), place as usize);
-        let member = peers.get(place);
-        if self.has(Flaw::SkipsTheLast) && place + 1 == peers.len() { peers.get(0) } else { member }
+    pub(super) fn member_at(&self, cx: &Context<Self>, position: u32) -> NodeId {
+        let (peers, position) = (cx.peers(), position as usize);
+        let member = peers.get(position);
+        if self.has_flaw(Flaw::SkipsTheLast) && position + 1 == peers.len() {
+            peers.get(0)
+        } else {
+            member
+        }
     }
 
     /// Returns whether to ping a member when its turn comes. Even members believed to be dead are pinged. Otherwise,
     /// two sides of a partition that have declared each other dead would never reconnect.
     pub(super) fn is_pinged(&self, member: NodeId) -> bool {
-        !(self.has(Flaw::ForsakesTheDead) && self.dead.contains(member))
+        !(self.has_flaw(Flaw::ForsakesTheDead) && self.dead.contains(member))
     }
 
     /// Picks members to ping `target` indirectly, excluding those believed to be dead. Otherwise, if most members are
@@ -32,7 +37,7 @@ impl Swim {
     #[track_caller]
     pub(super) fn helpers(&self, cx: &mut Context<Self>, target: NodeId) -> NodeSet {
         let count = self.config.helpers as usize;
-        if !self.has(Flaw::AsksTheDead) {
+        if !self.has_flaw(Flaw::AsksTheDead) {
             let mut left_out = self.dead.clone();
             left_out.insert(target);
             return sample_without(cx, count, &left_out);
@@ -44,31 +49,33 @@ impl Swim {
 
     /// An unresponsive member is only suspected at first. Messages can be lost, so it needs time to refute the
     /// suspicion.
-    pub(super) fn health_of_silent(&self) -> Health {
-        if !self.has(Flaw::NoSuspicion) { Health::Suspect } else { Health::Dead }
+    pub(super) fn health_after_timeout(&self) -> Health {
+        if !self.has_flaw(Flaw::NoSuspicion) { Health::Suspect } else { Health::Dead }
     }
 
-    /// Handles an acknowledgement. This alone does not clear a suspicion, because only the suspected member may
-    /// increase its incarnation number. It has learned of the suspicion from the ping.
+    /// Does nothing in a correct member. An acknowledgement alone must not clear a suspicion, because only the
+    /// suspected member may increase its incarnation number. That member learns of the suspicion from the ping, and
+    /// refutes it itself.
     #[track_caller]
     pub(super) fn on_answer(&mut self, cx: &mut Context<Self>, member: NodeId) {
-        if !self.has(Flaw::RefutesForOthers) {
+        if !self.has_flaw(Flaw::RefutesForOthers) {
             return;
         }
         let known = self.status_of(member);
         if known.health == Health::Suspect {
             let incarnation = known.incarnation + 1;
-            self.learn(cx, member, Status { incarnation, health: Health::Alive });
+            self.learn(cx, member, MemberStatus { incarnation, health: Health::Alive });
         }
     }
 
     /// Returns whether an update replaces the known status. Only a newer one does, regardless of the order of arrival.
     /// A later incarnation also revives a dead member, which may only have been slow.
-    pub(super) fn overrides(&self, reported: Status, known: Status) -> bool {
+    pub(super) fn overrides(&self, reported: MemberStatus, known: MemberStatus) -> bool {
         let is_newer = reported > known;
         match self.config.flaw {
             Some(Flaw::TakesTheLatest) => reported != known,
-            // As in the paper, a dead member can never return with the same ID.
+            // This variant follows the original SWIM paper, in which a member that was declared dead can never return
+            // with the same ID.
             Some(Flaw::DeadForEver) => is_newer && known.health != Health::Dead,
             _ => is_newer,
         }
@@ -76,12 +83,12 @@ impl Swim {
 
     /// Handles an update about this member itself. If it is suspected or declared dead, it refutes that by starting a
     /// new incarnation.
-    pub(super) fn refute(&mut self, reported: Status) {
+    pub(super) fn refute(&mut self, reported: MemberStatus) {
         let is_doubted =
             reported.health != Health::Alive && reported.incarnation >= self.incarnation;
-        // A member that was restarted does not know its last incarnation.
+        // A restarted member has forgotten its incarnation number, so it adopts a higher one that a peer reports.
         let is_behind = reported.incarnation > self.incarnation;
-        if (is_doubted || is_behind) && !self.has(Flaw::NeverRefutes) {
+        if (is_doubted || is_behind) && !self.has_flaw(Flaw::NeverRefutes) {
             self.incarnation = reported.incarnation + u32::from(is_doubted);
             self.news.insert(self.me, 0);
         }

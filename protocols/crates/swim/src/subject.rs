@@ -3,21 +3,21 @@
 use sim_core::client::NoClient;
 use sim_protocol_parts::prelude::*;
 
-use super::checks::NewsIsBounded;
+use super::checks::BoundedGossip;
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Payload, Timer};
 use super::{
-    Accuracy, Completeness, Config, HelpersAreAlive, IncarnationsAreValid, Swim, TimeToRefute,
-    ViewsNeverRegress,
+    Accuracy, Completeness, Config, IncarnationValidity, MinimumSuspicionPeriod,
+    MonotonicMemberStatus, NoProbesViaDeadPeers, Swim,
 };
 
 /// Group membership with the SWIM protocol.
 #[derive(Clone, Copy, Debug)]
-pub struct Membership;
+pub struct SwimSubject;
 
-impl Subject for Membership {
+impl Subject for SwimSubject {
     type Protocol = Swim;
     type Client = NoClient;
 
@@ -57,13 +57,15 @@ const POINTS: &[Point] = &[
     point("outdated", "a member received an update that it knew to be outdated"),
 ];
 
-const PROPERTIES: &[Property<Membership>] = &[
-    Property::invariant::<IncarnationsAreValid>(),
-    Property::invariant::<ViewsNeverRegress>(),
-    Property::of::<TimeToRefute>(Check::Invariant(|cluster| Box::new(TimeToRefute::new(cluster)))),
-    Property::invariant::<HelpersAreAlive>(),
-    Property::of::<NewsIsBounded>(Check::Invariant(|cluster| {
-        Box::new(NewsIsBounded::new(cluster))
+const PROPERTIES: &[Property<SwimSubject>] = &[
+    Property::invariant::<IncarnationValidity>(),
+    Property::invariant::<MonotonicMemberStatus>(),
+    Property::of::<MinimumSuspicionPeriod>(Check::Invariant(|cluster| {
+        Box::new(MinimumSuspicionPeriod::new(cluster))
+    })),
+    Property::invariant::<NoProbesViaDeadPeers>(),
+    Property::of::<BoundedGossip>(Check::Invariant(|cluster| {
+        Box::new(BoundedGossip::new(cluster))
     })),
     Property::of::<Completeness>(Check::Goal(|cluster| Box::new(Completeness::new(cluster)))),
     Property::of::<Accuracy>(Check::Goal(|cluster| Box::new(Accuracy::new(cluster)))),

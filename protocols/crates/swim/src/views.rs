@@ -3,13 +3,13 @@
 use sim_protocol_parts::prelude::*;
 
 use super::Swim;
-use super::wire::{Health, Status, Timer};
+use super::wire::{Health, MemberStatus, Timer};
 
 /// What a member knows about one peer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct View {
+pub struct PeerView {
     /// The peer's latest known status.
-    pub status: Status,
+    pub status: MemberStatus,
     /// When the observer stopped believing that the peer is alive, according to the observer's clock.
     pub doubted: Option<Time>,
 }
@@ -17,29 +17,29 @@ pub struct View {
 impl Swim {
     /// Returns the latest known status of `member`.
     #[must_use]
-    pub fn status_of(&self, member: NodeId) -> Status {
+    pub fn status_of(&self, member: NodeId) -> MemberStatus {
         if member == self.me {
-            return Status { incarnation: self.incarnation, health: Health::Alive };
+            return MemberStatus { incarnation: self.incarnation, health: Health::Alive };
         }
-        self.views.get(&member).map_or(Status::FIRST, |view| view.status)
+        self.views.get(&member).map_or(MemberStatus::FIRST, |view| view.status)
     }
 
     /// Suspects a member that has not answered a probe.
     pub(super) fn suspect(&mut self, cx: &mut Context<Self>, member: NodeId) {
         let incarnation = self.status_of(member).incarnation;
-        self.learn(cx, member, Status { incarnation, health: self.health_of_silent() });
+        self.learn(cx, member, MemberStatus { incarnation, health: self.health_after_timeout() });
     }
 
     /// Declares a member dead if it has not refuted the suspicion in time.
     pub(super) fn on_suspicion(&mut self, cx: &mut Context<Self>, of: NodeId, incarnation: u32) {
-        if self.status_of(of) == (Status { incarnation, health: Health::Suspect }) {
+        if self.status_of(of) == (MemberStatus { incarnation, health: Health::Suspect }) {
             cx.reached("declared_dead");
-            self.learn(cx, of, Status { incarnation, health: Health::Dead });
+            self.learn(cx, of, MemberStatus { incarnation, health: Health::Dead });
         }
     }
 
     /// Applies an update about `member`, which may be this member itself.
-    pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, reported: Status) {
+    pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, reported: MemberStatus) {
         if member == self.me {
             return self.refute(reported);
         }
@@ -53,7 +53,7 @@ impl Swim {
         let before = self.views.get(&member).and_then(|view| view.doubted);
         let is_alive = reported.health == Health::Alive;
         let doubted = if is_alive { None } else { before.or_else(|| Some(cx.now())) };
-        self.views.insert(member, View { status: reported, doubted });
+        self.views.insert(member, PeerView { status: reported, doubted });
         match reported.health {
             Health::Alive if before.is_some() => cx.reached("refuted"),
             Health::Alive => {}
@@ -78,11 +78,11 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::formatted_effects;
 
-    const fn status(incarnation: u32, health: Health) -> Status {
-        Status { incarnation, health }
+    const fn status(incarnation: u32, health: Health) -> MemberStatus {
+        MemberStatus { incarnation, health }
     }
 
-    fn learns(member: &mut Swim, of: u32, reported: Status) -> Vec<String> {
+    fn learns(member: &mut Swim, of: u32, reported: MemberStatus) -> Vec<String> {
         let mut cx = Context::bare(member.me, 3);
         member.learn(&mut cx, NodeId(of), reported);
         formatted_effects(&cx)

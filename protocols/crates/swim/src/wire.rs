@@ -16,20 +16,20 @@ pub enum Health {
 /// A member's incarnation number and health. A greater status overrides a lesser one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{health:?} {incarnation}")]
-pub struct Status {
+pub struct MemberStatus {
     /// The incarnation that this status refers to.
     pub incarnation: u32,
     /// The health of that incarnation.
     pub health: Health,
 }
 
-impl Status {
+impl MemberStatus {
     /// The initial status of every member.
     pub const FIRST: Self = Self { incarnation: 0, health: Health::Alive };
 }
 
 /// Membership updates, each consisting of a member and its status.
-pub type News = Rc<[(NodeId, Status)]>;
+pub type MembershipUpdates = Rc<[(NodeId, MemberStatus)]>;
 
 /// A message between members.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -39,7 +39,7 @@ pub struct Message {
     /// The sender's current incarnation number.
     pub incarnation: u32,
     /// The piggybacked membership updates.
-    pub news: News,
+    pub news: MembershipUpdates,
 }
 
 /// The part of a message that belongs to the probe protocol.
@@ -47,21 +47,21 @@ pub struct Message {
 pub enum Payload {
     /// Checks whether the receiver is alive.
     Ping {
-        /// The number of the probe.
+        /// The probe's sequence number, which the acknowledgement repeats.
         number: u32,
         /// The member that requested this ping, if it is indirect.
         asked_by: Option<NodeId>,
     },
     /// Asks the receiver to ping a member on the sender's behalf.
     PingReq {
-        /// The number of the probe.
+        /// The sequence number of the sender's probe.
         number: u32,
         /// The member to ping.
         target: NodeId,
     },
     /// Acknowledges a ping.
     Ack {
-        /// The number of the probe.
+        /// The sequence number of the probe being acknowledged.
         number: u32,
         /// The member that was pinged.
         of: NodeId,
@@ -81,7 +81,7 @@ impl Message {
 /// The timers of a member.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Named)]
 pub enum Timer {
-    /// The next period begins.
+    /// The current protocol period has ended, and the next probe is due.
     Period,
     /// The timeout for a direct ping has expired.
     Timeout,
