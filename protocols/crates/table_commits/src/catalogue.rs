@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
-use super::{Attempt, Cx, Message, Record, Snapshot};
+use super::{AttemptId, Cx, Message, Record, Snapshot};
 
 /// The node that stores the table's current snapshot.
 #[derive(Clone, Debug)]
@@ -12,7 +12,7 @@ pub struct Catalogue {
     pub(super) flaw: Option<Flaw>,
     pub(super) snapshot: Snapshot,
     /// Each client's last committed request, and the attempt that committed it.
-    pub(super) committed: Sessions<Attempt>,
+    pub(super) committed: Sessions<AttemptId>,
 }
 
 impl Catalogue {
@@ -32,7 +32,7 @@ impl Catalogue {
         }
     }
 
-    fn swap(&mut self, cx: &mut Cx, from: NodeId, attempt: Attempt, mut snapshot: Snapshot) {
+    fn swap(&mut self, cx: &mut Cx, from: NodeId, attempt: AttemptId, mut snapshot: Snapshot) {
         match self.committed.output(attempt.id) {
             // A duplicate of a commit that succeeded.
             Some(committed) if *committed == attempt => {
@@ -48,11 +48,11 @@ impl Catalogue {
         }
         snapshot.number = self.snapshot.number + 1;
         cx.persist(Record::Snapshot(attempt, snapshot.clone()));
-        self.keep(attempt, snapshot);
+        self.install(attempt, snapshot);
         cx.send(from, Message::Committed(attempt));
     }
 
-    pub(super) fn keep(&mut self, attempt: Attempt, snapshot: Snapshot) {
+    pub(super) fn install(&mut self, attempt: AttemptId, snapshot: Snapshot) {
         self.snapshot = snapshot;
         self.committed.remember(attempt.id, attempt);
     }

@@ -31,12 +31,12 @@ impl Invariant<Node> for LinearHistory {
 
 /// `files_exist`: every file in the current snapshot exists in the store.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FilesExist {
+pub struct NoMissingFiles {
     current: Rc<Files>,
     removed: BTreeSet<FileId>,
 }
 
-impl Invariant<Node> for FilesExist {
+impl Invariant<Node> for NoMissingFiles {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let removed = step.records().filter_map(|record| match record {
             Record::Removed(file) => Some(*file),
@@ -65,9 +65,9 @@ impl Invariant<Node> for FilesExist {
 ///
 /// Otherwise a delayed reply could be matched to the wrong attempt, or a file could be overwritten.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct NamesAreUnique(SortedMap<NodeId, SortedMap<u64, RequestId>>);
+pub(super) struct UniqueFileAndAttemptIds(SortedMap<NodeId, SortedMap<u64, RequestId>>);
 
-impl Invariant<Node> for NamesAreUnique {
+impl Invariant<Node> for UniqueFileAndAttemptIds {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         for message in step.messages() {
             let (attempt, files) = match message {
@@ -93,7 +93,7 @@ impl Invariant<Node> for NamesAreUnique {
 mod tests {
     use sim_core::context::{Destination, Effect};
 
-    use super::super::Attempt;
+    use super::super::AttemptId;
     use super::super::testing::{attempt, node};
     use super::*;
     use sim_protocol_parts::kv::Key;
@@ -121,7 +121,7 @@ mod tests {
     fn no_file_of_the_current_snapshot_is_removed() {
         let (catalogue, store) = (node(0, None), node(1, None));
         let removes = [Effect::Write { record: Record::Removed(FILE) }];
-        let mut check = FilesExist::default();
+        let mut check = NoMissingFiles::default();
         assert_eq!(check.clone().observe(&step(1, &store, &removes)), Ok(()));
         assert_eq!(check.observe(&step(0, &catalogue, &commits(1, 0))), Ok(()));
         let error = check.observe(&step(1, &store, &removes)).expect_err("the file is in use");
@@ -133,12 +133,12 @@ mod tests {
 
     #[test]
     fn a_number_serves_one_request() {
-        let (mut check, engine) = (NamesAreUnique::default(), node(2, None));
+        let (mut check, engine) = (UniqueFileAndAttemptIds::default(), node(2, None));
         let mut sends = |message| {
             check.observe(&step(2, &engine, &[Effect::Send { to: Destination::Others, message }]))
         };
         let writes = |attempt| Message::Write(attempt, vec![(FILE, List([].into()))]);
-        let next = |number| Attempt { id: request(2), ..attempt(number) };
+        let next = |number| AttemptId { id: request(2), ..attempt(number) };
         assert_eq!(sends(Message::Load(attempt(1))), Ok(()));
         assert_eq!(sends(writes(attempt(1))), Ok(()));
         assert_eq!(sends(Message::Load(next(6))), Ok(()));

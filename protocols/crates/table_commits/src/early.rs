@@ -1,4 +1,4 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 

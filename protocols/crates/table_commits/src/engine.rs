@@ -1,42 +1,42 @@
 //! A query engine, which executes a transaction on a snapshot and commits the result as the next snapshot.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{Found, List, Transaction};
+use sim_protocol_parts::transactions::{List, ReadResults, Transaction};
 
 use super::flaw::Flaw;
-use super::rules::ends_with_commit;
-use super::{Attempt, CATALOGUE, Config, Cx, FileId, Message, STORE, Snapshot};
+use super::rules::skips_committed_requests;
+use super::{AttemptId, CATALOGUE, Config, Cx, FileId, Message, STORE, Snapshot};
 
 /// A node that reads and writes the table for clients.
 #[derive(Clone, Debug)]
-pub struct Engine {
+pub struct QueryEngine {
     me: NodeId,
     config: Config,
     pub(super) flaw: Option<Flaw>,
     /// The last number assigned to an attempt or a file.
     pub(super) latest: u64,
-    operations: SortedMap<ClientId, Operation>,
+    operations: SortedMap<ClientId, TransactionState>,
 }
 
 /// The progress of a client's latest request.
 #[derive(Clone, Debug)]
-pub(super) struct Operation {
-    attempt: Attempt,
+pub(super) struct TransactionState {
+    attempt: AttemptId,
     pub(super) transaction: Transaction,
     /// The last message sent and its recipient, kept for retransmission.
     sent: (NodeId, Message),
     /// The snapshot that the current attempt is based on.
     pub(super) snapshot: Snapshot,
     pub(super) found: SortedMap<Key, List>,
-    /// The files that the current attempt wrote, at time `wrote`.
+    /// The new file that the current attempt wrote for each partition.
     written: Vec<(Key, FileId)>,
-    wrote: Time,
+    written_at: Time,
     /// The attempts that may have been committed, with the lists that they read.
-    pub(super) in_doubt: Vec<(Attempt, Found)>,
-    reply: Option<Found>,
+    pub(super) in_doubt: Vec<(AttemptId, ReadResults)>,
+    reply: Option<ReadResults>,
 }
 
-impl Engine {
+impl QueryEngine {
     pub(super) fn new(me: NodeId, config: Config, flaw: Option<Flaw>) -> Self {
         Self { me, config, flaw, latest: 0, operations: SortedMap::new() }
     }
@@ -56,15 +56,15 @@ impl Engine {
                 }
             }
         }
-        let attempt = Attempt { id, by: self.me, number: 0 };
-        let operation = Operation {
+        let attempt = AttemptId { id, by: self.me, number: 0 };
+        let operation = TransactionState {
             attempt,
             transaction,
             sent: (CATALOGUE, Message::Load(attempt)),
             snapshot: Snapshot::default(),
             found: SortedMap::new(),
             written: Vec::new(),
-            wrote: cx.now(),
+            written_at: cx.now(),
             in_doubt: Vec::new(),
             reply: None,
         };
@@ -104,7 +104,7 @@ impl Engine {
             return; // A duplicate, or a reply to an earlier attempt.
         };
         match message {
-            Message::Loaded(_, _, Some(committed)) if ends_with_commit(self.flaw) => {
+            Message::Loaded(_, _, Some(committed)) if skips_committed_requests(self.flaw) => {
                 cx.reached("already_committed");
                 let found = operation.in_doubt.iter().find(|(attempt, _)| *attempt == committed);
                 let found = found.map(|(_, found)| found.clone()).unwrap_or_default();
@@ -116,7 +116,7 @@ impl Engine {
                     cx.reached("snapshot_expired");
                     return self.begin(cx, client);
                 };
-                operation.learn(lists, self.flaw);
+                operation.record_reads(lists, self.flaw);
                 if operation.transaction.appends.is_empty() {
                     return operation.reply(cx, operation.found());
                 }
@@ -124,7 +124,7 @@ impl Engine {
             }
             // The write took so long that its files could soon be removed as orphans, so start again.
             Message::Written(_)
-                if cx.now().since(operation.wrote).as_nanos()
+                if cx.now().since(operation.written_at).as_nanos()
                     > self.config.retention.as_nanos() / 2 =>
             {
                 self.begin(cx, client);
@@ -139,7 +139,7 @@ impl Engine {
     }
 }
 
-impl Operation {
+impl TransactionState {
     /// Returns whether `reply` answers the last message sent.
     const fn awaits(&self, reply: &Message) -> bool {
         self.reply.is_none()
@@ -157,13 +157,13 @@ impl Operation {
         cx.send(to, message);
     }
 
-    fn reply(&mut self, cx: &mut Cx, found: Found) {
+    fn reply(&mut self, cx: &mut Cx, found: ReadResults) {
         self.reply = Some(found.clone());
         cx.reply(self.attempt.id, found);
     }
 
-    fn found(&self) -> Found {
-        Found(self.found.iter().map(|(key, list)| (*key, list.clone())).collect())
+    fn found(&self) -> ReadResults {
+        ReadResults(self.found.iter().map(|(key, list)| (*key, list.clone())).collect())
     }
 
     /// Requests the files that the transaction needs, all from the same snapshot.
@@ -175,7 +175,7 @@ impl Operation {
         self.send(cx, STORE, Message::Read(self.attempt, files));
     }
 
-    fn learn(&mut self, lists: Vec<List>, flaw: Option<Flaw>) {
+    fn record_reads(&mut self, lists: Vec<List>, flaw: Option<Flaw>) {
         let mut lists = lists.into_iter();
         for key in self.transaction.read() {
             let has_file = self.snapshot.files.contains_key(&key);
@@ -197,7 +197,7 @@ impl Operation {
             files.push((file, self.found[key].with(id)));
             self.written.push((*key, file));
         }
-        self.wrote = cx.now();
+        self.written_at = cx.now();
         self.send(cx, STORE, Message::Write(self.attempt, files));
     }
 
@@ -224,12 +224,12 @@ mod tests {
         Transaction { appends: vec![X], reads: Vec::new(), locks: false }
     }
 
-    fn loaded(number: u64, snapshot: u64, committed: Option<Attempt>) -> Message {
+    fn loaded(number: u64, snapshot: u64, committed: Option<AttemptId>) -> Message {
         let files = Rc::new([(X, FileId { by: NodeId(3), number: snapshot })].into());
         Message::Loaded(attempt(number), Snapshot { number: snapshot, parent: 0, files }, committed)
     }
 
-    /// An engine that has sent a commit.
+    /// Returns a query engine that has sent a commit and is waiting for the catalogue's reply.
     fn commits(flaw: Option<Flaw>) -> TestNode<super::super::Node> {
         let mut engine = node(2, flaw);
         assert_eq!(engine.deliver_request(1, append()), ["-> n0 Load(c1#1 n2.1)"]);

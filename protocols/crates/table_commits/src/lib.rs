@@ -60,19 +60,19 @@ mod testing;
 mod wire;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{Found, Transaction};
+use sim_protocol_parts::transactions::{ReadResults, Transaction};
 use sim_protocol_parts::turns::in_turn;
 
 pub use self::catalogue::Catalogue;
-pub use self::checks::{FilesExist, LinearHistory};
+pub use self::checks::{LinearHistory, NoMissingFiles};
 pub use self::config::Config;
-pub use self::engine::Engine;
-pub use self::released::{File, Flaw};
-pub use self::store::Store;
-pub use self::subject::TableCommits;
-pub use self::wire::{Attempt, FileId, Files, Message, Record, Snapshot, Timer};
+pub use self::engine::QueryEngine;
+pub use self::released::{Attempt, Engine, File, FilesExist, Flaw, Store, TableCommits};
+pub use self::store::ObjectStore;
+pub use self::subject::TableCommitsSubject;
+pub use self::wire::{AttemptId, FileId, Files, Message, Record, Snapshot, Timer};
 
-sim_protocol_parts::engine!(TableCommits);
+sim_protocol_parts::engine!(TableCommitsSubject);
 
 /// The catalogue: the first node.
 pub const CATALOGUE: NodeId = NodeId(0);
@@ -80,7 +80,7 @@ pub const CATALOGUE: NodeId = NodeId(0);
 pub const STORE: NodeId = NodeId(1);
 
 /// How long a client is redirected to the same engine.
-const TURN: Duration = Duration::from_millis(500);
+const REDIRECT_PERIOD: Duration = Duration::from_millis(500);
 
 type Cx = Context<Node>;
 
@@ -90,9 +90,9 @@ pub enum Node {
     /// Stores the current snapshot.
     Catalogue(Catalogue),
     /// Stores the data files.
-    Store(Store),
+    Store(ObjectStore),
     /// Reads and writes the table on behalf of clients.
-    Engine(Engine),
+    Engine(QueryEngine),
 }
 
 impl Protocol for Node {
@@ -100,7 +100,7 @@ impl Protocol for Node {
     type Message = Message;
     type Timer = Timer;
     type Request = Transaction;
-    type Reply = Found;
+    type Reply = ReadResults;
     type Record = Record;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -108,8 +108,8 @@ impl Protocol for Node {
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
             CATALOGUE => Self::Catalogue(Catalogue::new(flaw)),
-            STORE => Self::Store(Store::new(config, flaw)),
-            _ => Self::Engine(Engine::new(me, config, flaw)),
+            STORE => Self::Store(ObjectStore::new(config, flaw)),
+            _ => Self::Engine(QueryEngine::new(me, config, flaw)),
         }
     }
 
@@ -117,7 +117,7 @@ impl Protocol for Node {
         for record in found.records() {
             match (&mut *self, record) {
                 (Self::Catalogue(catalogue), Record::Snapshot(attempt, snapshot)) => {
-                    catalogue.keep(attempt, snapshot);
+                    catalogue.install(attempt, snapshot);
                 }
                 (Self::Store(store), Record::File(file, list)) => {
                     store.files.insert(file, list);
@@ -144,7 +144,8 @@ impl Protocol for Node {
             Self::Engine(engine) => engine.execute(cx, id, transaction),
             _ => {
                 // Rotate the choice over time, so that a client is not sent to a dead engine forever.
-                let turns = usize::try_from(cx.now().as_nanos() / TURN.as_nanos()).unwrap_or(0);
+                let turns =
+                    usize::try_from(cx.now().as_nanos() / REDIRECT_PERIOD.as_nanos()).unwrap_or(0);
                 cx.redirect(id, in_turn(cx, STORE, id.client.index() + turns));
             }
         }

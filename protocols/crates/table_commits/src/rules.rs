@@ -1,12 +1,13 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::prelude::*;
 
-use super::engine::{Engine, Operation};
+use super::engine::{QueryEngine, TransactionState};
 use super::flaw::Flaw;
-use super::{Catalogue, Cx, Message, Snapshot, Store};
+use super::{Catalogue, Cx, Message, ObjectStore, Snapshot};
 
 impl Catalogue {
     /// Returns whether `snapshot` is based on the current one (compare-and-swap). Otherwise it would discard
@@ -16,7 +17,7 @@ impl Catalogue {
     }
 }
 
-impl Store {
+impl ObjectStore {
     /// Returns how long to keep an unreferenced file. A commit in progress may be about to add it, or a reader may
     /// still be using an older snapshot.
     pub(super) fn retention(&self) -> Duration {
@@ -27,9 +28,10 @@ impl Store {
         }
     }
 
-    /// Returns whether a `Used` message alone justifies removing files. It does not: it has no timestamp, so it may
-    /// have been delayed beyond the retention period and lack a file committed long ago. The store instead loads the
-    /// snapshot first, and treats it as valid at the time of the request.
+    /// Returns whether the store removes files on the basis of a `Used` message alone, which is a bug. That message has
+    /// no timestamp, so it may have been delayed for longer than the retention period and omit a file that has since
+    /// been committed. A correct store first loads the snapshot, and treats it as valid only at the time it was
+    /// requested.
     pub(super) fn trusts_undated_lists(&self) -> bool {
         matches!(self.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
     }
@@ -41,7 +43,7 @@ pub(super) fn unmarks_used_files(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::RemembersTheNew)
 }
 
-impl Engine {
+impl QueryEngine {
     /// Resends the last message of a retried request, and returns whether the current attempt continues.
     ///
     /// An unanswered commit may have succeeded. Its files must therefore be kept, and rerunning the transaction could
@@ -70,11 +72,11 @@ impl Engine {
 
 /// Returns whether a request is finished once the catalogue reports it as committed. The commit may have come from
 /// another engine, or from this one before a crash.
-pub(super) fn ends_with_commit(flaw: Option<Flaw>) -> bool {
+pub(super) fn skips_committed_requests(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::RepeatsInDoubt)
 }
 
-impl Operation {
+impl TransactionState {
     /// Returns the snapshot that an attempt works on. After a conflict this must be the new one, because the old one
     /// lacks the intervening commits.
     pub(super) fn based_on(&self, snapshot: Snapshot, flaw: Option<Flaw>) -> Snapshot {

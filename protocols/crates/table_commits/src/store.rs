@@ -5,11 +5,11 @@ use sim_protocol_parts::transactions::List;
 
 use super::flaw::Flaw;
 use super::rules::unmarks_used_files;
-use super::{Attempt, CATALOGUE, Config, Cx, FileId, Files, Message, Record, Timer};
+use super::{AttemptId, CATALOGUE, Config, Cx, FileId, Files, Message, Record, Timer};
 
 /// The node that stores the data files.
 #[derive(Clone, Debug)]
-pub struct Store {
+pub struct ObjectStore {
     pub(super) config: Config,
     pub(super) flaw: Option<Flaw>,
     pub(super) files: SortedMap<FileId, List>,
@@ -17,7 +17,7 @@ pub struct Store {
     unused: SortedMap<FileId, Time>,
 }
 
-impl Store {
+impl ObjectStore {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
         Self { config, flaw, files: SortedMap::new(), unused: SortedMap::new() }
     }
@@ -59,7 +59,7 @@ impl Store {
         if self.trusts_undated_lists() {
             self.sweep(cx, cx.now());
         } else if self.orphans_at(cx.now()).next().is_some() {
-            cx.send(CATALOGUE, Message::Load(Attempt::scan(cx.now())));
+            cx.send(CATALOGUE, Message::Load(AttemptId::scan(cx.now())));
         }
     }
 
@@ -126,7 +126,7 @@ mod tests {
     /// Builds the reply to a scan that started `seconds` into the run.
     fn loaded(seconds: u64) -> Message {
         let snapshot = Snapshot { files: used(), ..Snapshot::default() };
-        Message::Loaded(Attempt::scan(at(seconds)), snapshot, None)
+        Message::Loaded(AttemptId::scan(at(seconds)), snapshot, None)
     }
 
     /// Delivers `message`, `seconds` into the run, to a store whose second file has always been unused. Returns the

@@ -5,17 +5,17 @@ use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
-use super::checks::NamesAreUnique;
+use super::checks::UniqueFileAndAttemptIds;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{FilesExist, LinearHistory, Node, STORE};
+use super::{LinearHistory, NoMissingFiles, Node, STORE};
 
 /// A table with optimistic commits.
 #[derive(Clone, Copy, Debug)]
-pub struct TableCommits;
+pub struct TableCommitsSubject;
 
-impl Subject for TableCommits {
+impl Subject for TableCommitsSubject {
     type Protocol = Node;
     type Client = OneReply<Node>;
 
@@ -41,11 +41,12 @@ impl Subject for TableCommits {
     }];
     const NUMBERS: &'static [&'static str] = &["files"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // An engine derives the names of its files from its clock.
+        // Clocks must keep running, because a query engine derives unique file names from its clock.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(PermanentFailures::OneAfter(2))
-        // No fault may delay a commit for half of the retention period.
+        // Use a retention period so long that no injected fault can delay a commit for half of it, as the protocol
+        // assumes.
         .configured(&[("retention", "24s")])
         .varies(&[("clean", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -59,10 +60,10 @@ const POINTS: &[Point] = &[
     point("snapshot_expired", "a reader found that a file had been removed, and started again"),
 ];
 
-const PROPERTIES: &[Property<TableCommits>] = &[
+const PROPERTIES: &[Property<TableCommitsSubject>] = &[
     Property::invariant::<LinearHistory>(),
-    Property::invariant::<FilesExist>(),
-    Property::invariant::<NamesAreUnique>(),
+    Property::invariant::<NoMissingFiles>(),
+    Property::invariant::<UniqueFileAndAttemptIds>(),
     Property::of_the_history(
         "serializable",
         "transactions appear to run one at a time, each between its request and its reply",

@@ -4,14 +4,15 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
-use super::{Attempt, Config, Node};
+use super::{AttemptId, Config, Node};
 
-/// The catalogue (node 0), the store (node 1) or a query engine.
+/// Creates node `me` of a four-node cluster. Node 0 is the catalogue, node 1 is the object store, and the others are
+/// query engines.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// An attempt by the first engine.
-pub(super) const fn attempt(number: u64) -> Attempt {
-    Attempt { id: request(1), by: NodeId(2), number }
+/// Returns attempt `number` of the first query engine (node 2) to execute the first client request.
+pub(super) const fn attempt(number: u64) -> AttemptId {
+    AttemptId { id: request(1), by: NodeId(2), number }
 }

@@ -31,8 +31,8 @@ pub struct Snapshot {
 
 /// An attempt to execute a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Attempt {
-    /// The request.
+pub struct AttemptId {
+    /// The client request being executed.
     pub id: RequestId,
     /// The query engine making the attempt.
     pub by: NodeId,
@@ -40,14 +40,14 @@ pub struct Attempt {
     pub number: u64,
 }
 
-impl Attempt {
+impl AttemptId {
     /// Identifies an orphan scan that starts at `now`. It uses request number 0, which no client request has.
     pub(super) const fn scan(now: Time) -> Self {
         Self { id: RequestId { client: ClientId(0), number: 0 }, by: STORE, number: now.as_nanos() }
     }
 }
 
-impl fmt::Debug for Attempt {
+impl fmt::Debug for AttemptId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self { by: STORE, number, .. } => write!(f, "scan at {}", Duration::from_nanos(number)),
@@ -60,23 +60,23 @@ impl fmt::Debug for Attempt {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// An engine or the store asks the catalogue for the current snapshot.
-    Load(Attempt),
+    Load(AttemptId),
     /// The current snapshot, and the attempt that has already committed this request, if any.
-    Loaded(Attempt, Snapshot, Option<Attempt>),
+    Loaded(AttemptId, Snapshot, Option<AttemptId>),
     /// An engine reads files.
-    Read(Attempt, Vec<FileId>),
+    Read(AttemptId, Vec<FileId>),
     /// The contents of the requested files, with `None` for any that have been removed.
-    Contents(Attempt, Vec<Option<List>>),
+    Contents(AttemptId, Vec<Option<List>>),
     /// An engine writes files.
-    Write(Attempt, Vec<(FileId, List)>),
+    Write(AttemptId, Vec<(FileId, List)>),
     /// The files are durable.
-    Written(Attempt),
+    Written(AttemptId),
     /// Asks the catalogue to install this snapshot if its parent is still current.
-    Commit(Attempt, Snapshot),
+    Commit(AttemptId, Snapshot),
     /// The commit succeeded.
-    Committed(Attempt),
+    Committed(AttemptId),
     /// The commit failed, because the parent was no longer the current snapshot.
-    Conflict(Attempt),
+    Conflict(AttemptId),
     /// Asks the store to delete the files of a failed commit.
     Delete(Vec<FileId>),
     /// The store asks the catalogue which files are in use.
@@ -96,7 +96,7 @@ pub enum Timer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
     /// The catalogue has a new current snapshot.
-    Snapshot(Attempt, Snapshot),
+    Snapshot(AttemptId, Snapshot),
     /// The store has written a file.
     File(FileId, List),
     /// The store has removed a file.
