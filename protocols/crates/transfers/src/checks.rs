@@ -7,7 +7,7 @@ use sim_protocol_parts::rows::grow_to;
 use sim_raft::Index;
 
 use super::wire::{Reply, Request};
-use super::{Bank, Ledger, OPENING_BALANCE, Replica};
+use super::{BankNode, Ledger, OPENING_BALANCE, Replica};
 
 /// The highest applied index that a checker has seen for each shard. All replicas apply the same entries, so one index
 /// per shard is enough.
@@ -28,10 +28,10 @@ impl AppliedIndexes {
 
 /// `never_overdrawn`: no account has a balance below zero.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NeverOverdrawn(AppliedIndexes);
+pub struct NoOverdrafts(AppliedIndexes);
 
-impl Invariant<Bank> for NeverOverdrawn {
-    fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
+impl Invariant<BankNode> for NoOverdrafts {
+    fn observe(&mut self, step: &Step<'_, BankNode>) -> Result<(), String> {
         let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
         for (shard, replica) in replicas.iter().enumerate() {
             let Some(ledger) = self.0.advance(shard, replica) else { continue };
@@ -50,14 +50,11 @@ impl Invariant<Bank> for NeverOverdrawn {
 ///
 /// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AccountsAreSettled {
+pub struct EventualSettlement {
     applied: AppliedIndexes,
     shards: SortedMap<usize, ShardSummary>,
     since: Option<Time>,
 }
-
-/// The former name of [`AccountsAreSettled`], kept for backward compatibility.
-pub use self::AccountsAreSettled as Settled;
 
 /// A summary of one shard's locks and balances.
 #[derive(Clone, Hash, Debug)]
@@ -69,15 +66,15 @@ struct ShardSummary {
     gained: i64,
 }
 
-impl AccountsAreSettled {
+impl EventualSettlement {
     fn sums(&self) -> (usize, i64) {
         let shards = self.shards.values();
         shards.fold((0, 0), |sum, shard| (sum.0 + shard.locks.len(), sum.1 + shard.gained))
     }
 }
 
-impl Goal<Bank> for AccountsAreSettled {
-    fn observe(&mut self, step: &Step<'_, Bank>) {
+impl Goal<BankNode> for EventualSettlement {
+    fn observe(&mut self, step: &Step<'_, BankNode>) {
         let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
         for (shard, replica) in replicas.iter().enumerate() {
             let Some(ledger) = self.applied.advance(shard, replica) else { continue };
@@ -113,7 +110,7 @@ impl Goal<Bank> for AccountsAreSettled {
 }
 
 /// A leader replies with the outcome that the shard of the first account has committed.
-impl ReplyOracle for Bank {
+impl ReplyOracle for BankNode {
     fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
         match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {
             Some(outcome) if outcome == *reply => Ok(()),
@@ -126,9 +123,9 @@ impl ReplyOracle for Bank {
 /// Models all accounts as a single object, so that linearizability amounts to strict serializability.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct Accounts;
+pub struct BankModel;
 
-impl Model for Accounts {
+impl Model for BankModel {
     type Operation = Request;
     type Result = Reply;
     type Key = &'static str;

@@ -1,19 +1,20 @@
-//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart,
+//! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::embed::Host;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
-use super::{Bank, Timer};
+use super::{BankNode, Timer};
 
-impl Durable for Bank {
+impl Durable for BankNode {
     fn must_survive(&self, state: &mut DurableState) {
         self.guests().for_each(|raft| raft.must_survive(state));
     }
 }
 
-impl Quorums for Bank {
+impl Quorums for BankNode {
     type Round = (Term, u64);
 
     fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
@@ -26,7 +27,7 @@ impl Quorums for Bank {
     }
 }
 
-impl Timers for Bank {
+impl Timers for BankNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         needs(Timer::Resend);
         for (shard, raft) in self.shards().zip(self.guests()) {

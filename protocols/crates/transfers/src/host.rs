@@ -5,9 +5,9 @@ use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
 use super::wire::ShardWrite;
-use super::{Bank, Ledger, Message, Record, Shard, Timer};
+use super::{BankNode, Ledger, Message, Record, ShardId, Timer};
 
-impl Host<Raft<Ledger>> for Bank {
+impl Host<Raft<Ledger>> for BankNode {
     fn guests(&self) -> impl Iterator<Item = &Raft<Ledger>> {
         self.replicas.iter().map(|replica| &replica.raft)
     }
@@ -47,6 +47,6 @@ impl Host<Raft<Ledger>> for Bank {
     }
 }
 
-fn shard(guest: usize) -> Shard {
-    Shard(u8::try_from(guest).expect("the number of a shard fits in a u8"))
+fn shard(guest: usize) -> ShardId {
+    ShardId(u8::try_from(guest).expect("the number of a shard fits in a u8"))
 }

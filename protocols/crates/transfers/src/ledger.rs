@@ -15,10 +15,12 @@ pub struct Ledger {
     locks: SortedMap<Key, PreparedTransaction>,
     /// The transactions waiting for each account's lock, in order of arrival.
     queues: SortedMap<Key, VecDeque<QueuedTransaction>>,
-    /// How many times each account has been locked. A transaction's *turn* is this count when it takes the lock.
-    turns: SortedMap<Key, u64>,
-    /// The turn and outcome of the latest transaction that this shard was asked to decide, keyed by its first account.
-    /// One per account is enough, because the next turn starts only after the first shard has committed that outcome.
+    /// How many times each account has been locked. A transaction that takes the lock uses the new count as its lock
+    /// sequence number.
+    lock_counts: SortedMap<Key, u64>,
+    /// The lock sequence number and outcome of the latest transaction that this shard was asked to decide, keyed by the
+    /// account that it locked first. One entry per account is enough, because the account stays locked until its own
+    /// shard has committed that outcome.
     decisions: SortedMap<Key, (u64, Option<Reply>)>,
     /// The number and outcome of each client's latest request that started on this shard.
     sessions: SortedMap<ClientId, (u32, Option<Reply>)>,
@@ -37,14 +39,15 @@ enum QueuedTransaction {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{phase:?}")]
 pub struct Command {
-    pub(super) phase: Phase,
-    /// The proposing leader's flaw, if any. It travels in the command because state machines have no config.
+    pub(super) phase: TransactionPhase,
+    /// The bug that is enabled on the proposing leader, if any. It is stored in the command because the state machine
+    /// has no access to a node's configuration.
     pub(super) flaw: Option<Flaw>,
 }
 
 /// The three steps of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Phase {
+pub(super) enum TransactionPhase {
     /// Lock and read the first account.
     Prepare(RequestId, Request),
     /// Decide the outcome and apply it to the second account.
@@ -79,13 +82,16 @@ impl Ledger {
     }
 
     /// Returns the lock sequence number of the latest transaction on `first` that this shard was asked to decide.
-    pub(super) fn latest_turn(&self, first: Key) -> u64 {
-        self.decisions.get(&first).map_or(0, |(turn, _)| *turn)
+    pub(super) fn latest_lock_number(&self, first: Key) -> u64 {
+        self.decisions.get(&first).map_or(0, |(lock_number, _)| *lock_number)
     }
 
     /// The outcome of a transaction that this shard has decided.
     pub(super) fn decision(&self, transaction: &PreparedTransaction) -> Option<Reply> {
-        self.decisions.get(&transaction.first).filter(|(turn, _)| *turn == transaction.turn)?.1
+        self.decisions
+            .get(&transaction.first)
+            .filter(|(lock_number, _)| *lock_number == transaction.lock_number)?
+            .1
     }
 
     /// Returns whether a transaction still holds the lock on its first account.
@@ -100,7 +106,8 @@ impl Ledger {
         {
             match next {
                 QueuedTransaction::First(id, request, on_arrival) => {
-                    let balance = rules::compared(request, self.balance(account), on_arrival, flaw);
+                    let balance =
+                        rules::balance_to_check(request, self.balance(account), on_arrival, flaw);
                     self.prepare(id, request, balance, flaw);
                 }
                 QueuedTransaction::Second(transaction) => self.decide(&transaction),
@@ -114,11 +121,11 @@ impl Ledger {
         if first == second {
             return self.answer(id, request.outcome(|_| balance));
         }
-        let turn = self.turns.entry(first).or_default();
-        *turn += 1;
+        let lock_number = self.lock_counts.entry(first).or_default();
+        *lock_number += 1;
         self.locks.insert(
             first,
-            PreparedTransaction { id, request, first, second, turn: *turn, balance },
+            PreparedTransaction { id, request, first, second, lock_number: *lock_number, balance },
         );
     }
 
@@ -129,11 +136,11 @@ impl Ledger {
             if account == transaction.first { transaction.balance } else { self.balance(account) }
         };
         let outcome = transaction.request.outcome(balance);
-        self.book(transaction.second, transaction.request, outcome);
-        self.decisions.insert(transaction.first, (transaction.turn, Some(outcome)));
+        self.update_balance(transaction.second, transaction.request, outcome);
+        self.decisions.insert(transaction.first, (transaction.lock_number, Some(outcome)));
     }
 
-    fn book(&mut self, account: Key, request: Request, outcome: Reply) {
+    fn update_balance(&mut self, account: Key, request: Request, outcome: Reply) {
         *self.balances.entry(account).or_insert(OPENING_BALANCE) +=
             request.adds_to(account, outcome);
     }
@@ -158,7 +165,7 @@ impl Machine for Ledger {
 
     fn apply(&mut self, &Command { phase, flaw }: &Command) {
         match phase {
-            Phase::Prepare(id, request) if !self.has_begun(id) => {
+            TransactionPhase::Prepare(id, request) if !self.has_begun(id) => {
                 self.sessions.insert(id.client, (id.number, None));
                 let (first, _) = rules::lock_order(request, flaw);
                 let balance = self.balance(first);
@@ -168,18 +175,20 @@ impl Machine for Ledger {
                     self.answer(id, request.outcome(|_| balance));
                 }
             }
-            Phase::Decide(transaction) if self.is_new(&transaction, flaw) => {
-                self.decisions.insert(transaction.first, (transaction.turn, None));
+            TransactionPhase::Decide(transaction) if self.is_new(&transaction, flaw) => {
+                self.decisions.insert(transaction.first, (transaction.lock_number, None));
                 self.enqueue(transaction.second, QueuedTransaction::Second(transaction), flaw);
             }
-            Phase::Finish(transaction, outcome) if self.is_locked_by(&transaction) => {
-                self.book(transaction.first, transaction.request, outcome);
+            TransactionPhase::Finish(transaction, outcome) if self.is_locked_by(&transaction) => {
+                self.update_balance(transaction.first, transaction.request, outcome);
                 self.answer(transaction.id, outcome);
                 self.locks.remove(&transaction.first);
                 self.serve(transaction.first, flaw);
             }
             // Ignore duplicates, which the same leader or its successor may have proposed.
-            Phase::Prepare(..) | Phase::Decide(_) | Phase::Finish(..) => {}
+            TransactionPhase::Prepare(..)
+            | TransactionPhase::Decide(_)
+            | TransactionPhase::Finish(..) => {}
         }
     }
 
@@ -197,16 +206,16 @@ mod tests {
     const Y: Key = Key(1);
     const PAYS: Request = Request::Transfer { from: X, to: Y, amount: 80 };
 
-    fn apply(ledger: &mut Ledger, phase: Phase) {
+    fn apply(ledger: &mut Ledger, phase: TransactionPhase) {
         ledger.apply(&Command { phase, flaw: None });
     }
 
     /// Decides and finishes the transaction that has locked `x`, applying each entry twice to test idempotence.
     fn complete(first: &mut Ledger, second: &mut Ledger) -> Reply {
         let transaction = *first.prepared().next().expect("an account is locked");
-        (0..2).for_each(|_| apply(second, Phase::Decide(transaction)));
+        (0..2).for_each(|_| apply(second, TransactionPhase::Decide(transaction)));
         let outcome = second.decision(&transaction).expect("an outcome");
-        (0..2).for_each(|_| apply(first, Phase::Finish(transaction, outcome)));
+        (0..2).for_each(|_| apply(first, TransactionPhase::Finish(transaction, outcome)));
         outcome
     }
 
@@ -214,7 +223,7 @@ mod tests {
     fn the_second_transfer_compares_with_the_balance_that_the_first_has_left() {
         let (mut first, mut second) = (Ledger::default(), Ledger::default());
         for number in [1, 1, 2] {
-            apply(&mut first, Phase::Prepare(request(number), PAYS));
+            apply(&mut first, TransactionPhase::Prepare(request(number), PAYS));
         }
         assert_eq!(complete(&mut first, &mut second), Reply::Done);
         assert_eq!(complete(&mut first, &mut second), Reply::Insufficient);
@@ -225,8 +234,8 @@ mod tests {
     #[test]
     fn a_read_of_a_locked_account_waits_for_the_outcome() {
         let (mut first, mut second) = (Ledger::default(), Ledger::default());
-        apply(&mut first, Phase::Prepare(request(1), PAYS));
-        apply(&mut first, Phase::Prepare(request(2), Request::Balance(X)));
+        apply(&mut first, TransactionPhase::Prepare(request(1), PAYS));
+        apply(&mut first, TransactionPhase::Prepare(request(2), Request::Balance(X)));
         assert_eq!(first.reply_to(request(2)), None);
         complete(&mut first, &mut second);
         assert_eq!(first.reply_to(request(2)), Some(Reply::Balance(20)));

@@ -40,6 +40,7 @@ mod early;
 mod flaw;
 mod host;
 mod ledger;
+mod released;
 mod rules;
 mod shard;
 mod subject;
@@ -50,17 +51,15 @@ use std::num::{NonZeroU8, NonZeroU64};
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Accounts, AccountsAreSettled, NeverOverdrawn, Settled};
+pub use self::checks::{BankModel, EventualSettlement, NoOverdrafts};
 pub use self::flaw::Flaw;
 pub use self::ledger::{Command, Ledger};
+pub use self::released::{Accounts, Bank, NeverOverdrawn, Prepared, Settled, Shard, Transfers};
 use self::shard::Replica;
-pub use self::subject::Transfers;
-pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, Shard, Timer};
+pub use self::subject::TransfersSubject;
+pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, ShardId, Timer};
 
-/// The former name of [`PreparedTransaction`], kept for backward compatibility.
-pub use self::PreparedTransaction as Prepared;
-
-sim_protocol_parts::engine!(Transfers);
+sim_protocol_parts::engine!(TransfersSubject);
 
 /// The balance with which each account opens.
 pub const OPENING_BALANCE: i64 = 100;
@@ -79,7 +78,7 @@ pub struct Config {
     pub election_timeout: Duration,
     /// The number of entries between snapshots. If unset, logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -93,13 +92,13 @@ impl Default for Config {
 
 /// A node, which holds one replica of every shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Bank {
+pub struct BankNode {
     config: Config,
     replicas: Vec<Replica>,
 }
 
-impl Bank {
-    fn replica(&mut self, shard: Shard) -> &mut Replica {
+impl BankNode {
+    fn replica(&mut self, shard: ShardId) -> &mut Replica {
         &mut self.replicas[usize::from(shard.0)]
     }
 
@@ -107,24 +106,24 @@ impl Bank {
     fn step(
         &mut self,
         cx: &mut Context<Self>,
-        shard: Shard,
+        shard: ShardId,
         step: impl FnOnce(&mut Replica, &mut Context<Self>),
     ) {
         step(self.replica(shard), cx);
         for prepared in self.replica(shard).take_unsent() {
-            let second = Shard::of(prepared.second, self.config.shards);
+            let second = ShardId::of(prepared.second, self.config.shards);
             if let Some(leader) = self.replica(second).leader() {
                 cx.send(leader, Message::Prepared(prepared));
             }
         }
     }
 
-    fn shards(&self) -> impl Iterator<Item = Shard> + use<> {
-        (0..self.config.shards.get()).map(Shard)
+    fn shards(&self) -> impl Iterator<Item = ShardId> + use<> {
+        (0..self.config.shards.get()).map(ShardId)
     }
 }
 
-impl Protocol for Bank {
+impl Protocol for BankNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -137,7 +136,7 @@ impl Protocol for Bank {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = Config { shards: cluster.config(NodeId(0)).shards, ..*cluster.config(me) };
-        let replica = |shard| Replica::new(Shard(shard), me, cluster, &config);
+        let replica = |shard| Replica::new(ShardId(shard), me, cluster, &config);
         Self { config, replicas: (0..config.shards.get()).map(replica).collect() }
     }
 
@@ -162,11 +161,11 @@ impl Protocol for Bank {
                 self.step(cx, shard, |replica, cx| replica.on_raft(cx, from, message));
             }
             Message::Prepared(transaction) => {
-                let shard = Shard::of(transaction.second, shards);
+                let shard = ShardId::of(transaction.second, shards);
                 self.step(cx, shard, |replica, cx| replica.on_prepared(cx, from, transaction));
             }
             Message::Decided(transaction, outcome) => {
-                let shard = Shard::of(transaction.first, shards);
+                let shard = ShardId::of(transaction.first, shards);
                 self.step(cx, shard, |replica, cx| replica.on_decided(cx, transaction, outcome));
             }
         }
@@ -188,7 +187,7 @@ impl Protocol for Bank {
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         let (first, _) = rules::lock_order(request, self.config.flaw);
-        let shard = Shard::of(first, self.config.shards);
+        let shard = ShardId::of(first, self.config.shards);
         self.step(cx, shard, |replica, cx| replica.on_request(cx, id, request));
     }
 

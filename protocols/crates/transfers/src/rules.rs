@@ -15,7 +15,12 @@ pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {
 
 /// A transfer checks the balance while holding the lock, because transfers ahead of it in the queue may have spent the
 /// money since it arrived.
-pub(super) fn compared(request: Request, locked: i64, on_arrival: i64, flaw: Option<Flaw>) -> i64 {
+pub(super) fn balance_to_check(
+    request: Request,
+    locked: i64,
+    on_arrival: i64,
+    flaw: Option<Flaw>,
+) -> i64 {
     if flaw != Some(Flaw::ComparesBeforeLocking) {
         return locked;
     }
@@ -30,7 +35,8 @@ pub(super) fn waits_for_lock(request: Request, flaw: Option<Flaw>) -> bool {
 impl Ledger {
     /// Each transaction is decided only once, although the first shard resends it until it receives the outcome.
     pub(super) fn is_new(&self, transaction: &PreparedTransaction, flaw: Option<Flaw>) -> bool {
-        let latest = self.latest_turn(transaction.first);
-        transaction.turn > latest || transaction.turn == latest && flaw == Some(Flaw::DecidesAgain)
+        let latest = self.latest_lock_number(transaction.first);
+        transaction.lock_number > latest
+            || transaction.lock_number == latest && flaw == Some(Flaw::DecidesAgain)
     }
 }

@@ -4,37 +4,38 @@ use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Index, Raft};
 
-use super::ledger::{Command, Ledger, Phase};
-use super::wire::{Message, PreparedTransaction, Reply, Request, Shard};
-use super::{Bank, Config, Flaw};
+use super::ledger::{Command, Ledger, TransactionPhase};
+use super::wire::{Message, PreparedTransaction, Reply, Request, ShardId};
+use super::{BankNode, Config, Flaw};
 
 /// One node's replica of a shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Replica {
-    shard: Shard,
+    shard: ShardId,
     flaw: Option<Flaw>,
     pub(super) raft: Raft<Ledger>,
     /// The shard's last known leader, which may be this node.
     leader: Option<NodeId>,
-    leadership: Option<Leadership>,
+    leadership: Option<LeaderState>,
 }
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Leadership {
+struct LeaderState {
     /// The commit index up to which outcomes have been sent.
     seen: Index,
     /// Each client's latest request that still awaits a reply.
     awaited: SortedMap<ClientId, RequestId>,
     /// The transactions whose outcome another shard is waiting for, with the node to notify. Keyed by first account.
-    asked: SortedMap<Key, (PreparedTransaction, NodeId)>,
-    /// For each account, the `turn` of the last transaction that was sent to its second shard.
+    awaiting_decision: SortedMap<Key, (PreparedTransaction, NodeId)>,
+    /// For each account, the lock sequence number of the last transaction that was forwarded to the other account's
+    /// shard. This prevents sending a transaction twice.
     sent: SortedMap<Key, u64>,
 }
 
 impl Replica {
     pub(super) fn new(
-        shard: Shard,
+        shard: ShardId,
         me: NodeId,
         cluster: &Cluster<Config>,
         config: &Config,
@@ -67,7 +68,7 @@ impl Replica {
 
     pub(super) fn on_raft(
         &mut self,
-        cx: &mut Context<Bank>,
+        cx: &mut Context<BankNode>,
         from: NodeId,
         message: sim_raft::Message<Ledger>,
     ) {
@@ -80,7 +81,12 @@ impl Replica {
     }
 
     /// Handles a new or retried transaction whose first account is in this shard.
-    pub(super) fn on_request(&mut self, cx: &mut Context<Bank>, id: RequestId, request: Request) {
+    pub(super) fn on_request(
+        &mut self,
+        cx: &mut Context<BankNode>,
+        id: RequestId,
+        request: Request,
+    ) {
         let Some(leadership) = &mut self.leadership else { return cx.redirect(id, self.leader) };
         let known = leadership.awaited.get(&id.client);
         if known.is_some_and(|known| known.number >= id.number) {
@@ -90,27 +96,30 @@ impl Replica {
         if self.raft.machine().has_begun(id) {
             return self.answer(cx);
         }
-        self.propose(cx, Phase::Prepare(id, request));
+        self.propose(cx, TransactionPhase::Prepare(id, request));
     }
 
     /// Handles a prepared transaction whose second account is in this shard.
     pub(super) fn on_prepared(
         &mut self,
-        cx: &mut Context<Bank>,
+        cx: &mut Context<BankNode>,
         from: NodeId,
         transaction: PreparedTransaction,
     ) {
         let Some(leadership) = &mut self.leadership else { return };
-        let known = leadership.asked.get(&transaction.first).map_or(0, |(known, _)| known.turn);
-        if known > transaction.turn {
+        let known = leadership
+            .awaiting_decision
+            .get(&transaction.first)
+            .map_or(0, |(known, _)| known.lock_number);
+        if known > transaction.lock_number {
             return;
         }
-        leadership.asked.insert(transaction.first, (transaction, from));
+        leadership.awaiting_decision.insert(transaction.first, (transaction, from));
         if self.raft.machine().decision(&transaction).is_some() {
             cx.reached("asked_again");
         }
-        if known < transaction.turn && self.raft.machine().is_new(&transaction, self.flaw) {
-            self.propose(cx, Phase::Decide(transaction));
+        if known < transaction.lock_number && self.raft.machine().is_new(&transaction, self.flaw) {
+            self.propose(cx, TransactionPhase::Decide(transaction));
         }
         self.answer(cx);
     }
@@ -118,12 +127,12 @@ impl Replica {
     /// Handles the outcome decided by the second account's shard.
     pub(super) fn on_decided(
         &mut self,
-        cx: &mut Context<Bank>,
+        cx: &mut Context<BankNode>,
         transaction: PreparedTransaction,
         outcome: Reply,
     ) {
         if self.is_leader() && self.raft.machine().is_locked_by(&transaction) {
-            self.propose(cx, Phase::Finish(transaction, outcome));
+            self.propose(cx, TransactionPhase::Finish(transaction, outcome));
         }
     }
 
@@ -133,8 +142,8 @@ impl Replica {
         let prepared = self.raft.machine().prepared().copied();
         prepared
             .filter(|transaction| {
-                leadership.sent.insert(transaction.first, transaction.turn)
-                    != Some(transaction.turn)
+                leadership.sent.insert(transaction.first, transaction.lock_number)
+                    != Some(transaction.lock_number)
             })
             .collect()
     }
@@ -146,7 +155,7 @@ impl Replica {
         }
     }
 
-    fn propose(&mut self, cx: &mut Context<Bank>, phase: Phase) {
+    fn propose(&mut self, cx: &mut Context<BankNode>, phase: TransactionPhase) {
         let command = Command { phase, flaw: self.flaw };
         self.run(cx, |raft, cx| {
             raft.propose(cx, command);
@@ -156,7 +165,7 @@ impl Replica {
     /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
     pub(super) fn run(
         &mut self,
-        cx: &mut Context<Bank>,
+        cx: &mut Context<BankNode>,
         run: impl FnOnce(&mut Raft<Ledger>, &mut Context<Raft<Ledger>>),
     ) {
         embed::run(cx, self.shard.0.into(), |inner| run(&mut self.raft, inner));
@@ -170,8 +179,8 @@ impl Replica {
             if self.raft.machine().prepared().next().is_some() {
                 cx.reached("locks_taken_over");
             }
-            let (awaited, asked, sent) = Default::default();
-            Leadership { seen: commit, awaited, asked, sent }
+            let (awaited, awaiting_decision, sent) = Default::default();
+            LeaderState { seen: commit, awaited, awaiting_decision, sent }
         });
         self.leader = Some(cx.me());
         if std::mem::replace(&mut leadership.seen, commit) != commit {
@@ -180,7 +189,7 @@ impl Replica {
     }
 
     /// Sends the committed outcomes to the clients and shards that wait for them.
-    fn answer(&mut self, cx: &mut Context<Bank>) {
+    fn answer(&mut self, cx: &mut Context<BankNode>) {
         let Some(leadership) = &mut self.leadership else { return };
         let ledger = self.raft.machine();
         leadership.awaited.retain(|_, id| {
@@ -193,9 +202,9 @@ impl Replica {
             cx.reply(*id, reply);
             false
         });
-        leadership.asked.retain(|_, (transaction, asker)| {
+        leadership.awaiting_decision.retain(|_, (transaction, requester)| {
             let Some(outcome) = ledger.decision(transaction) else { return true };
-            cx.send(*asker, Message::Decided(*transaction, outcome));
+            cx.send(*requester, Message::Decided(*transaction, outcome));
             false
         });
     }

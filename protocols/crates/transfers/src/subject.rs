@@ -6,16 +6,16 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::wire::{Message, Reply, Request, Timer};
-use super::{Accounts, AccountsAreSettled, Bank, Config, Flaw, NeverOverdrawn};
+use super::{BankModel, BankNode, Config, EventualSettlement, Flaw, NoOverdrafts};
 
 /// Accounts in several regions, and transfers between them.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct Transfers;
+pub struct TransfersSubject;
 
-impl Subject for Transfers {
-    type Protocol = Bank;
-    type Client = OneReply<Bank>;
+impl Subject for TransfersSubject {
+    type Protocol = BankNode;
+    type Client = OneReply<BankNode>;
 
     const NAME: &'static str = "transfers";
     const PROMISE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
@@ -100,9 +100,9 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
     point("leader_elected", "a replica won its shard's leader election"),
 ];
 
-const PROPERTIES: &[Property<Transfers>] = sim_raft::with_raft_invariants![
+const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants![
     super::Ledger;
-    Property::invariant::<NeverOverdrawn>(),
+    Property::invariant::<NoOverdrafts>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "each reply matches the committed outcome",
@@ -111,12 +111,12 @@ const PROPERTIES: &[Property<Transfers>] = sim_raft::with_raft_invariants![
         "strictly_serializable",
         "each transaction appears to take effect at a single instant between its request \
          and its reply",
-        || kv::linearizable::<Accounts>(),
+        || kv::linearizable::<BankModel>(),
     ),
-    Property::goal::<AccountsAreSettled>(),
-    Property::invariant::<StateIsDurable<Bank>>(),
-    Property::invariant::<RepliesAreFresh<Bank>>(),
-    Property::invariant::<TimersAreSet<Bank>>(),
+    Property::goal::<EventualSettlement>(),
+    Property::invariant::<StateIsDurable<BankNode>>(),
+    Property::invariant::<RepliesAreFresh<BankNode>>(),
+    Property::invariant::<TimersAreSet<BankNode>>(),
 ];
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ pub enum Request {
         from: Key,
         /// The payee's account.
         to: Key,
-        /// The amount.
+        /// The amount of money to transfer.
         amount: u32,
     },
     /// Reads an account.
@@ -75,9 +75,9 @@ impl Request {
 /// Identifies a shard: a set of accounts and the Raft group that replicates them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("shard{_0}")]
-pub struct Shard(pub(super) u8);
+pub struct ShardId(pub(super) u8);
 
-impl Shard {
+impl ShardId {
     /// Returns the shard that stores `account`.
     pub(super) fn of(account: Key, shards: NonZeroU8) -> Self {
         Self(
@@ -96,7 +96,7 @@ pub struct PreparedTransaction {
     pub(super) first: Key,
     pub(super) second: Key,
     /// The number of transactions that have locked the first account, this one included.
-    pub(super) turn: u64,
+    pub(super) lock_number: u64,
     /// The balance of the first account.
     pub(super) balance: i64,
 }
@@ -106,7 +106,7 @@ pub struct PreparedTransaction {
 #[non_exhaustive]
 pub enum Message {
     /// A message between the replicas of a shard.
-    Raft(Shard, sim_raft::Message<Ledger>),
+    Raft(ShardId, sim_raft::Message<Ledger>),
     /// Asks the second account's shard to decide a prepared transaction.
     Prepared(PreparedTransaction),
     /// The shard of the second account has committed this outcome.
@@ -118,7 +118,7 @@ pub enum Message {
 #[non_exhaustive]
 pub enum Timer {
     /// A shard's Raft timer.
-    Raft(Shard, sim_raft::Timer),
+    Raft(ShardId, sim_raft::Timer),
     /// Triggers resending of prepared transactions that have no outcome yet.
     Resend,
 }
@@ -126,7 +126,7 @@ pub enum Timer {
 /// A disk record, tagged with the shard that wrote it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_1:?} of {_0:?}")]
-pub struct Record(pub(super) Shard, pub(super) ShardWrite);
+pub struct Record(pub(super) ShardId, pub(super) ShardWrite);
 
 /// The contents of one atomic write by a shard.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
