@@ -7,7 +7,7 @@ use sim_protocol_parts::waiting::Waiting;
 use super::TwoPhaseCommit;
 use super::wire::{Message, Outcome, Record};
 
-/// The transactions that a participant committed or aborted in a step.
+/// Returns the transactions that a participant committed or aborted in `step`, with their outcomes.
 fn settled<'a>(
     step: &Step<'a, TwoPhaseCommit>,
 ) -> impl Iterator<Item = (RequestId, Outcome)> + use<'a> {
@@ -17,7 +17,7 @@ fn settled<'a>(
     })
 }
 
-/// The transactions on which a participant voted yes in a step.
+/// Returns the transactions on which a participant voted yes in `step`.
 fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId> + use<'a> {
     step.messages().filter_map(|message| match *message {
         Message::Vote { id, yes: true } => Some(id),
@@ -30,9 +30,6 @@ fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId
 pub struct Atomicity {
     first: BTreeMap<RequestId, (NodeId, Outcome)>,
 }
-
-/// The former name of [`Atomicity`], kept for backward compatibility.
-pub use self::Atomicity as Atomic;
 
 impl Invariant<TwoPhaseCommit> for Atomicity {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
@@ -48,14 +45,11 @@ impl Invariant<TwoPhaseCommit> for Atomicity {
 
 /// `unanimous`: the coordinator commits a transaction only if every participant has voted yes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CommitIsUnanimous {
+pub struct UnanimousCommit {
     agreed: BTreeMap<RequestId, NodeSet>,
 }
 
-/// The former name of [`CommitIsUnanimous`], kept for backward compatibility.
-pub use self::CommitIsUnanimous as Unanimous;
-
-impl Invariant<TwoPhaseCommit> for CommitIsUnanimous {
+impl Invariant<TwoPhaseCommit> for UnanimousCommit {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for id in agreed(step) {
             self.agreed.entry(id).or_default().insert(step.node);
@@ -81,9 +75,6 @@ pub struct NoUnilateralDecision {
     announced: BTreeSet<(RequestId, Outcome)>,
 }
 
-/// The former name of [`NoUnilateralDecision`], kept for backward compatibility.
-pub use self::NoUnilateralDecision as NoLoneDecision;
-
 impl Invariant<TwoPhaseCommit> for NoUnilateralDecision {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for message in step.messages() {
@@ -107,15 +98,12 @@ impl Invariant<TwoPhaseCommit> for NoUnilateralDecision {
 
 /// `votes_last`: a participant that has voted yes still remembers the transaction after a crash.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VotesAreDurable {
+pub struct VoteDurability {
     /// For each node, its last observed incarnation and the unfinished transactions on which it voted yes.
     pending_votes: Unordered<SortedMap<NodeId, (u32, SortedSet<RequestId>)>>,
 }
 
-/// The former name of [`VotesAreDurable`], kept for backward compatibility.
-pub use self::VotesAreDurable as VotesLast;
-
-impl Invariant<TwoPhaseCommit> for VotesAreDurable {
+impl Invariant<TwoPhaseCommit> for VoteDurability {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         let (incarnation, pending_votes) = self.pending_votes.entry(step.node).or_default();
         if let Some(TwoPhaseCommit::Participant(participant)) = step.state
@@ -139,15 +127,12 @@ impl Invariant<TwoPhaseCommit> for VotesAreDurable {
 
 /// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RepliesMatchOutcomes {
+pub struct ReplyAccuracy {
     /// For each transaction, the outcome reported to the client and the outcome at the participants.
     outcomes: BTreeMap<RequestId, (Option<Outcome>, Option<Outcome>)>,
 }
 
-/// The former name of [`RepliesMatchOutcomes`], kept for backward compatibility.
-pub use self::RepliesMatchOutcomes as TrueAnswers;
-
-impl Invariant<TwoPhaseCommit> for RepliesMatchOutcomes {
+impl Invariant<TwoPhaseCommit> for ReplyAccuracy {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         let compare = |id: RequestId, outcomes: (Option<Outcome>, Option<Outcome>)| match outcomes {
             (Some(reported), Some(actual)) if reported != actual => Err(format!(
@@ -173,14 +158,11 @@ impl Invariant<TwoPhaseCommit> for RepliesMatchOutcomes {
 ///
 /// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TransactionsAreResolved {
+pub struct TransactionTermination {
     in_doubt: Waiting<RequestId>,
 }
 
-/// The former name of [`TransactionsAreResolved`], kept for backward compatibility.
-pub use self::TransactionsAreResolved as Resolved;
-
-impl Goal<TwoPhaseCommit> for TransactionsAreResolved {
+impl Goal<TwoPhaseCommit> for TransactionTermination {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) {
         let Some(TwoPhaseCommit::Participant(participant)) = step.state else { return };
         self.in_doubt.see(step.time, step.node, participant.in_doubt().first().copied());
@@ -253,7 +235,7 @@ mod tests {
         let participants: NodeSet = [NodeId(1), NodeId(2)].into_iter().collect();
         let commits =
             [write(Record::Decided { id: ID, outcome: Outcome::Committed, participants })];
-        let mut check = CommitIsUnanimous::default();
+        let mut check = UnanimousCommit::default();
         assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
         let error = check.observe(&step(0, &coordinator, &commits)).expect_err("n2 has not voted");
         assert_eq!(error, "c1#1 was committed, but n2 did not vote yes");
@@ -281,7 +263,7 @@ mod tests {
     #[test]
     fn a_vote_outlives_a_crash() {
         let participant = node(1);
-        let mut check = VotesAreDurable::default();
+        let mut check = VoteDurability::default();
         assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
         let after = Step { incarnation: 1, ..step(1, &participant, &[]) };
         let error = check.observe(&after).expect_err("the vote was lost");
@@ -291,7 +273,7 @@ mod tests {
     #[test]
     fn a_reply_must_match_the_outcome() {
         let (coordinator, participant) = (node(0), node(1));
-        let mut check = RepliesMatchOutcomes::default();
+        let mut check = ReplyAccuracy::default();
         let answer = [Effect::Reply { request: ID, reply: Outcome::Aborted }];
         assert_eq!(check.observe(&step(0, &coordinator, &answer)), Ok(()));
         let commits = [write(settled(Outcome::Committed))];
@@ -302,7 +284,7 @@ mod tests {
     #[test]
     fn a_participant_in_doubt_waits_unless_it_is_down() {
         let mut participant = node(1);
-        let mut goal = TransactionsAreResolved::default();
+        let mut goal = TransactionTermination::default();
         goal.observe(&step(1, &participant, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         let mut cx = Context::bare(NodeId(1), 3);

@@ -14,18 +14,18 @@ pub struct Coordinator {
     pub(super) flaw: Option<Flaw>,
     /// Undecided transactions, and commits that are not fully acknowledged. Any other transaction has either aborted or
     /// committed at all participants.
-    pub(super) transactions: SortedMap<RequestId, Phase>,
+    pub(super) transactions: SortedMap<RequestId, TransactionPhase>,
     /// The last reply to each client, for answering retries.
     answers: Sessions<Outcome>,
 }
 
 /// The phase of a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Phase {
+pub(super) enum TransactionPhase {
     /// Votes are being collected. This phase is not logged.
     Voting { participants: NodeSet, yes: NodeSet },
     /// The transaction is committed, and these participants have not acknowledged it.
-    Committed { unaware: NodeSet },
+    Committed { unacknowledged: NodeSet },
 }
 
 impl Coordinator {
@@ -45,7 +45,8 @@ impl Coordinator {
         }
         cx.multicast(participants.clone(), Message::Prepare(id));
         cx.set_timer(Timer::Votes(id), self.config.vote_timeout);
-        self.transactions.insert(id, Phase::Voting { participants, yes: NodeSet::new() });
+        self.transactions
+            .insert(id, TransactionPhase::Voting { participants, yes: NodeSet::new() });
     }
 
     fn answer_again(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
@@ -64,14 +65,14 @@ impl Coordinator {
         yes: bool,
     ) {
         match self.transactions.get_mut(&id) {
-            Some(Phase::Voting { .. }) if !yes => self.decide(cx, id, Outcome::Aborted),
-            Some(Phase::Voting { participants, yes: agreed }) => {
+            Some(TransactionPhase::Voting { .. }) if !yes => self.decide(cx, id, Outcome::Aborted),
+            Some(TransactionPhase::Voting { participants, yes: agreed }) => {
                 agreed.insert(from);
                 if agreed.overlap(participants) == participants.len() {
                     self.decide(cx, id, Outcome::Committed);
                 }
             }
-            Some(Phase::Committed { .. }) => {
+            Some(TransactionPhase::Committed { .. }) => {
                 cx.send(from, Message::Decision { id, outcome: Outcome::Committed });
             }
             None if yes => self.presume_abort(cx, from, id),
@@ -87,7 +88,8 @@ impl Coordinator {
 
     /// Logs the decision, which makes it final, and begins the second phase.
     fn decide(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId, outcome: Outcome) {
-        let Some(Phase::Voting { participants, .. }) = self.transactions.remove(&id) else {
+        let Some(TransactionPhase::Voting { participants, .. }) = self.transactions.remove(&id)
+        else {
             return;
         };
         cx.cancel_timer(Timer::Votes(id));
@@ -96,7 +98,8 @@ impl Coordinator {
         cx.multicast(participants.clone(), Message::Decision { id, outcome });
         if self.remembers(outcome) {
             cx.set_timer(Timer::Acknowledgements(id), self.config.retry);
-            self.transactions.insert(id, Phase::Committed { unaware: participants });
+            self.transactions
+                .insert(id, TransactionPhase::Committed { unacknowledged: participants });
         }
     }
 
@@ -129,9 +132,12 @@ impl Coordinator {
         from: NodeId,
         id: RequestId,
     ) {
-        let Some(Phase::Committed { unaware }) = self.transactions.get_mut(&id) else { return };
-        unaware.remove(from);
-        if unaware.is_empty() {
+        let Some(TransactionPhase::Committed { unacknowledged }) = self.transactions.get_mut(&id)
+        else {
+            return;
+        };
+        unacknowledged.remove(from);
+        if unacknowledged.is_empty() {
             self.transactions.remove(&id);
             cx.cancel_timer(Timer::Acknowledgements(id));
             cx.write(Record::Ended(id));
@@ -140,8 +146,11 @@ impl Coordinator {
 
     /// Resends a commit to the participants that have not acknowledged it.
     pub(super) fn resend_commit(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
-        let Some(Phase::Committed { unaware }) = self.transactions.get(&id) else { return };
-        cx.multicast(unaware.clone(), Message::Decision { id, outcome: Outcome::Committed });
+        let Some(TransactionPhase::Committed { unacknowledged }) = self.transactions.get(&id)
+        else {
+            return;
+        };
+        cx.multicast(unacknowledged.clone(), Message::Decision { id, outcome: Outcome::Committed });
         cx.set_timer(Timer::Acknowledgements(id), self.config.retry);
     }
 
@@ -150,7 +159,8 @@ impl Coordinator {
             Record::Decided { id, outcome, participants } => {
                 self.answers.remember(id, outcome);
                 if outcome == Outcome::Committed {
-                    self.transactions.insert(id, Phase::Committed { unaware: participants });
+                    self.transactions
+                        .insert(id, TransactionPhase::Committed { unacknowledged: participants });
                 }
             }
             Record::Ended(id) => drop(self.transactions.remove(&id)),
@@ -184,7 +194,7 @@ mod tests {
         [NodeId(1), NodeId(2)].into_iter().collect()
     }
 
-    fn asked(node: &mut TestNode<TwoPhaseCommit>) -> Vec<String> {
+    fn send_request(node: &mut TestNode<TwoPhaseCommit>) -> Vec<String> {
         node.deliver_request(1, Request(both()))
     }
 
@@ -195,7 +205,10 @@ mod tests {
     #[test]
     fn a_commit_is_remembered_until_all_acknowledge_it() {
         let mut node = coordinator();
-        assert_eq!(asked(&mut node), ["-> {n1, n2} Prepare(c1#1)", "timer Votes(c1#1) in 200ms"]);
+        assert_eq!(
+            send_request(&mut node),
+            ["-> {n1, n2} Prepare(c1#1)", "timer Votes(c1#1) in 200ms"]
+        );
         assert!(node.deliver_message(1, vote(true)).is_empty());
         assert!(node.deliver_message(1, vote(true)).is_empty(), "a duplicate counts once");
         assert_eq!(
@@ -217,14 +230,14 @@ mod tests {
     #[test]
     fn one_no_or_silence_aborts() {
         let mut node = coordinator();
-        asked(&mut node);
+        send_request(&mut node);
         let aborts = node.deliver_message(2, vote(false));
         assert_eq!(aborts[1..4], ["write Decided(c1#1, aborted)", "flush", "=> c1#1 aborted"]);
         assert_eq!(aborts.len(), 5, "an abort needs no acknowledgement");
-        let again = asked(&mut node);
+        let again = send_request(&mut node);
         assert_eq!(again, ["reached answered_again", "=> c1#1 aborted"]);
         let mut node = coordinator();
-        asked(&mut node);
+        send_request(&mut node);
         node.deliver_message(1, vote(true));
         let aborts = node.fire_timer(Timer::Votes(ID));
         assert_eq!(aborts[0], "reached vote_missing");
@@ -236,8 +249,8 @@ mod tests {
         let id = ID;
         let record = Record::Decided { id, outcome: Outcome::Committed, participants: both() };
         let mut node = coordinator();
-        let tells = "-> {n1, n2} Decision(c1#1, committed)";
-        assert_eq!(node.restart_from([record.clone()])[..2], ["reached commit_resumed", tells]);
+        let decision = "-> {n1, n2} Decision(c1#1, committed)";
+        assert_eq!(node.restart_from([record.clone()])[..2], ["reached commit_resumed", decision]);
         assert_eq!(node.deliver_message(2, vote(true)), ["-> n2 Decision(c1#1, committed)"]);
         assert!(coordinator().restart_from([record, Record::Ended(ID)]).is_empty());
     }
@@ -254,6 +267,6 @@ mod tests {
                 "-> n1 Decision(c1#1, aborted)",
             ]
         );
-        assert_eq!(asked(&mut node), ["reached answered_again", "=> c1#1 aborted"]);
+        assert_eq!(send_request(&mut node), ["reached answered_again", "=> c1#1 aborted"]);
     }
 }

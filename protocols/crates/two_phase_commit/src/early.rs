@@ -1,8 +1,9 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
+//! which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
-use super::coordinator::Phase;
+use super::coordinator::TransactionPhase;
 use super::{Outcome, Record, Timer, TwoPhaseCommit};
 
 impl Durable for TwoPhaseCommit {
@@ -10,7 +11,7 @@ impl Durable for TwoPhaseCommit {
         match self {
             Self::Coordinator(coordinator) => {
                 for (id, phase) in &coordinator.transactions {
-                    if let Phase::Committed { .. } = phase {
+                    if let TransactionPhase::Committed { .. } = phase {
                         state.part("committed transactions", id);
                     }
                 }
@@ -22,7 +23,8 @@ impl Durable for TwoPhaseCommit {
         }
     }
 
-    /// Losing these records is safe: the coordinator resends a commit, and presumes an abort.
+    /// Both records can safely be lost. Without `Ended`, the coordinator just resends the commit. A participant that
+    /// loses an abort asks again and gets the same answer.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Ended(_) | Record::Settled { outcome: Outcome::Aborted, .. })
     }
@@ -34,8 +36,8 @@ impl Timers for TwoPhaseCommit {
             Self::Coordinator(coordinator) => {
                 for (&id, phase) in &coordinator.transactions {
                     needs(match phase {
-                        Phase::Voting { .. } => Timer::Votes(id),
-                        Phase::Committed { .. } => Timer::Acknowledgements(id),
+                        TransactionPhase::Voting { .. } => Timer::Votes(id),
+                        TransactionPhase::Committed { .. } => Timer::Acknowledgements(id),
                     });
                 }
             }

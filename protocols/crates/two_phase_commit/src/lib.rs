@@ -53,17 +53,18 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Atomic, Atomicity, CommitIsUnanimous, NoLoneDecision, NoUnilateralDecision,
-    RepliesMatchOutcomes, Resolved, TransactionsAreResolved, TrueAnswers, Unanimous,
-    VotesAreDurable, VotesLast,
+    Atomicity, NoUnilateralDecision, ReplyAccuracy, TransactionTermination, UnanimousCommit,
+    VoteDurability,
 };
 pub use self::coordinator::Coordinator;
 pub use self::participant::Participant;
-pub use self::released::Flaw;
-pub use self::subject::AtomicCommit;
+pub use self::released::{
+    Atomic, AtomicCommit, Flaw, NoLoneDecision, Resolved, TrueAnswers, Unanimous, VotesLast,
+};
+pub use self::subject::TwoPhaseCommitSubject;
 pub use self::wire::{Message, Outcome, Record, Request, Timer};
 
-sim_protocol_parts::engine!(AtomicCommit);
+sim_protocol_parts::engine!(TwoPhaseCommitSubject);
 
 /// The coordinator: the first node. All others are participants.
 pub const COORDINATOR: NodeId = NodeId(0);
@@ -154,7 +155,7 @@ impl Protocol for TwoPhaseCommit {
         match (self, timer) {
             (Self::Coordinator(node), Timer::Votes(id)) => node.on_vote_timeout(cx, id),
             (Self::Coordinator(node), Timer::Acknowledgements(id)) => node.resend_commit(cx, id),
-            (Self::Participant(node), Timer::Doubt(id)) => node.on_doubt(cx, id),
+            (Self::Participant(node), Timer::Doubt(id)) => node.on_decision_timeout(cx, id),
             _ => {}
         }
     }

@@ -67,7 +67,7 @@ impl Participant {
     }
 
     /// Handles a timeout while waiting for the decision.
-    pub(super) fn on_doubt(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn on_decision_timeout(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.reached("blocked_in_doubt");
         self.wait(cx, id);
     }

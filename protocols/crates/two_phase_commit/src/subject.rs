@@ -8,15 +8,15 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Request, Timer};
 use super::{
-    Atomicity, COORDINATOR, CommitIsUnanimous, Config, NoUnilateralDecision, RepliesMatchOutcomes,
-    TransactionsAreResolved, TwoPhaseCommit, VotesAreDurable,
+    Atomicity, COORDINATOR, Config, NoUnilateralDecision, ReplyAccuracy, TransactionTermination,
+    TwoPhaseCommit, UnanimousCommit, VoteDurability,
 };
 
-/// Two-phase commit.
+/// The `two_phase_commit` protocol: atomic commit of transactions that span several participants.
 #[derive(Clone, Copy, Debug)]
-pub struct AtomicCommit;
+pub struct TwoPhaseCommitSubject;
 
-impl Subject for AtomicCommit {
+impl Subject for TwoPhaseCommitSubject {
     type Protocol = TwoPhaseCommit;
     type Client = OneReply<TwoPhaseCommit>;
 
@@ -40,7 +40,7 @@ impl Subject for AtomicCommit {
     }
 }
 
-const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
+const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = Operations {
     names: &["transaction"],
     draw: |_, scope, _, draw| {
         let participants = || (0..scope.nodes).map(NodeId).filter(|node| *node != COORDINATOR);
@@ -84,13 +84,13 @@ const POINTS: &[Point] = &[
     point("answered_again", "a client retried a request whose transaction was already decided"),
 ];
 
-const PROPERTIES: &[Property<AtomicCommit>] = &[
+const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[
     Property::invariant::<Atomicity>(),
-    Property::invariant::<CommitIsUnanimous>(),
+    Property::invariant::<UnanimousCommit>(),
     Property::invariant::<NoUnilateralDecision>(),
-    Property::invariant::<VotesAreDurable>(),
-    Property::invariant::<RepliesMatchOutcomes>(),
-    Property::goal::<TransactionsAreResolved>(),
+    Property::invariant::<VoteDurability>(),
+    Property::invariant::<ReplyAccuracy>(),
+    Property::goal::<TransactionTermination>(),
     Property::invariant::<StateIsDurable<TwoPhaseCommit>>(),
     Property::invariant::<TimersAreSet<TwoPhaseCommit>>(),
 ];

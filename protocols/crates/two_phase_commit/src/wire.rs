@@ -28,17 +28,17 @@ pub enum Message {
     /// A participant's vote. A repeated yes vote is a query for the decision.
     #[debug("Vote({id}, {})", if *yes { "yes" } else { "no" })]
     Vote {
-        /// The transaction.
+        /// The ID of the transaction being voted on.
         id: RequestId,
         /// Whether the participant can commit it.
         yes: bool,
     },
-    /// The coordinator has decided.
+    /// The coordinator announces the outcome of a transaction.
     #[debug("Decision({id}, {outcome})")]
     Decision {
-        /// The transaction.
+        /// The ID of the transaction that was decided.
         id: RequestId,
-        /// The decision.
+        /// Whether the transaction commits or aborts.
         outcome: Outcome,
     },
     /// A participant has committed, and will not ask about the transaction any more.
@@ -66,17 +66,17 @@ pub enum Record {
     /// A participant committed or aborted.
     #[debug("Settled({id}, {outcome})")]
     Settled {
-        /// The transaction.
+        /// The ID of the finished transaction.
         id: RequestId,
         /// The outcome at the participant.
         outcome: Outcome,
     },
-    /// The coordinator decided.
+    /// The coordinator decided the outcome of a transaction.
     #[debug("Decided({id}, {outcome})")]
     Decided {
-        /// The transaction.
+        /// The ID of the transaction that was decided.
         id: RequestId,
-        /// The decision.
+        /// Whether the transaction commits or aborts.
         outcome: Outcome,
         /// The participants of the transaction.
         participants: NodeSet,
