@@ -62,11 +62,11 @@ impl WriteAheadLog {
 mod tests {
     use sim_core::files::Files;
 
-    use super::super::testing::Node;
+    use super::super::testing::TestStore;
 
     #[test]
     fn nothing_is_removed_before_its_replacement_is_durable() {
-        let (mut node, _) = Node::starting(1, Files::default());
+        let (mut node, _) = TestStore::starting(1, Files::default());
         node.deliver_request(0, "put x 1");
         let steps = [
             "=> c1#1 done",
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn entries_that_wait_stay_in_the_log_until_the_next_checkpoint() {
-        let (mut node, _) = Node::starting(1, Files::default());
+        let (mut node, _) = TestStore::starting(1, Files::default());
         node.deliver_request(0, "put x 1");
         node.deliver_request(1, "put y 2");
         node.synced(1);

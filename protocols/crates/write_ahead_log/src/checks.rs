@@ -4,13 +4,13 @@ use sim_core::files::Call;
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
-use super::format::{Entry, Verification};
+use super::format::{Entry, VerificationMode};
 
 /// Decodes the log entry that `effect` writes, if any.
 fn entry(effect: &Effect<WriteAheadLog>) -> Option<Entry> {
     match effect {
         Effect::Write { record: Call::Write { file, bytes, .. } } if file.starts_with("log.") => {
-            Entry::decode(bytes, Verification::Checksum)
+            Entry::decode(bytes, VerificationMode::Checksum)
         }
         _ => None,
     }
@@ -18,9 +18,9 @@ fn entry(effect: &Effect<WriteAheadLog>) -> Option<Entry> {
 
 /// The last observed incarnation of a process, used to detect restarts.
 #[derive(Clone, Default, Hash, Debug)]
-struct Incarnation(u32);
+struct RestartDetector(u32);
 
-impl Incarnation {
+impl RestartDetector {
     /// Returns the recovered state if this is the first complete step after a restart.
     fn restarted<'a>(&mut self, step: &Step<'a, WriteAheadLog>) -> Option<&'a WriteAheadLog> {
         let state = step.state.filter(|_| step.incarnation > self.0)?;
@@ -34,12 +34,9 @@ impl Incarnation {
 ///
 /// This must hold even if the disk has reported errors.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive(SortedMap<NodeId, AcknowledgedWrites>);
+pub struct NoLostWrites(SortedMap<NodeId, AcknowledgedWrites>);
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl Invariant<WriteAheadLog> for AcknowledgedWritesSurvive {
+impl Invariant<WriteAheadLog> for NoLostWrites {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         self.0.entry(step.node).or_default().observe(step)
     }
@@ -48,7 +45,7 @@ impl Invariant<WriteAheadLog> for AcknowledgedWritesSurvive {
 /// Tracks the writes that one node has acknowledged.
 #[derive(Clone, Default, Hash, Debug)]
 struct AcknowledgedWrites {
-    incarnation: Incarnation,
+    incarnation: RestartDetector,
     /// For each client, the numbers of its latest logged request and its latest acknowledged one.
     requests: SortedMap<ClientId, (u32, u32)>,
 }
@@ -82,12 +79,9 @@ impl AcknowledgedWrites {
 /// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
 /// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RecoveryRestoresPrefix(SortedMap<NodeId, LogDigests>);
+pub struct PrefixConsistentRecovery(SortedMap<NodeId, LogDigests>);
 
-/// The former name of [`RecoveryRestoresPrefix`], kept for backward compatibility.
-pub use self::RecoveryRestoresPrefix as RecoversThePast;
-
-impl Invariant<WriteAheadLog> for RecoveryRestoresPrefix {
+impl Invariant<WriteAheadLog> for PrefixConsistentRecovery {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         self.0.entry(step.node).or_default().observe(step)
     }
@@ -96,7 +90,7 @@ impl Invariant<WriteAheadLog> for RecoveryRestoresPrefix {
 /// Tracks the states that one node may validly recover.
 #[derive(Clone, Default, Hash, Debug)]
 struct LogDigests {
-    incarnation: Incarnation,
+    incarnation: RestartDetector,
     /// The digest of each prefix of the log.
     log: Vec<u64>,
 }
@@ -124,7 +118,8 @@ impl LogDigests {
                 format!("{} appended entry {lsn}, but the previous entry was missing", step.node)
             })?;
             let digest = operation.digest(before);
-            // Rewriting an entry after a failed sync leaves the later entries in place, and a crash may keep them.
+            // Keep the later digests if this entry is unchanged. An entry that is rewritten after a failed sync leaves
+            // the later entries in place, and they may survive a crash.
             if self.digest(lsn) != Some(digest) {
                 self.log.truncate(usize::try_from(lsn - 1).expect("the length fits in usize"));
                 self.log.push(digest);
@@ -136,9 +131,9 @@ impl LogDigests {
 
 /// `log_stays_short`: checkpoints are taken on time, and remove the log segments that they cover.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LogStaysShort;
+pub struct BoundedLogLength;
 
-impl Invariant<WriteAheadLog> for LogStaysShort {
+impl Invariant<WriteAheadLog> for BoundedLogLength {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (node, since) = (step.node, state.since_snapshot());
@@ -161,9 +156,9 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
 ///
 /// Only segments written by the running process are checked.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct CoveredSegmentsAreRemoved(SortedMap<(NodeId, u32), SortedSet<u64>>);
+pub(super) struct NoObsoleteSegments(SortedMap<(NodeId, u32), SortedSet<u64>>);
 
-impl Invariant<WriteAheadLog> for CoveredSegmentsAreRemoved {
+impl Invariant<WriteAheadLog> for NoObsoleteSegments {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let files = self.0.entry((step.node, step.incarnation)).or_default();
@@ -175,7 +170,8 @@ impl Invariant<WriteAheadLog> for CoveredSegmentsAreRemoved {
                 _ => files.insert(first),
             };
         }
-        // A segment ends where the next one begins.
+        // A segment ends where the next one begins. If two segments start at or before the first entry after the
+        // snapshot, the snapshot therefore covers all of the earlier one.
         let mut begun = files.range(..=state.snapshot + 1);
         match (begun.next(), begun.next()) {
             (Some(first), Some(_)) => Err(format!(
@@ -191,16 +187,15 @@ impl Invariant<WriteAheadLog> for CoveredSegmentsAreRemoved {
 mod tests {
     use sim_core::files::Files;
 
-    use super::super::testing::Node;
+    use super::super::testing::TestStore;
     use super::*;
     use sim_protocol_parts::testing::step;
 
     #[test]
     fn each_node_has_a_log_of_its_own() {
-        let (mut past, mut kept) =
-            (RecoveryRestoresPrefix::default(), AcknowledgedWritesSurvive::default());
+        let (mut past, mut kept) = (PrefixConsistentRecovery::default(), NoLostWrites::default());
         let stores = [(0, "put x 1"), (1, "put y 2")].map(|(client, command)| {
-            let (mut node, _) = Node::starting(100, Files::default());
+            let (mut node, _) = TestStore::starting(100, Files::default());
             node.deliver_request(client, command);
             node.synced(1);
             node
@@ -214,13 +209,13 @@ mod tests {
             assert_eq!(past.observe(&step(me, &node.process, &effects)), Ok(()));
             assert_eq!(kept.observe(&step(me, &node.process, &effects)), Ok(()));
         }
-        let mut comes_back = |me, found: &Node| {
-            let (node, _) = Node::starting(100, found.files.clone());
+        let mut restart = |me, found: &TestStore| {
+            let (node, _) = TestStore::starting(100, found.files.clone());
             let step = Step { incarnation: 1, ..step(me, &node.process, &[]) };
             past.observe(&step).and_then(|()| kept.observe(&step))
         };
-        assert_eq!(comes_back(0, &stores[0]), Ok(()));
-        let error = comes_back(1, &stores[0]).expect_err("the log of another node");
+        assert_eq!(restart(0, &stores[0]), Ok(()));
+        let error = restart(1, &stores[0]).expect_err("the log of another node");
         assert_eq!(
             error,
             "the state that n1 recovered did not match the result of replaying its log up to \
@@ -234,7 +229,7 @@ mod tests {
             record: Call::Write { file: file.into(), at: 0, bytes: Vec::new() },
         };
         let (mut check, (mut node, _)) =
-            (CoveredSegmentsAreRemoved::default(), Node::starting(1, Files::default()));
+            (NoObsoleteSegments::default(), TestStore::starting(1, Files::default()));
         assert_eq!(check.observe(&step(0, &node.process, &[begins("log.1")])), Ok(()));
         node.deliver_request(0, "put x 1");
         node.synced(1);

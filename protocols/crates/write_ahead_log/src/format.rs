@@ -35,7 +35,7 @@ impl Entry {
     }
 
     /// Decodes an entry, or returns `None` if it is incomplete or corrupt.
-    pub(super) fn decode(bytes: &[u8], check: Verification) -> Option<Self> {
+    pub(super) fn decode(bytes: &[u8], check: VerificationMode) -> Option<Self> {
         let payload = decode(bytes, check)?;
         let [lsn, client, number, kind, key, value, expected] = words(&payload)?.collect_array()?;
         let key = Key(u32::try_from(key).ok()?);
@@ -71,7 +71,7 @@ pub(super) fn encode_state(state: &State<Kv>) -> Vec<u8> {
 }
 
 /// Decodes the output of [`encode_state`], or returns `None` if it is incomplete or corrupt.
-pub(super) fn decode_state(bytes: &[u8], check: Verification) -> Option<State<Kv>> {
+pub(super) fn decode_state(bytes: &[u8], check: VerificationMode) -> Option<State<Kv>> {
     let words = words(&decode(bytes, check)?)?.collect_vec();
     let (&[length, digest, count], rest) = words.split_first_chunk()?;
     let (values, clients) = rest.split_at_checked(usize::try_from(count).ok()?.checked_mul(2)?)?;
@@ -97,7 +97,7 @@ fn request(client: u64, number: u64) -> Option<RequestId> {
 
 /// Whether decoding verifies the checksum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Verification {
+pub(super) enum VerificationMode {
     Checksum,
     Skipped,
 }
@@ -120,13 +120,13 @@ fn encode(words: &[u64]) -> Vec<u8> {
 
 /// Returns the payload of a record. If the checksum is not verified, missing trailing bytes read as zeros, as on a
 /// disk.
-fn decode(bytes: &[u8], check: Verification) -> Option<Cow<'_, [u8]>> {
+fn decode(bytes: &[u8], check: VerificationMode) -> Option<Cow<'_, [u8]>> {
     let (header, payload) = bytes.split_first_chunk::<HEADER>()?;
     let [length, checksum] = [0, 4]
         .map(|at| u32::from_le_bytes([header[at], header[at + 1], header[at + 2], header[at + 3]]));
     let length = usize::try_from(length).ok().filter(|length| *length > 0)?;
     let mut payload = Cow::Borrowed(&payload[..length.min(payload.len())]);
-    if check == Verification::Checksum && crc32fast::hash(&payload) != checksum {
+    if check == VerificationMode::Checksum && crc32fast::hash(&payload) != checksum {
         return None;
     }
     let padded = length.min(BLOCK);
@@ -159,24 +159,24 @@ mod tests {
             let entry = entry(3, command);
             let bytes = entry.encode();
             assert!(bytes.len() <= BLOCK);
-            assert_eq!(Entry::decode(&bytes, Verification::Checksum), Some(entry));
+            assert_eq!(Entry::decode(&bytes, VerificationMode::Checksum), Some(entry));
             for length in 0..bytes.len() {
                 assert_eq!(
-                    Entry::decode(&bytes[..length], Verification::Checksum),
+                    Entry::decode(&bytes[..length], VerificationMode::Checksum),
                     None,
                     "{length} bytes"
                 );
             }
         }
-        assert_eq!(Entry::decode(&[0; BLOCK], Verification::Checksum), None);
-        assert_eq!(Entry::decode(&[0; BLOCK], Verification::Skipped), None);
+        assert_eq!(Entry::decode(&[0; BLOCK], VerificationMode::Checksum), None);
+        assert_eq!(Entry::decode(&[0; BLOCK], VerificationMode::Skipped), None);
     }
 
     #[test]
     fn without_a_checksum_half_an_entry_reads_as_another() {
         let bytes = entry(3, "put y 5").encode();
         let half = &bytes[..bytes.len() / 2];
-        assert_eq!(Entry::decode(half, Verification::Skipped), Some(entry(3, "put x 0")));
+        assert_eq!(Entry::decode(half, VerificationMode::Skipped), Some(entry(3, "put x 0")));
     }
 
     #[test]
@@ -188,8 +188,8 @@ mod tests {
             state.apply(&operation);
         }
         let bytes = encode_state(&state);
-        assert_eq!(decode_state(&bytes, Verification::Checksum), Some(state));
-        assert_eq!(decode_state(&bytes[..bytes.len() - 1], Verification::Checksum), None);
-        assert_eq!(decode_state(&[], Verification::Skipped), None);
+        assert_eq!(decode_state(&bytes, VerificationMode::Checksum), Some(state));
+        assert_eq!(decode_state(&bytes[..bytes.len() - 1], VerificationMode::Checksum), None);
+        assert_eq!(decode_state(&[], VerificationMode::Skipped), None);
     }
 }

@@ -60,15 +60,12 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
-pub use self::checks::{
-    AcknowledgedWritesSurvive, AnsweredIsKept, LogStaysShort, RecoversThePast,
-    RecoveryRestoresPrefix,
-};
+pub use self::checks::{BoundedLogLength, NoLostWrites, PrefixConsistentRecovery};
 pub use self::format::Entry;
-pub use self::released::Flaw;
-pub use self::subject::LoggedKv;
+pub use self::released::{AnsweredIsKept, Flaw, LogStaysShort, LoggedKv, RecoversThePast};
+pub use self::subject::WriteAheadLogSubject;
 
-sim_protocol_parts::engine!(LoggedKv);
+sim_protocol_parts::engine!(WriteAheadLogSubject);
 
 /// The settings of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

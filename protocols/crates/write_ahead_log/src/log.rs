@@ -52,8 +52,8 @@ impl WriteAheadLog {
         cx.write(Call::Write { file, at, bytes: entry.encode() });
     }
 
-    /// Returns the first sequence number of the segment that contains `lsn`. The segment exists unless a flaw has
-    /// removed it.
+    /// Returns the first sequence number of the segment that contains `lsn`. Falls back to `lsn` if a simulated bug has
+    /// removed that segment too early.
     fn segment_of(&self, lsn: u64) -> u64 {
         self.segments.iter().copied().rfind(|first| *first <= lsn).unwrap_or(lsn)
     }
@@ -69,8 +69,8 @@ impl WriteAheadLog {
         self.checkpoint_if_due(cx);
     }
 
-    /// Rewrites and flushes the pending entries after a failed sync. If the flush also fails, the process crashes (rule
-    /// 3 of the engine's contract).
+    /// Rewrites and flushes the pending entries after a failed sync. If the flush also fails, the engine crashes the
+    /// process.
     pub(super) fn on_sync_failure(&mut self, cx: &mut Context<Self>) {
         if self.waiting.is_empty() {
             return;
@@ -90,11 +90,11 @@ impl WriteAheadLog {
 mod tests {
     use sim_core::files::Files;
 
-    use super::super::testing::Node;
+    use super::super::testing::TestStore;
 
     #[test]
     fn a_change_is_answered_when_it_is_durable_and_so_are_all_before_it() {
-        let (mut node, begins) = Node::starting(100, Files::default());
+        let (mut node, begins) = TestStore::starting(100, Files::default());
         assert_eq!(
             begins,
             [
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn entries_whose_sync_failed_are_written_again_and_then_answered() {
-        let (mut node, _) = Node::starting(100, Files::default());
+        let (mut node, _) = TestStore::starting(100, Files::default());
         node.deliver_request(0, "put x 1");
         node.deliver_request(1, "put y 2");
         let again = [

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::checkpoint::SNAPSHOT;
-use super::format::{BLOCK, Entry, Verification, decode_state};
+use super::format::{BLOCK, Entry, VerificationMode, decode_state};
 use super::log::{offset, segment};
 
 impl WriteAheadLog {
@@ -19,18 +19,21 @@ impl WriteAheadLog {
         self.snapshot = self.state.length();
         self.segments = segments(&found);
         self.replay(cx, &found, check);
-        // A crash may have brought back segments that the last checkpoint removed.
+        // Remove the segments that the snapshot covers. The last checkpoint already did so, but a crash may have undone
+        // the removal.
         self.truncate(cx, self.snapshot);
-        self.remove_rest(cx);
-        // Removing an empty segment after a gap can reveal that the snapshot also covers the segment before it.
+        self.remove_unapplied(cx);
+        // Truncate again, because removing an empty segment after a gap can reveal that the snapshot also covers the
+        // segment before it.
         self.truncate(cx, self.snapshot);
         self.begin_segment(cx);
-        // Otherwise the log would grow without bound if the process always crashed before its next checkpoint.
+        // Take any overdue checkpoint now. Otherwise, the log would grow without bound if the process always crashed
+        // before its next checkpoint.
         self.checkpoint_if_due(cx);
     }
 
     /// Applies the entries after the snapshot, up to the first missing one.
-    fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: Verification) {
+    fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: VerificationMode) {
         let mut has_gap = false;
         for &first in &self.segments {
             let blocks = found.read(&segment(first)).unwrap_or_default().chunks(BLOCK);
@@ -59,7 +62,7 @@ impl WriteAheadLog {
     }
 
     /// Removes all data after the last complete entry.
-    pub(super) fn cut_tail(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn truncate_tail(&mut self, cx: &mut Context<Self>) {
         let next = self.last() + 1;
         for first in self.segments.extract_if(.., |first| *first > next) {
             cx.write(Call::Remove { file: segment(first) });
@@ -84,12 +87,12 @@ fn segments(found: &Files) -> Vec<u64> {
 mod tests {
     use sim_core::files::Call;
 
-    use super::super::testing::Node;
+    use super::super::testing::TestStore;
     use super::*;
 
-    /// Files with a snapshot of two changes, and three more in the log.
+    /// Returns the files of a node that has two changes in its snapshot and three more in its log.
     fn sample_files() -> Files {
-        let (mut node, _) = Node::starting(2, Files::default());
+        let (mut node, _) = TestStore::starting(2, Files::default());
         for (client, command) in (0..).zip(["put x 1", "put y 2"]) {
             node.deliver_request(client, command);
         }
@@ -101,7 +104,7 @@ mod tests {
     }
 
     fn found(files: Files) -> (String, Files) {
-        let (node, _) = Node::starting(100, files);
+        let (node, _) = TestStore::starting(100, files);
         (format!("{:?}", node.process.state().machine()), node.files)
     }
 

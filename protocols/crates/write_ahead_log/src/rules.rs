@@ -1,6 +1,7 @@
 //! The rules that the protocol's correctness depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_core::files::Call;
 use sim_core::protocol::Tag;
@@ -8,7 +9,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::flaw::Flaw;
-use super::format::Verification;
+use super::format::VerificationMode;
 
 /// Rules for appending.
 impl WriteAheadLog {
@@ -75,11 +76,11 @@ impl WriteAheadLog {
 impl WriteAheadLog {
     /// Returns how recovery validates entries. It must verify checksums, because a torn entry can look like a different
     /// valid one.
-    pub(super) fn check(&self) -> Verification {
+    pub(super) fn check(&self) -> VerificationMode {
         if self.flaw != Some(Flaw::NoChecksum) {
-            Verification::Checksum
+            VerificationMode::Checksum
         } else {
-            Verification::Skipped
+            VerificationMode::Skipped
         }
     }
 
@@ -91,9 +92,9 @@ impl WriteAheadLog {
     /// Removes the entries that recovery did not apply. Otherwise the next recovery would stop at the same gap and lose
     /// all newer entries.
     #[track_caller]
-    pub(super) fn remove_rest(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn remove_unapplied(&mut self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::KeepsTheTail) {
-            self.cut_tail(cx);
+            self.truncate_tail(cx);
         }
     }
 }

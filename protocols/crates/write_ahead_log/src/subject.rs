@@ -3,18 +3,16 @@
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
 
-use super::checks::CoveredSegmentsAreRemoved;
+use super::checks::NoObsoleteSegments;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
-use super::{
-    AcknowledgedWritesSurvive, Config, LogStaysShort, RecoveryRestoresPrefix, WriteAheadLog,
-};
+use super::{BoundedLogLength, Config, NoLostWrites, PrefixConsistentRecovery, WriteAheadLog};
 
 /// A [`Kv`] store with a write-ahead log.
 #[derive(Clone, Copy, Debug)]
-pub struct LoggedKv;
+pub struct WriteAheadLogSubject;
 
-impl Subject for LoggedKv {
+impl Subject for WriteAheadLogSubject {
     type Protocol = WriteAheadLog;
     type Client = OneReply<WriteAheadLog>;
 
@@ -51,10 +49,10 @@ const POINTS: &[Point] = &[
     point("answered_again", "a client retried a request that had already completed"),
 ];
 
-const PROPERTIES: &[Property<LoggedKv>] = &[
-    Property::invariant::<AcknowledgedWritesSurvive>(),
-    Property::invariant::<RecoveryRestoresPrefix>(),
-    Property::invariant::<LogStaysShort>(),
-    Property::invariant::<CoveredSegmentsAreRemoved>(),
+const PROPERTIES: &[Property<WriteAheadLogSubject>] = &[
+    Property::invariant::<NoLostWrites>(),
+    Property::invariant::<PrefixConsistentRecovery>(),
+    Property::invariant::<BoundedLogLength>(),
+    Property::invariant::<NoObsoleteSegments>(),
     kv::linearizability(Kv::linearizable),
 ];

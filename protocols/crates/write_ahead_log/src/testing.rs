@@ -9,12 +9,12 @@ use sim_protocol_parts::testing::formatted_effects;
 use super::{Config, WriteAheadLog};
 
 /// A node on a disk that loses nothing.
-pub(super) struct Node {
+pub(super) struct TestStore {
     pub(super) process: WriteAheadLog,
     pub(super) files: Files,
 }
 
-impl Node {
+impl TestStore {
     /// Starts a node from `files`, and returns it with the effects of its recovery.
     pub(super) fn starting(checkpoint_every: u32, files: Files) -> (Self, Vec<String>) {
         let checkpoint_every = checkpoint_every.try_into().expect("the interval is not zero");
@@ -22,8 +22,8 @@ impl Node {
         let process = WriteAheadLog::new(NodeId(0), &cluster);
         let mut node = Self { process, files: files.clone() };
         node.process.found = files;
-        let does = node.call_handler(WriteAheadLog::on_start);
-        (node, does)
+        let effects = node.call_handler(WriteAheadLog::on_start);
+        (node, effects)
     }
 
     fn call_handler(
