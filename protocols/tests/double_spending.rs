@@ -1,6 +1,6 @@
-//! Double spending and selfish mining succeed as often as the published formulas say.
+//! Tests that the success rates of double spending and selfish mining match the published formulas.
 
-#![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
+#![expect(clippy::float_arithmetic, reason = "the formulas compute probabilities")]
 
 use std::collections::BTreeMap;
 
@@ -39,7 +39,7 @@ fn chain(run: &Run, node: NodeId) -> impl Iterator<Item = &Block> {
 /// Runs an attack. Returns how many blocks the attacker was behind when its payment was confirmed, and whether it
 /// reversed the payment.
 fn double_spend(mut run: Run, confirmations: u32) -> (i32, bool) {
-    let is_attacking = |run: &Run| run.process(Seat(0)).is_some_and(|it| it.role() == "thief");
+    let is_attacking = |run: &Run| run.process(Seat(0)).is_some_and(|node| node.role() == "thief");
     let mut behind = None;
     while !is_attacking(&run) && run.next_event() {}
     while is_attacking(&run) && run.next_event() {
@@ -52,14 +52,15 @@ fn double_spend(mut run: Run, confirmations: u32) -> (i32, bool) {
             );
         }
     }
-    let is_reversed = chain(&run, ATTACKER).flat_map(Block::payments).any(|it| it.to == ATTACKER);
+    let is_reversed =
+        chain(&run, ATTACKER).flat_map(Block::payments).any(|payment| payment.to == ATTACKER);
     (behind.expect("the attack lasts until the payment is confirmed"), is_reversed)
 }
 
 /// Asserts that a proportion observed over `runs` runs is within four standard deviations of `expected`.
 fn assert_about(share: f64, expected: f64, runs: f64, what: &str) {
     let sigma = (expected * (1.0 - expected) / runs).sqrt();
-    // Allow one extra run of slack, because small samples are coarse.
+    // Widen the tolerance by `1 / runs`, because the normal approximation is poor for small samples.
     assert!(
         (share - expected).abs() <= 4.0 * sigma + 1.0 / runs,
         "{what}: {share:.3}, expected {expected:.3} ± {sigma:.3}"

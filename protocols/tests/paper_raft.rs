@@ -18,9 +18,9 @@ fn id(term: u64, index: u64) -> EntryId {
 #[test]
 fn s5_1_a_request_of_a_stale_term_is_rejected() {
     let mut net = TestCluster::with_logs(&[&[1, 3], &[1, 3], &[1, 3]], Config::default());
-    net.receives(0, 1, Message::RequestVote { term: Term(2), last: id(9, 9), told: false });
+    net.deliver(0, 1, Message::RequestVote { term: Term(2), last: id(9, 9), told: false });
     let (previous, entries, commit) = (id(1, 1), Batch::EMPTY, Index(2));
-    net.receives(0, 1, Message::AppendEntries { term: Term(2), previous, entries, commit });
+    net.deliver(0, 1, Message::AppendEntries { term: Term(2), previous, entries, commit });
     let answers = ["n0 -> n1 Vote(term 3, refused)", "n0 -> n1 Rejected(term 3, conflict 0/0)"];
     assert_eq!(net.in_flight(), answers);
     assert_eq!(net.show(0), "follower of term 3, log 3/2, commit 0");
@@ -31,8 +31,8 @@ fn s5_1_a_request_of_a_stale_term_is_rejected() {
 #[test]
 fn s5_1_a_server_that_is_out_of_date_reverts_to_follower() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
-    net.times_out(1);
+    net.run_election(0);
+    net.fire_election_timer(1);
     net.drop_in_flight();
     assert_eq!(net.show(1), "candidate of term 2, log 1/1, commit 0");
     for message in [
@@ -40,8 +40,8 @@ fn s5_1_a_server_that_is_out_of_date_reverts_to_follower() {
         Message::Rejected { term: Term(8), conflict: id(0, 0) },
         Message::RequestVote { term: Term(9), last: id(0, 0), told: false },
     ] {
-        net.receives(0, 2, message.clone());
-        net.receives(1, 2, message);
+        net.deliver(0, 2, message.clone());
+        net.deliver(1, 2, message);
     }
     assert_eq!(net.show(0), "follower of term 9, log 1/1, commit 1");
     assert_eq!(net.show(1), "follower of term 9, log 1/1, commit 0");
@@ -53,7 +53,7 @@ fn s5_1_a_server_that_is_out_of_date_reverts_to_follower() {
 #[test]
 fn s5_2_a_candidate_votes_for_itself_and_asks_all_others() {
     let mut net = TestCluster::new(3);
-    net.times_out(0);
+    net.fire_election_timer(0);
     assert_eq!(net.show(0), "candidate of term 1, log 0/0, commit 0");
     assert_eq!(net.node(0).vote(), Some(sim_core::NodeId(0)));
     let requests =
@@ -66,11 +66,11 @@ fn s5_2_a_candidate_votes_for_itself_and_asks_all_others() {
 #[test]
 fn s5_2_a_majority_of_the_full_cluster_wins() {
     let mut net = TestCluster::new(5);
-    net.connects_only(&[0, 1]);
-    net.elects(0);
+    net.connect_only(&[0, 1]);
+    net.run_election(0);
     assert!(!net.node(0).is_leader(), "two of five is not a majority");
-    net.connects_only(&[0, 1, 2]);
-    net.elects(0);
+    net.connect_only(&[0, 1, 2]);
+    net.run_election(0);
     assert!(net.node(0).is_leader(), "three of five");
 }
 
@@ -78,9 +78,9 @@ fn s5_2_a_majority_of_the_full_cluster_wins() {
 #[test]
 fn s5_2_a_vote_that_arrives_twice_is_one_vote() {
     let mut net = TestCluster::new(5);
-    net.times_out(0);
+    net.fire_election_timer(0);
     for _ in 0..2 {
-        net.receives(0, 1, Message::Vote { term: Term(1), granted: true });
+        net.deliver(0, 1, Message::Vote { term: Term(1), granted: true });
     }
     assert!(!net.node(0).is_leader());
 }
@@ -90,11 +90,11 @@ fn s5_2_a_vote_that_arrives_twice_is_one_vote() {
 #[test]
 fn s5_2_a_server_votes_once_a_term_even_if_it_crashes() {
     let mut net = TestCluster::new(3);
-    net.receives(0, 1, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
+    net.deliver(0, 1, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
     net.crash(0);
     net.restart(0);
-    net.receives(0, 2, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
-    net.receives(0, 1, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
+    net.deliver(0, 2, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
+    net.deliver(0, 1, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
     let votes = [
         "n0 -> n1 Vote(term 1, granted)",
         "n0 -> n2 Vote(term 1, refused)",
@@ -108,13 +108,13 @@ fn s5_2_a_server_votes_once_a_term_even_if_it_crashes() {
 #[test]
 fn s5_2_a_candidate_follows_the_winner() {
     let mut net = TestCluster::new(3);
-    net.times_out(0);
+    net.fire_election_timer(0);
     let late = net.drop_in_flight();
-    net.connects_only(&[1, 2]);
-    net.elects(1);
+    net.connect_only(&[1, 2]);
+    net.run_election(1);
     assert_eq!(net.show(0), "candidate of term 1, log 0/0, commit 0");
-    net.connects_only(&[0, 1, 2]);
-    net.heartbeats(1);
+    net.connect_only(&[0, 1, 2]);
+    net.exchange_heartbeats(1);
     assert_eq!(net.show(0), "follower of term 1, log 1/1, commit 1");
     net.deliver_late(late);
     assert!(net.node(1).is_leader(), "a vote request of its own term does not depose a leader");
@@ -126,12 +126,12 @@ fn s5_2_a_candidate_follows_the_winner() {
 fn s5_2_a_split_vote_is_followed_by_another_election() {
     let mut net = TestCluster::new(4);
     for (candidate, voter) in [(0, 2), (1, 3)] {
-        net.connects_only(&[candidate, voter]);
-        net.elects(candidate);
+        net.connect_only(&[candidate, voter]);
+        net.run_election(candidate);
     }
-    net.connects_only(&[0, 1, 2, 3]);
+    net.connect_only(&[0, 1, 2, 3]);
     assert!((0..4).all(|node| !net.node(node).is_leader()));
-    net.elects(0);
+    net.run_election(0);
     assert_eq!(net.show(0), "leader of term 2, log 2/1, commit 1");
     assert!(net.reached.contains(&"split_vote"));
 }
@@ -142,7 +142,7 @@ fn s5_2_a_split_vote_is_followed_by_another_election() {
 #[test]
 fn s5_3_a_command_is_replicated_then_applied_then_answered() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     net.request(0, 1, "put x 42");
     assert_eq!(net.show(0), "leader of term 1, log 1/2, commit 1");
     assert!(net.answers.is_empty());
@@ -157,12 +157,12 @@ fn s5_3_a_command_is_replicated_then_applied_then_answered() {
 #[test]
 fn s5_3_followers_apply_what_they_learn_to_be_committed() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     for (number, command) in (1..).zip(["put x 1", "put y 2", "put x 3"]) {
         net.request(0, number, command);
     }
     net.settle();
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     for follower in [1, 2] {
         assert_eq!(format!("{:?}", net.node(follower).machine()), "{x: 3, y: 2}");
     }
@@ -174,16 +174,16 @@ fn s5_3_followers_apply_what_they_learn_to_be_committed() {
 #[test]
 fn s5_3_the_leader_retries_until_all_followers_store_all_entries() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     net.crash(2);
     net.request(0, 1, "put x 1");
     net.settle();
     assert_eq!(net.answers, ["n0 => c1#1 done"]);
     net.request(0, 2, "put x 2");
     net.drop_in_flight();
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     net.restart(2);
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     assert_eq!((net.terms(1), net.terms(2)), (vec![1, 1, 1], vec![1, 1, 1]));
 }
 
@@ -194,7 +194,7 @@ fn s5_3_entries_without_a_matching_previous_entry_are_refused() {
     let mut net = TestCluster::with_logs(&[&[1, 2], &[1, 1], &[1, 1]], Config::default());
     for previous in [id(1, 2), id(1, 3)] {
         let (entries, commit) = (Batch::EMPTY, Index(3));
-        net.receives(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
+        net.deliver(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
     }
     let answers =
         ["n0 -> n1 Rejected(term 3, conflict 2/2)", "n0 -> n1 Rejected(term 3, conflict 0/3)"];
@@ -217,13 +217,14 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
     let mut net = TestCluster::with_logs(&logs, without_noop());
-    // Two elections take the node from term 6 to term 8, as in the figure. (c) and (d) would refuse their votes.
-    net.connects_only(&[0, 1, 2, 5, 6]);
-    net.elects(0);
-    net.elects(0);
+    // Two elections take the node from term 6 to term 8, as in the paper's Figure 7. Nodes 3 and 4, which are (c) and
+    // (d) in the figure, have more up-to-date logs and would refuse their votes.
+    net.connect_only(&[0, 1, 2, 5, 6]);
+    net.run_election(0);
+    net.run_election(0);
     assert_eq!(net.show(0), "leader of term 8, log 6/10, commit 0");
-    net.connects_only(&[0, 1, 2, 3, 4, 5, 6]);
-    net.heartbeats(0);
+    net.connect_only(&[0, 1, 2, 3, 4, 5, 6]);
+    net.exchange_heartbeats(0);
     net.request(0, 1, "put x 1");
     net.settle();
     for follower in 1..7 {
@@ -240,7 +241,7 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
 #[test]
 fn s5_3_a_late_message_removes_no_entries() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     net.request(0, 1, "put x 1");
     let late = net.drop_in_flight();
     net.request(0, 2, "put x 2");
@@ -259,34 +260,35 @@ fn s5_4_1_a_voter_denies_its_vote_to_a_log_that_is_less_up_to_date() {
         [(id(3, 1), true), (id(2, 3), true), (id(2, 2), true), (id(2, 1), false), (id(1, 9), false)]
     {
         let mut net = TestCluster::with_logs(&[&[1, 2], &[1], &[1]], Config::default());
-        net.receives(0, 1, Message::RequestVote { term: Term(4), last: candidate, told: false });
+        net.deliver(0, 1, Message::RequestVote { term: Term(4), last: candidate, told: false });
         let word = if granted { "granted" } else { "refused" };
         assert_eq!(net.in_flight(), [format!("n0 -> n1 Vote(term 4, {word})")], "{candidate}");
     }
 }
 
-/// Plays Figure 8 up to step (c), starting with five nodes that all have the first entry.
+/// Reproduces steps (a) to (c) of the paper's Figure 8, after which an entry from an old term is stored on a majority
+/// but not committed. The paper's servers S1 to S5 are nodes 0 to 4.
 fn figure_8() -> TestCluster {
     let mut net = TestCluster::with_logs(&[&[1][..]; 5], without_noop());
     // (a) S1 is leader and partially replicates the log entry at index 2.
-    net.elects(0);
-    net.connects_only(&[0, 1]);
+    net.run_election(0);
+    net.connect_only(&[0, 1]);
     net.request(0, 1, "put x 2");
     net.settle();
     // (b) S1 crashes; S5 is elected by S3, S4 and itself, and accepts a different entry at index 2.
     net.crash(0);
-    net.connects_only(&[2, 3, 4]);
-    net.elects(4);
+    net.connect_only(&[2, 3, 4]);
+    net.run_election(4);
     net.request(4, 1, "put x 3");
     net.drop_in_flight();
     // (c) S5 crashes; S1 restarts, is elected leader, and continues replication.
     net.crash(4);
     net.restart(0);
-    net.connects_only(&[0, 1, 2]);
-    net.elects(0);
-    net.elects(0);
+    net.connect_only(&[0, 1, 2]);
+    net.run_election(0);
+    net.run_election(0);
     assert!(net.node(0).is_leader());
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     net
 }
 
@@ -299,10 +301,10 @@ fn s5_4_2_never_commits_old_terms_by_counting() {
     // (d) S1 crashes, S5 is elected and overwrites the entry with its own.
     net.crash(0);
     net.restart(4);
-    net.connects_only(&[1, 2, 3, 4]);
-    (0..3).for_each(|_| net.elects(4));
+    net.connect_only(&[1, 2, 3, 4]);
+    (0..3).for_each(|_| net.run_election(4));
     assert!(net.node(4).is_leader());
-    net.heartbeats(4);
+    net.exchange_heartbeats(4);
     assert_eq!((net.terms(1), net.terms(2)), (vec![1, 3], vec![1, 3]));
 }
 
@@ -317,8 +319,8 @@ fn s5_4_2_an_entry_of_the_current_term_commits_all_before_it() {
     assert_eq!(net.node(0).commit(), Index(3));
     net.crash(0);
     net.restart(4);
-    net.connects_only(&[1, 2, 3, 4]);
-    (0..5).for_each(|_| net.elects(4));
+    net.connect_only(&[1, 2, 3, 4]);
+    (0..5).for_each(|_| net.run_election(4));
     assert!(!net.node(4).is_leader(), "S5 cannot win an election");
 }
 
@@ -327,7 +329,7 @@ fn s5_4_2_an_entry_of_the_current_term_commits_all_before_it() {
 #[test]
 fn s5_5_a_duplicate_message_does_no_harm() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     net.request(0, 1, "put x 1");
     let messages = net.drop_in_flight();
     net.deliver_late(messages.clone());
@@ -344,7 +346,7 @@ fn s5_5_a_duplicate_message_does_no_harm() {
 fn f2_a_follower_commits_no_further_than_what_it_was_sent() {
     let mut net = TestCluster::with_logs(&[&[1, 1, 2], &[1], &[1]], Config::default());
     let (previous, entries, commit) = (id(1, 1), Batch::EMPTY, Index(3));
-    net.receives(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
+    net.deliver(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
     assert_eq!(net.node(0).commit(), Index(1), "later entries may be from an earlier leader");
 }
 
@@ -352,13 +354,13 @@ fn f2_a_follower_commits_no_further_than_what_it_was_sent() {
 /// third node was disconnected.
 fn compacted(requests: u32) -> TestCluster {
     let mut net = TestCluster::new(3);
-    net.elects(0);
-    net.connects_only(&[0, 1]);
+    net.run_election(0);
+    net.connect_only(&[0, 1]);
     for number in 1..=requests {
         net.request(0, number, &format!("put x {number}"));
         net.settle();
         if number + 1 >= requests {
-            net.snapshots(0);
+            net.take_snapshot(0);
         }
     }
     net
@@ -370,14 +372,14 @@ fn compacted(requests: u32) -> TestCluster {
 fn s7_a_follower_that_is_too_far_behind_is_sent_a_snapshot() {
     let mut net = compacted(5);
     assert_eq!(net.terms(0), [1], "the rest is in the snapshot");
-    net.connects_only(&[0, 1, 2]);
-    net.heartbeats(0);
+    net.connect_only(&[0, 1, 2]);
+    net.exchange_heartbeats(0);
     assert_eq!(net.show(2), "follower of term 1, log 1/6, commit 6");
     assert_eq!(net.node(2).machine(), net.node(0).machine());
     assert!(net.reached.contains(&"snapshot_installed"));
     net.request(0, 6, "put x 6");
     net.settle();
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     assert_eq!(net.show(2), "follower of term 1, log 1/7, commit 7", "and goes on from there");
 }
 
@@ -387,11 +389,11 @@ fn s7_a_follower_that_is_too_far_behind_is_sent_a_snapshot() {
 #[test]
 fn s7_entries_behind_a_late_snapshot_are_retained() {
     let mut net = compacted(5);
-    net.connects_only(&[0, 1, 2]);
+    net.connect_only(&[0, 1, 2]);
     // The snapshot is sent twice, and the first copy is delayed.
-    net.sends_heartbeats(0);
+    net.fire_heartbeat_timer(0);
     let late = net.drop_in_flight();
-    net.heartbeats(0);
+    net.exchange_heartbeats(0);
     net.request(0, 6, "put x 6");
     net.settle();
     let before = net.show(2);
@@ -409,7 +411,7 @@ fn s7_a_server_restarts_from_its_own_snapshot() {
     net.restart(0);
     assert_eq!(net.show(0), "follower of term 1, log 1/6, commit 6");
     assert_eq!(format!("{:?}", net.node(0).machine()), "{x: 5}");
-    net.elects(0);
+    net.run_election(0);
     assert!(net.node(0).is_leader());
     net.answers.clear();
     net.request(0, 5, "put x 5");
@@ -420,7 +422,7 @@ fn s7_a_server_restarts_from_its_own_snapshot() {
 #[test]
 fn s8_a_leader_commits_a_no_op_at_the_start_of_its_term() {
     let mut net = TestCluster::with_logs(&[&[1, 1][..]; 3], Config::default());
-    net.elects(0);
+    net.run_election(0);
     assert_eq!(net.show(0), "leader of term 2, log 2/3, commit 3");
     assert!(net.reached.contains(&"old_term_entry_committed"));
 }
@@ -431,7 +433,7 @@ fn s8_a_leader_commits_a_no_op_at_the_start_of_its_term() {
 fn s8_a_follower_names_its_leader() {
     let mut net = TestCluster::new(3);
     net.request(1, 1, "put x 1");
-    net.elects(0);
+    net.run_election(0);
     net.request(1, 1, "put x 1");
     assert_eq!(net.answers, ["n1 => c1#1 ask another", "n1 => c1#1 ask n0"]);
 }
@@ -442,14 +444,14 @@ fn s8_a_follower_names_its_leader() {
 #[test]
 fn s8_a_retry_with_a_new_leader_takes_effect_once() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
+    net.run_election(0);
     net.request(0, 1, "put x 1");
     net.settle();
     net.request(0, 2, "cas x 1 2");
     net.settle();
     net.crash(0);
     net.answers.clear();
-    net.elects(1);
+    net.run_election(1);
     net.request(1, 2, "cas x 1 2");
     assert_eq!(net.answers, ["n1 => c1#2 done"], "a second execution would find it to differ");
     assert_eq!(net.terms(1), [1, 1, 1, 2]);
@@ -460,14 +462,14 @@ fn s8_a_retry_with_a_new_leader_takes_effect_once() {
 #[test]
 fn a_lone_leader_stops_answering() {
     let mut net = TestCluster::new(3);
-    net.elects(0);
-    net.connects_only(&[0]);
+    net.run_election(0);
+    net.connect_only(&[0]);
     net.request(0, 1, "put x 1");
-    (0..10).for_each(|_| net.heartbeats(0));
-    net.connects_only(&[1, 2]);
-    net.elects(1);
-    net.connects_only(&[0, 1, 2]);
-    net.heartbeats(1);
+    (0..10).for_each(|_| net.exchange_heartbeats(0));
+    net.connect_only(&[1, 2]);
+    net.run_election(1);
+    net.connect_only(&[0, 1, 2]);
+    net.exchange_heartbeats(1);
     assert_eq!(net.terms(0), [1, 2], "its entry is gone");
     assert!(net.answers.is_empty(), "and no client got a reply");
 }

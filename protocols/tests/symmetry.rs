@@ -8,8 +8,8 @@ use sim_core::client::Scripted;
 use sim_core::explore::{Alone, Budget, Ending, Exploration, Found, Limits, Model};
 use sim_core::subject::{Check, ConfigOf, Subject};
 use sim_core::{Cluster, NodeId, Time};
-use sim_protocols::paxos::{self, SingleDecree};
-use sim_protocols::two_phase_commit::{self, AtomicCommit};
+use sim_protocols::paxos::{self, PaxosSubject};
+use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
 
 /// Exhaustively explores the cluster with the scripted requests.
 fn search<S: Subject>(
@@ -26,15 +26,18 @@ fn search<S: Subject>(
         let task = (S::OPERATIONS.parse)(request, &named).expect("the request is valid");
         Scripted { at: Time::ZERO, through: NodeId(through), task, expect: None }
     }));
-    // These are the invariants of `always: all`.
-    for property in S::PROPERTIES.iter().filter(|it| !EARLY_WARNINGS.contains(&it.name)) {
+    // Check the same invariants as a scenario with `always: all`, which excludes those in `EARLY_WARNINGS`.
+    for property in S::PROPERTIES.iter().filter(|property| !EARLY_WARNINGS.contains(&property.name))
+    {
         if let Check::Invariant(make) = &property.check {
             model.invariants.push((property.name, make(cluster)));
         }
     }
     let begin: fn(_) -> Exploration = S::EXPLORE.expect("the protocol supports exploration");
-    let go_on = |_: &_| ControlFlow::Continue(());
-    begin(model).run(&Limits::default(), &Alone, go_on).expect("the protocol supports exploration")
+    let keep_searching = |_: &_| ControlFlow::Continue(());
+    begin(model)
+        .run(&Limits::default(), &Alone, keep_searching)
+        .expect("the protocol supports exploration")
 }
 
 /// The violated property, if any, and the depth of the search.
@@ -47,7 +50,7 @@ fn verdict(found: &Found) -> (Option<&'static str>, u32) {
 }
 
 /// Compares a search that uses the symmetry with one that does not.
-fn assert_alike<S: Subject>(
+fn assert_symmetry_is_sound<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
     budget: &Budget,
@@ -65,7 +68,7 @@ fn assert_alike<S: Subject>(
 }
 
 /// Returns a cluster with `acceptors` acceptors and two proposers.
-fn synod(acceptors: usize, flaw: Option<paxos::Flaw>) -> Cluster<paxos::Config> {
+fn paxos_cluster(acceptors: usize, flaw: Option<paxos::Flaw>) -> Cluster<paxos::Config> {
     let config = |role| paxos::Config {
         roles: [role].into(),
         last_round: Some(1),
@@ -79,13 +82,18 @@ fn synod(acceptors: usize, flaw: Option<paxos::Flaw>) -> Cluster<paxos::Config> 
 
 #[test]
 fn acceptors_are_alike_and_proposers_are_not() {
-    let asked = [(2, "propose 1"), (3, "propose 2")];
-    assert_alike::<SingleDecree>(&synod(2, None), &asked, &Budget::default(), 2);
+    let requests = [(2, "propose 1"), (3, "propose 2")];
+    assert_symmetry_is_sound::<PaxosSubject>(
+        &paxos_cluster(2, None),
+        &requests,
+        &Budget::default(),
+        2,
+    );
     let crash = Budget { crashes: 1, ..Budget::default() };
-    assert_alike::<SingleDecree>(&synod(2, None), &asked, &crash, 2);
-    let asked = [(3, "propose 1"), (4, "propose 2")];
-    let flawed = synod(3, Some(paxos::Flaw::IgnoresAccepted));
-    assert_alike::<SingleDecree>(&flawed, &asked, &Budget::default(), 6);
+    assert_symmetry_is_sound::<PaxosSubject>(&paxos_cluster(2, None), &requests, &crash, 2);
+    let requests = [(3, "propose 1"), (4, "propose 2")];
+    let flawed = paxos_cluster(3, Some(paxos::Flaw::IgnoresAccepted));
+    assert_symmetry_is_sound::<PaxosSubject>(&flawed, &requests, &Budget::default(), 6);
 }
 
 #[test]
@@ -96,9 +104,18 @@ fn participants_are_alike_unless_the_script_names_one() {
         let refuse = sim_core::chance::Chance::from_percent(50);
         let config = two_phase_commit::Config { refuse, flaw, ..Default::default() };
         let cluster = Cluster::new(vec![config; 3]);
-        assert_alike::<AtomicCommit>(&cluster, &[(0, "transaction B,C")], &budget, 2);
-        let found =
-            search::<AtomicCommit>(&cluster, &[(0, "transaction B")], &budget, AtomicCommit::alike);
+        assert_symmetry_is_sound::<TwoPhaseCommitSubject>(
+            &cluster,
+            &[(0, "transaction B,C")],
+            &budget,
+            2,
+        );
+        let found = search::<TwoPhaseCommitSubject>(
+            &cluster,
+            &[(0, "transaction B")],
+            &budget,
+            TwoPhaseCommitSubject::alike,
+        );
         assert_eq!(found.namings, 1);
     }
 }

@@ -6,12 +6,13 @@ use sim_core::Context;
 use sim_core::check::{Invariant, Step};
 use sim_core::context::{Destination, Effect};
 use sim_core::id::{ClientId, NodeId, RequestId, Seat};
-use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
+use sim_core::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
 use sim_core::subject::{Check, Subject};
 use sim_core::time::Time;
 use sim_protocols::kv::{self, Kv};
 use sim_protocols::raft::{
-    Action, Config, Entry, EntryId, Index, Message, Raft, RaftKv, Record, Request, Term, Timer,
+    Config, Entry, EntryId, EntryPayload, Index, Message, Raft, RaftKv, Record, Request, Term,
+    Timer,
 };
 
 type Envelope = (NodeId, NodeId, Message<Kv>);
@@ -20,7 +21,7 @@ type Envelope = (NodeId, NodeId, Message<Kv>);
 pub(crate) struct TestCluster {
     cluster: Cluster<Config>,
     nodes: Vec<Option<Raft<Kv>>>,
-    disks: Vec<Vec<Found<Record<Kv>>>>,
+    disks: Vec<Vec<RecoveredEntry<Record<Kv>>>>,
     incarnations: Vec<u32>,
     /// The nodes that can reach each other at the moment.
     connected: Vec<u32>,
@@ -84,29 +85,29 @@ impl TestCluster {
     }
 
     /// Fires a node's election timer.
-    pub(crate) fn times_out(&mut self, node: u32) {
+    pub(crate) fn fire_election_timer(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Election));
     }
 
     /// Fires a node's election timer, and delivers all resulting messages.
-    pub(crate) fn elects(&mut self, node: u32) {
-        self.times_out(node);
+    pub(crate) fn run_election(&mut self, node: u32) {
+        self.fire_election_timer(node);
         self.settle();
     }
 
     /// Fires a leader's heartbeat timer.
-    pub(crate) fn sends_heartbeats(&mut self, node: u32) {
+    pub(crate) fn fire_heartbeat_timer(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Heartbeat));
     }
 
     /// Fires a leader's heartbeat timer, and delivers all resulting messages.
-    pub(crate) fn heartbeats(&mut self, node: u32) {
-        self.sends_heartbeats(node);
+    pub(crate) fn exchange_heartbeats(&mut self, node: u32) {
+        self.fire_heartbeat_timer(node);
         self.settle();
     }
 
     /// Makes a node take a snapshot.
-    pub(crate) fn snapshots(&mut self, node: u32) {
+    pub(crate) fn take_snapshot(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Snapshot));
     }
 
@@ -118,12 +119,12 @@ impl TestCluster {
     }
 
     /// Delivers an arbitrary message, which need not have been sent.
-    pub(crate) fn receives(&mut self, node: u32, from: u32, message: Message<Kv>) {
+    pub(crate) fn deliver(&mut self, node: u32, from: u32, message: Message<Kv>) {
         self.step(node, |raft, cx| raft.on_message(cx, NodeId(from), message));
     }
 
     /// Restricts future deliveries to messages between `nodes`.
-    pub(crate) fn connects_only(&mut self, nodes: &[u32]) {
+    pub(crate) fn connect_only(&mut self, nodes: &[u32]) {
         self.connected = nodes.to_vec();
     }
 
@@ -133,7 +134,7 @@ impl TestCluster {
             for (from, to, message) in std::mem::take(&mut self.in_flight) {
                 let up = self.nodes[to.index()].is_some();
                 if up && [from, to].iter().all(|node| self.connected.contains(&node.0)) {
-                    self.receives(to.0, from.0, message);
+                    self.deliver(to.0, from.0, message);
                 }
             }
         }
@@ -203,9 +204,9 @@ impl TestCluster {
                 let peers = self.cluster.peers(me);
                 self.in_flight.extend(peers.into_iter().map(|peer| (me, peer, message.clone())));
             }
-            Effect::Write { record } => self.disks[me.index()].push(Found::Record(record)),
+            Effect::Write { record } => self.disks[me.index()].push(RecoveredEntry::Record(record)),
             Effect::Checkpoint { records } => {
-                self.disks[me.index()] = records.into_iter().map(Found::Record).collect();
+                self.disks[me.index()] = records.into_iter().map(RecoveredEntry::Record).collect();
             }
             Effect::Reached { point } => self.reached.push(point),
             Effect::Reply { .. } | Effect::Redirect { .. } => {
@@ -216,14 +217,14 @@ impl TestCluster {
     }
 }
 
-fn disk(terms: &[u64]) -> Vec<Found<Record<Kv>>> {
+fn disk(terms: &[u64]) -> Vec<RecoveredEntry<Record<Kv>>> {
     let term = Term(terms.last().copied().unwrap_or_default());
     let mut records = vec![Record::Vote { term, vote: None }];
     let mut previous = EntryId::default();
     for &term in terms {
         let term = Term(term);
-        records.push(Record::Append { previous, entry: Entry::new(term, Action::Noop) });
+        records.push(Record::Append { previous, entry: Entry::new(term, EntryPayload::Noop) });
         previous = EntryId { term, index: previous.index.next() };
     }
-    records.into_iter().map(Found::Record).collect()
+    records.into_iter().map(RecoveredEntry::Record).collect()
 }
