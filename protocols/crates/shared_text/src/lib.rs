@@ -21,7 +21,8 @@
 //! earlier edit from the same node, or a letter that the edit refers to. Each node periodically sends its version
 //! vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node catches up.
 //!
-//! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The receiver
+//! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The
+//! receiver
 //! takes the union with its own set, so states can safely be reordered or duplicated.
 //!
 //! With [`Settings::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory

@@ -47,7 +47,8 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
     ..Operations::NONE
 };
 
-/// Creates a checker for an isolation level. `required_order` selects the ordering that must also be respected, such as real
+/// Creates a checker for an isolation level. `required_order` selects the ordering that must also be respected, such as
+/// real
 /// time.
 #[must_use]
 pub fn consistent(
