@@ -24,8 +24,7 @@
 //! A coordinator stores a write's version on disk before sending it. After a crash, it therefore never reuses the
 //! version for another value, and it recognises retries of the write. Other nodes have no record of the request, so the
 //! client [retries at the same node](sim_protocol_parts::client::StickyClient). Nodes resend lost messages only when
-//! the
-//! client retries.
+//! the client retries.
 //!
 //! Each node periodically sends all of its copies to a peer (*anti-entropy*), so that nodes that were unreachable
 //! receive the writes that they missed.

@@ -13,8 +13,7 @@ impl<M: Machine> Raft<M> {
     /// `None` if this node is not the leader or is transferring leadership.
     ///
     /// The command is applied when it is committed, and may be lost before that. It has no session, so a command that
-    /// is
-    /// proposed twice is applied twice.
+    /// is proposed twice is applied twice.
     pub fn propose(&mut self, cx: &mut Context<Self>, command: M::Command) -> Option<Index> {
         if !self.is_leader() || self.is_handing_over() {
             return None;

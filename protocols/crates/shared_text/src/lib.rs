@@ -22,8 +22,7 @@
 //! vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node catches up.
 //!
 //! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The
-//! receiver
-//! takes the union with its own set, so states can safely be reordered or duplicated.
+//! receiver takes the union with its own set, so states can safely be reordered or duplicated.
 //!
 //! With [`Settings::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
 //! use then depends on the visible text rather than on its entire history.

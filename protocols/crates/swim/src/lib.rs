@@ -40,9 +40,8 @@
 //!
 //! Abhinandan Das, Indranil Gupta and Ashish Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group
 //! Membership Protocol* (DSN 2002). Tushar Chandra and Sam Toueg, *Unreliable Failure Detectors for Reliable
-//! Distributed
-//! Systems*, JACM 43 (1996). Armon Dadgar, James Phillips and Jon Currey, *Lifeguard: Local Health Awareness for More
-//! Accurate Failure Detection* (DSN-W 2018).
+//! Distributed Systems*, JACM 43 (1996). Armon Dadgar, James Phillips and Jon Currey, *Lifeguard: Local Health
+//! Awareness for More Accurate Failure Detection* (DSN-W 2018).
 
 mod checks;
 mod config;

@@ -48,8 +48,7 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
 };
 
 /// Creates a checker for an isolation level. `required_order` selects the ordering that must also be respected, such as
-/// real
-/// time.
+/// real time.
 #[must_use]
 pub fn consistent(
     level: Level,
