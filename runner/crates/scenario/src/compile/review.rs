@@ -43,12 +43,15 @@ pub(super) fn review(
                 reporter.report(remark, &remarks, size, [of_swarm, tree.get("config")]);
             }
         }
+        if all.upgrades.is_empty() {
+            continue;
+        }
+        let original = terms.review(&all.configs.cluster(size).with_regions(all.regions));
         // Nodes differ during any rolling upgrade, so only the values that an upgrade itself sets are of interest.
         for (upgrade, &config) in all.upgrades.iter().zip(all.configs.upgrades()) {
             let of = |node| if node == upgrade.node { config } else { *all.configs.of(node) };
             let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
             let written = list(tree, "faults")[upgrade.entry].get("config");
-            let original = terms.review(&all.configs.cluster(size).with_regions(all.regions));
             for remark in terms.review(&cluster.with_regions(all.regions)) {
                 if let Some(config) = written.filter(|_| remark.node == upgrade.node) {
                     reporter.check_set_once(config, &remark, &original);
