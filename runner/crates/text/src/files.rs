@@ -23,7 +23,7 @@ pub fn ensure_file_writable(path: &Path) -> anyhow::Result<()> {
     check_writable(path.parent().unwrap_or_else(|| Path::new(".")), "")
 }
 
-/// Checks that files can be written to the folder of `--out`, which need not exist yet.
+/// Checks that files can be written to the output folder, which need not exist yet.
 pub fn ensure_folder_writable(folder: &Path) -> anyhow::Result<()> {
     check_writable(folder, "; choose another with --out DIR")
 }
@@ -88,14 +88,14 @@ fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt as _;
-        // The usual permissions, which the umask narrows; by default only the user could read the file.
+        // Use the normal file permissions, subject to the umask. By default, only its owner can read a temporary file.
         builder.permissions(fs::Permissions::from_mode(0o666));
     }
     loop {
         let file = builder.tempfile_in(folder)?;
         // Ignoring the error is safe: on a file system without locks, no file is considered abandoned.
         let _ = file.as_file().lock();
-        // Another process may have removed it before it was locked.
+        // Retry if another process took the file for abandoned and removed it before it was locked.
         if file.path().exists() {
             return Ok(file);
         }

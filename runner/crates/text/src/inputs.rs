@@ -36,7 +36,7 @@ pub fn collect<T>(run: impl FnOnce() -> T) -> (T, BTreeSet<PathBuf>) {
 /// Fails if the path is not a readable regular file.
 pub fn hash(path: &Path) -> io::Result<String> {
     const CHUNK: u64 = 1 << 20;
-    // A pipe or a device might never end.
+    // Only hash regular files, because reading a pipe or device might never finish.
     if !path.metadata()?.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }

@@ -23,7 +23,7 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
     name
 }
 
-/// The names of the node placeholders in triggered faults.
+/// The placeholders that stand for nodes in a triggered fault, each with its name in scenario syntax.
 const PLACEHOLDERS: [(Seat, &str); 4] = [
     (trap::IT, "it"),
     (trap::RECEIVER, "receiver"),
@@ -31,7 +31,7 @@ const PLACEHOLDERS: [(Seat, &str); 4] = [
     (trap::REST, "rest"),
 ];
 
-/// The names of the nodes, by index. Traces, errors and results use them.
+/// The display names of a cluster's nodes, as used in traces, errors and results.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Names {
     nodes: Vec<String>,
@@ -52,7 +52,8 @@ impl Names {
         Self { nodes, in_data: Vec::new() }
     }
 
-    /// Adds default names until there are at least `nodes`. A swarm may use more nodes than the scenario names.
+    /// Appends default names until there are at least `nodes`. A random cluster size can exceed the number of named
+    /// nodes.
     #[must_use]
     pub fn continued(mut self, nodes: u32) -> Self {
         for index in u32::try_from(self.nodes.len()).unwrap_or(u32::MAX)..nodes {
@@ -81,7 +82,7 @@ impl Names {
         self.nodes.get(node.index()).cloned().unwrap_or_else(|| numbered(node.0))
     }
 
-    /// The name of a process: its node's name, followed by `'` if the process is a Byzantine twin.
+    /// The name of a process. This is its node's name, followed by `'` for the second process of a Byzantine node.
     #[must_use]
     pub fn seat(&self, seat: Seat, world: &World) -> String {
         if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
@@ -126,7 +127,8 @@ impl Names {
         text.with_names(|node| self.node(node))
     }
 
-    /// Marks the words in `text` as data that [`rename`](Self::rename) must not change.
+    /// Records that any words in `text` that look like node IDs are really data, which [`rename`](Self::rename) must
+    /// not change.
     #[must_use]
     pub fn with_data(mut self, text: &str) -> Self {
         self.in_data.extend(node_ids(text).map(|(_, node)| node));
@@ -138,11 +140,11 @@ impl Names {
     /// Replaces node IDs such as `n0` with the scenario's names, such as `A`, in a string that the protocol produced
     /// (for example, a violation message).
     ///
-    /// A string has no type information, so a word is left unchanged if it might be data, which means that it is in
-    /// double quotes or appears in the scenario's requests. Prefer [`format`](Self::format) when the values are
-    /// available.
+    /// A string has no type information, so a word is left unchanged if it might be data: that is, if it is in double
+    /// quotes or appears in the scenario's requests. Prefer [`format`](Self::format) when the values are available.
     ///
-    /// Call this only once per string, because a scenario may itself name its nodes `n1`, `n2`, ….
+    /// Call this only once per string. A scenario may name its nodes `n1`, `n2` and so on, and a second call would
+    /// replace those names again.
     #[must_use]
     pub fn rename(&self, text: &str) -> String {
         let mut renamed = String::with_capacity(text.len());

@@ -53,7 +53,7 @@ pub(crate) fn distance(from: &str, to: &str) -> usize {
 
 /// Joins names as in "A", "A and B" or "A, B and C". Long lists are truncated.
 pub fn list<'a>(names: impl IntoIterator<Item = &'a str>, and: &str) -> String {
-    // A name may be of any length, but a message must stay readable.
+    // Truncate very long names to keep the message readable.
     let names: Vec<String> = names.into_iter().map(|name| clipped(name, MAX_NAME_WIDTH)).collect();
     match &names[..] {
         [] => "none".into(),
