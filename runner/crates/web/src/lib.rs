@@ -6,7 +6,7 @@
 #![cfg(target_family = "wasm")]
 #![expect(
     unsafe_code,
-    reason = "the page finds the functions by their names, which no other symbol has"
+    reason = "JavaScript needs fixed export names, and these do not collide with any other symbol"
 )]
 
 use std::cell::RefCell;
