@@ -1,9 +1,9 @@
-//! Suggested edits for YAML syntax errors. They work on lines because parsing has failed, and only need to be correct
-//! when the file has a single error.
+//! Suggested edits for YAML syntax errors. There is no parse tree at this point, so they work on lines of text. They
+//! only need to be correct for a file with a single error.
 
 use std::ops::Range;
 
-use crate::read::Edit;
+use crate::read::TextEdit;
 
 /// The line that contains the beginning of a span, without its line break.
 fn line_at(text: &str, span: &Range<usize>) -> Range<usize> {
@@ -26,20 +26,20 @@ fn code(line: &str) -> &str {
     line.split(" #").next().unwrap_or_default().trim_end()
 }
 
-fn indented(text: &str, line: &Range<usize>, columns: usize) -> Vec<Edit> {
+fn indented(text: &str, line: &Range<usize>, columns: usize) -> Vec<TextEdit> {
     let blanks = indentation(&text[line.clone()]);
     vec![(line.start..line.start + blanks, " ".repeat(columns))]
 }
 
 /// Indents the offending line to match the line above.
-pub(crate) fn indented_as_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn indented_as_above(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let above = line_above(text, &line);
     above.map_or_else(Vec::new, |above| indented(text, &line, indentation(&text[above])))
 }
 
 /// Replaces tabs with the indentation of the line above, plus two spaces if that line opens a block.
-pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let Some(above) = line_above(text, &line).map(|above| &text[above]) else { return Vec::new() };
     let deeper = if code(above).ends_with(':') { 2 } else { 0 };
@@ -47,7 +47,7 @@ pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<Edit> {
 }
 
 /// Indents the offending key so that it belongs to the preceding list entry.
-pub(crate) fn in_the_entry_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn in_the_entry_above(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let mut above = line_above(text, &line);
     while let Some(entry) = above {
@@ -60,14 +60,14 @@ pub(crate) fn in_the_entry_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
 }
 
 /// Splits `key: - value` into two lines.
-pub(crate) fn on_a_line_of_its_own(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn on_a_line_of_its_own(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let column = indentation(&text[line]) + 2;
     vec![(span.start..span.start, format!("\n{}", " ".repeat(column)))]
 }
 
 /// Removes a key and its value, including any indented lines below it.
-pub(crate) fn without_block(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn without_block(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let column = indentation(&text[line.clone()]);
     if !text[line.start..span.start].trim().is_empty() {
@@ -82,7 +82,7 @@ pub(crate) fn without_block(text: &str, span: &Range<usize>) -> Vec<Edit> {
     vec![(line.start..end, String::new())]
 }
 
-pub(crate) fn without_lines(text: &str, is_one: impl Fn(&str) -> bool) -> Vec<Edit> {
+pub(crate) fn without_lines(text: &str, is_one: impl Fn(&str) -> bool) -> Vec<TextEdit> {
     let mut edits = Vec::new();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
@@ -94,12 +94,12 @@ pub(crate) fn without_lines(text: &str, is_one: impl Fn(&str) -> bool) -> Vec<Ed
     edits
 }
 
-pub(crate) fn without_directives(text: &str, _: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn without_directives(text: &str, _: &Range<usize>) -> Vec<TextEdit> {
     without_lines(text, |line| line.starts_with('%'))
 }
 
 /// Removes everything after the first document.
-pub(crate) fn without_second_document(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn without_second_document(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let start = text[..span.start].rfind("\n---").map(|newline| newline + 1);
     start.map_or_else(Vec::new, |start| vec![(start..text.len(), String::new())])
 }
@@ -125,13 +125,13 @@ fn closing(open: &[(char, usize)]) -> String {
 }
 
 /// Closes all open brackets at the end of the file.
-pub(crate) fn with_closed_brackets(text: &str, _: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_closed_brackets(text: &str, _: &Range<usize>) -> Vec<TextEdit> {
     let end = text.trim_end().len();
     vec![(end..end, closing(&open_brackets(text)))]
 }
 
 /// Closes the brackets that are open before `span`, at the end of the line where the first one was opened.
-pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let open = open_brackets(&text[..span.start]);
     let Some((_, number)) = open.first() else { return Vec::new() };
     let start: usize = text.split_inclusive('\n').take(number - 1).map(str::len).sum();
@@ -140,7 +140,7 @@ pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<Edit> {
 }
 
 /// Adds a closing quote to the nearest line, at or above `span`, that has an unmatched one.
-pub(crate) fn with_closed_quote(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_closed_quote(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let mut line = Some(line_at(text, span));
     while let Some(at) = line {
         let written = code(&text[at.clone()]);
@@ -154,13 +154,13 @@ pub(crate) fn with_closed_quote(text: &str, span: &Range<usize>) -> Vec<Edit> {
     Vec::new()
 }
 
-fn quoted(text: &str, value: Range<usize>) -> Vec<Edit> {
+fn quoted(text: &str, value: Range<usize>) -> Vec<TextEdit> {
     let written = format!("'{}'", text[value.clone()].replace('\'', "''"));
     vec![(value, written)]
 }
 
 /// Quotes the value that starts at `span`.
-pub(crate) fn with_quotes(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_quotes(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let rest = code(&text[span.start..line_at(text, span).end]);
     let in_brackets = !open_brackets(&text[..span.start]).is_empty();
     let end = rest.find([',', ']', '}']).filter(|_| in_brackets).unwrap_or(rest.len());
@@ -168,7 +168,7 @@ pub(crate) fn with_quotes(text: &str, span: &Range<usize>) -> Vec<Edit> {
 }
 
 /// Quotes everything after the first colon on the offending line.
-pub(crate) fn with_quoted_value(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_quoted_value(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let written = code(&text[line.clone()]);
     let value = written.find(": ").map(|colon| line.start + colon + 2..line.start + written.len());
@@ -176,13 +176,13 @@ pub(crate) fn with_quoted_value(text: &str, span: &Range<usize>) -> Vec<Edit> {
 }
 
 /// Escapes every backslash on the offending line.
-pub(crate) fn with_plain_backslash(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn with_plain_backslash(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     vec![(line.clone(), text[line].replace('\\', "\\\\"))]
 }
 
 /// Removes the `!tag` from the offending line.
-pub(crate) fn without_tag(text: &str, span: &Range<usize>) -> Vec<Edit> {
+pub(crate) fn without_tag(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let Some(tag) = text[line.clone()].find('!').map(|mark| line.start + mark) else {
         return Vec::new();

@@ -9,7 +9,7 @@ mod released;
 mod tree;
 mod write;
 
-pub use read::{Edit, Mistake, read};
-pub use released::{Problem, parse};
+pub use read::{Edit, Mistake, TextEdit, YamlSyntaxError, read};
+pub use released::{LegacySyntaxError, Problem, parse};
 pub use tree::{Node, Value};
 pub use write::{document, in_brackets, list, map, scalar};

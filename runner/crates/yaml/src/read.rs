@@ -20,7 +20,7 @@ use crate::tree::{Node, Value};
 /// A YAML syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub struct Mistake {
+pub struct YamlSyntaxError {
     /// The byte range of the error in the source.
     pub span: Range<usize>,
     /// The error message.
@@ -28,18 +28,24 @@ pub struct Mistake {
     /// A suggested fix.
     pub help: String,
     /// The edits that fix the error. Empty if it cannot be fixed automatically.
-    pub correction: Vec<Edit>,
+    pub correction: Vec<TextEdit>,
 }
 
-/// A byte range and its replacement text.
-pub type Edit = (Range<usize>, String);
+/// The former name of [`YamlSyntaxError`], kept for backward compatibility.
+pub use self::YamlSyntaxError as Mistake;
 
-impl Mistake {
+/// A byte range and its replacement text.
+pub type TextEdit = (Range<usize>, String);
+
+/// The former name of [`TextEdit`], kept for backward compatibility.
+pub use self::TextEdit as Edit;
+
+impl YamlSyntaxError {
     fn new(span: Range<usize>, error: impl Into<String>, help: impl Into<String>) -> Self {
         Self { span, error: error.into(), help: help.into(), correction: Vec::new() }
     }
 
-    fn correct(self, correction: Vec<Edit>) -> Self {
+    fn correct(self, correction: Vec<TextEdit>) -> Self {
         Self { correction, ..self }
     }
 }
@@ -48,7 +54,7 @@ impl Mistake {
 ///
 /// # Errors
 /// If the text is not YAML, or larger or nested more deeply than a scenario may be.
-pub fn read(text: &str) -> Result<Node, Mistake> {
+pub fn read(text: &str) -> Result<Node, YamlSyntaxError> {
     thread::scope(|scope| {
         let reader = thread::Builder::new().stack_size(STACK);
         match reader.spawn_scoped(scope, || tree(text)) {
@@ -58,7 +64,7 @@ pub fn read(text: &str) -> Result<Node, Mistake> {
     })
 }
 
-fn tree(text: &str) -> Result<Node, Mistake> {
+fn tree(text: &str) -> Result<Node, YamlSyntaxError> {
     let options = serde_saphyr::options! {
         strict_booleans: true,
         with_snippet: false,
@@ -86,7 +92,7 @@ enum RawValue {
     Map(Vec<(Spanned<Self>, Spanned<Self>)>),
 }
 
-fn to_node(text: &str, raw: Spanned<RawValue>) -> Result<Node, Mistake> {
+fn to_node(text: &str, raw: Spanned<RawValue>) -> Result<Node, YamlSyntaxError> {
     let span = bytes(text, &raw.referenced);
     let written = text.get(bytes(text, &raw.defined)).unwrap_or_default();
     let value = match raw.value {
@@ -105,7 +111,7 @@ fn to_node(text: &str, raw: Spanned<RawValue>) -> Result<Node, Mistake> {
                 let key = to_node(text, key)?;
                 if key.text().is_none() {
                     let help = "a key must be a plain word, as in `key: value`";
-                    return Err(Mistake::new(key.span, "invalid key", help));
+                    return Err(YamlSyntaxError::new(key.span, "invalid key", help));
                 }
                 placed.push((key, to_node(text, value)?));
             }
@@ -244,7 +250,7 @@ mod tests {
         assert!(read(&"- 1\n".repeat(30_000)).is_err());
     }
 
-    /// Another YAML parser, the official successor of `serde_yaml`, reads every scenario as the same values.
+    /// Checks that `yaml_serde`, the successor of `serde_yaml`, parses every scenario to the same values as this crate.
     #[test]
     fn another_parser_agrees_on_every_scenario() {
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -258,7 +264,8 @@ mod tests {
                 } else if path.extension().is_some_and(|ending| ending == "yaml") {
                     let text = std::fs::read_to_string(&path).expect("a text");
                     let ours = read(&text).expect("YAML");
-                    // `yaml_serde` accepts neither a byte order mark nor the line ends of old Macs.
+                    // Remove any byte order mark and normalise line endings, because `yaml_serde` rejects both a BOM
+                    // and a lone CR.
                     let plain = text.trim_start_matches('\u{feff}');
                     let plain = plain.replace("\r\n", "\n").replace('\r', "\n");
                     let theirs: yaml_serde::Value = yaml_serde::from_str(&plain).expect("YAML");

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use crate::read::{Mistake, read};
+use crate::read::{YamlSyntaxError, read};
 use crate::tree::Node;
 
-/// A YAML syntax error. Prefer [`Mistake`], which also contains an automatic fix.
+/// A YAML syntax error. Prefer [`YamlSyntaxError`], which also contains an automatic fix.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Problem {
+pub struct LegacySyntaxError {
     /// The byte range of the error in the source.
     pub span: Range<usize>,
     /// The error message.
@@ -16,10 +16,17 @@ pub struct Problem {
     pub help: String,
 }
 
+/// The former name of [`LegacySyntaxError`], kept for backward compatibility.
+pub use self::LegacySyntaxError as Problem;
+
 /// Parses one document, as [`read()`] does.
 ///
 /// # Errors
 /// If the text is not YAML, or larger or nested more deeply than a scenario may be.
-pub fn parse(text: &str) -> Result<Node, Problem> {
-    read(text).map_err(|Mistake { span, error, help, .. }| Problem { span, error, help })
+pub fn parse(text: &str) -> Result<Node, LegacySyntaxError> {
+    read(text).map_err(|YamlSyntaxError { span, error, help, .. }| LegacySyntaxError {
+        span,
+        error,
+        help,
+    })
 }

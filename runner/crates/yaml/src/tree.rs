@@ -5,7 +5,7 @@ use std::ops::Range;
 /// A YAML value and its position in the source.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Node {
-    /// The value.
+    /// The scalar, list or map that this node holds.
     pub value: Value,
     /// The byte range of a scalar, or of the opening bracket of a flow collection. For a block collection, this is an
     /// empty range at its start.
@@ -26,9 +26,9 @@ pub enum Value {
         /// Whether the scalar is quoted, which makes it a string even if it looks like a number.
         quoted: bool,
     },
-    /// A list.
+    /// A sequence of values.
     List(Vec<Node>),
-    /// Keys and values, in order.
+    /// A mapping, with its keys and values in source order.
     Map(Vec<(Node, Node)>),
 }
 

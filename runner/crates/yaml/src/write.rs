@@ -2,17 +2,17 @@
 
 use crate::tree::{Node, Value};
 
-/// An unquoted scalar.
+/// Creates an unquoted scalar.
 pub fn scalar(text: impl Into<String>) -> Node {
     node(Value::Scalar { text: text.into(), quoted: false })
 }
 
-/// A list of these values.
+/// Creates a list from its items.
 pub fn list(items: Vec<Node>) -> Node {
     node(Value::List(items))
 }
 
-/// A map with these unquoted keys.
+/// Creates a map from key-value pairs. The keys are unquoted.
 pub fn map<'a>(entries: impl IntoIterator<Item = (&'a str, Node)>) -> Node {
     node(Value::Map(entries.into_iter().map(|(key, value)| (scalar(key), value)).collect()))
 }
@@ -32,7 +32,7 @@ pub fn document(entries: &[(Node, Node)]) -> String {
 
 const WIDTH: usize = 100;
 
-/// Writes `key: value`, on one line or as a block indented from this column.
+/// Writes `key: value` on one line if it fits, and otherwise as a block. `column` is the indentation of the key.
 fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
     let key = word(key, false);
     out.push_str(&key);
@@ -68,7 +68,7 @@ fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
 /// The key whose entries are always written on one line each.
 const SCRIPT: &str = "script";
 
-/// Whether a value is a list of maps, such as faults or decisions: these are always blocks.
+/// Whether a value is a list of maps, such as a list of faults. Such lists are always written in block style.
 fn is_list_of_maps(node: &Node) -> bool {
     node.items().iter().any(|item| matches!(item.value, Value::Map(_)))
 }

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use super::{Edit, Mistake, bytes};
+use super::{TextEdit, YamlSyntaxError, bytes};
 use crate::correction;
 
 /// Rewords an error from the YAML library and adds a suggested fix.
-pub(super) fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
+pub(super) fn explain(text: &str, error: &serde_saphyr::Error) -> YamlSyntaxError {
     let error = error.without_snippet();
     let span = error.location().map_or(0..0, |location| bytes(text, &location));
     let message = error.to_string();
@@ -15,7 +15,8 @@ pub(super) fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
         let key = key.as_deref().unwrap_or("this key");
         let help = "keys must be unique: remove this one or the earlier one";
         let correction = correction::without_block(text, &span);
-        return Mistake::new(span, format!("`{key}` is set twice"), help).correct(correction);
+        return YamlSyntaxError::new(span, format!("`{key}` is set twice"), help)
+            .correct(correction);
     }
     if message.contains("illegal placement of ':'") {
         let help = match correction::open_brackets(&text[..span.start]).last() {
@@ -24,37 +25,42 @@ pub(super) fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
         };
         let what = "unexpected key: an earlier bracket is still open";
         let correction = correction::with_closed_line(text, &span);
-        return Mistake::new(span, what, help).correct(correction);
+        return YamlSyntaxError::new(span, what, help).correct(correction);
     }
     if message.contains("mapping values are not allowed") {
         let line = text[..span.start].rsplit('\n').next().unwrap_or_default();
         return if line.contains(": ") {
             let help = "put a value that contains `: ` in quotes";
             let correction = correction::with_quoted_value(text, &span);
-            Mistake::new(span, "unexpected second `:` on this line", help).correct(correction)
+            YamlSyntaxError::new(span, "unexpected second `:` on this line", help)
+                .correct(correction)
         } else {
             let help = "keys of the same block must start in the same column; is this line, or the one \
                  above, indented too far?";
             let correction = correction::indented_as_above(text, &span);
-            Mistake::new(span, "a key is not allowed here", help).correct(correction)
+            YamlSyntaxError::new(span, "a key is not allowed here", help).correct(correction)
         };
     }
     if message.contains("unexpected character") && text[span.start..].starts_with(FENCE) {
         let help = "remove the lines with three backticks, which were probably copied from a Markdown \
              page";
         let correction = correction::without_lines(text, |line| line.starts_with(FENCE));
-        return Mistake::new(span, "a Markdown code fence is not allowed in a scenario", help)
-            .correct(correction);
+        return YamlSyntaxError::new(
+            span,
+            "a Markdown code fence is not allowed in a scenario",
+            help,
+        )
+        .correct(correction);
     }
     let known = TRANSLATIONS.iter().find(|(part, ..)| message.contains(part));
     match known {
         Some((_, what, help, correct)) => {
             let correction = correct(text, &span);
-            Mistake::new(span, *what, *help).correct(correction)
+            YamlSyntaxError::new(span, *what, *help).correct(correction)
         }
         None => {
             let help = "a scenario consists of YAML keys and values, as in `protocol: raft`";
-            Mistake::new(span, format!("this is not valid YAML: {message}"), help)
+            YamlSyntaxError::new(span, format!("this is not valid YAML: {message}"), help)
         }
     }
 }
@@ -64,7 +70,7 @@ const FENCE: &str = "```";
 
 /// A substring of the library's message, followed by our message, help text and automatic fix.
 type ErrorTranslation =
-    (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) -> Vec<Edit>);
+    (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) -> Vec<TextEdit>);
 
 const TRANSLATIONS: [ErrorTranslation; 16] = [
     (
@@ -168,6 +174,6 @@ const TRANSLATIONS: [ErrorTranslation; 16] = [
 ];
 
 /// Returns no edits, for errors that cannot be fixed automatically.
-const fn no_automatic_fix(_: &str, _: &Range<usize>) -> Vec<Edit> {
+const fn no_automatic_fix(_: &str, _: &Range<usize>) -> Vec<TextEdit> {
     Vec::new()
 }
