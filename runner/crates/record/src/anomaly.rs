@@ -1,8 +1,9 @@
 //! Classifies a history violation by its anomaly, such as `stale read` or `lost update`.
 //!
-//! No single step causes a history violation, so the last steps of the run say nothing about the bug. Instead, the
-//! anomaly is parsed from the violation message, which is all that a [`Judge`](sim_core::check::Judge) returns and all
-//! that a result file stores. Where possible, the names follow Adya 1999, and Kingsbury and Alvaro 2020.
+//! A violation in the history of client operations is not caused by any single step, so the last steps of the run say
+//! nothing about the bug. The anomaly is therefore parsed from the violation message, which is all that a history
+//! checker returns and all that a result file stores. Where possible, the names follow Adya 1999, and Kingsbury and
+//! Alvaro 2020.
 //!
 //! Result files from earlier releases word these messages differently, so both wordings are accepted.
 
@@ -14,8 +15,10 @@ use sim_core::check::{Violation, builtin};
 /// The fallback for a message that does not identify an anomaly.
 const UNNAMED: &str = "wrong reply";
 
-/// Returns the anomaly of a violation, or `None` if it was caused by a step or concerns a built-in property. A liveness
-/// violation has no step either, and is classified as "wrong reply".
+/// Returns the name of the consistency anomaly that a violation reports, such as "stale read".
+///
+/// Returns `None` if the violation was detected during a step of a node, or concerns a built-in property. If the
+/// message names no anomaly, as is the case for a liveness violation, returns the generic name "wrong reply".
 pub fn of(violation: &Violation) -> Option<&str> {
     use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
     let is_builtin =
@@ -38,7 +41,7 @@ fn named(message: &str) -> Option<&str> {
     }
     // Other checkers start their message with the anomaly: `lost element: c1#1 added 1, and …`.
     let (name, _) = first.split_once(": ")?;
-    // Strip Adya's label, as in `intermediate read (G1b)`.
+    // Remove the anomaly's code in Adya's classification, such as the `(G1b)` in `intermediate read (G1b)`.
     let name = name.split_once(" (G").map_or(name, |(name, _)| name);
     name.chars().all(|letter| letter.is_ascii_lowercase() || " -".contains(letter)).then_some(name)
 }
@@ -66,8 +69,9 @@ impl<'a> ReportedOperation<'a> {
         Some(Self { id, invoked, ended, verb, result })
     }
 
-    /// Whether two concurrent operations of one kind have the same result.
-    fn is_twin_of(&self, other: &Self) -> bool {
+    /// Whether `other` is a different operation of the same kind that overlaps this one in time and has the same
+    /// result.
+    fn is_concurrent_duplicate_of(&self, other: &Self) -> bool {
         let overlap = self.invoked < other.ended && other.invoked < self.ended;
         self.id != other.id && overlap && (self.verb, self.result) == (other.verb, other.result)
     }
@@ -87,10 +91,11 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
         // The report lists only the conflicting operations. If the read is the only one, no write explains its result.
         return Some(if window.len() == 1 { "garbage read" } else { "stale read" });
     }
-    if window.iter().any(|one| window.iter().any(|other| one.is_twin_of(other))) {
+    if window.iter().any(|one| window.iter().any(|other| one.is_concurrent_duplicate_of(other))) {
         return Some("one reply twice");
     }
-    // The result of a counter update shows whether the counter was behind or ahead.
+    // For a counter, a result beyond the expected value means that an update was applied twice, and a result short of
+    // it means that an update was lost.
     let number = |text: &str| text.parse::<i128>().ok();
     let (state, due, result) = (number(state)?, number(due)?, number(stuck.result)?);
     Some(match result.cmp(&due) {
@@ -110,7 +115,7 @@ fn state_and_result(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("  with ")?.strip_suffix('`')?.split_once(" stored, the result would be `")
 }
 
-/// Phrases in a checker's explanation that directly identify an anomaly.
+/// Pairs of a phrase in a checker's explanation and the anomaly that the phrase identifies.
 const REASONS: [(&str, &str); 15] = [
     (" what it appended", "own write missed"),
     (" twice and got different results", "non-repeatable read"),
@@ -213,7 +218,7 @@ mod tests {
             }
         }
         let Judgement::Violated(message) = judge::<Counter>().judge(&history) else {
-            panic!("it holds")
+            panic!("the history should not be linearizable")
         };
         named(&message).unwrap_or_else(|| panic!("{message}")).into()
     }

@@ -1,4 +1,4 @@
-//! Chains two deciders, typically a schedule and a recorder.
+//! Chains two deciders (hooks that observe or override random decisions), such as a fixed schedule and a recorder.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -20,10 +20,11 @@ pub(crate) fn chained(
     }
 }
 
+/// Passes each random decision through two deciders in turn.
 struct ChainedDecider(SharedDecider, SharedDecider);
 
 impl ChainedDecider {
-    fn ask<T>(&self, drawn: T, decide: impl Fn(&mut dyn Decider, T) -> T) -> T {
+    fn decide_in_turn<T>(&self, drawn: T, decide: impl Fn(&mut dyn Decider, T) -> T) -> T {
         let decided = decide(&mut *self.0.borrow_mut(), drawn);
         decide(&mut *self.1.borrow_mut(), decided)
     }
@@ -33,23 +34,23 @@ impl ChainedDecider {
 #[deny(clippy::missing_trait_methods)]
 impl Decider for ChainedDecider {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        self.ask(drawn, |decider, drawn| decider.fate(sent, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.fate(sent, drawn))
     }
 
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        self.ask(drawn, |decider, drawn| decider.timer(seat, timer, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.timer(seat, timer, drawn))
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        self.ask(drawn, |decider, drawn| decider.fsync(seat, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.fsync(seat, drawn))
     }
 
     fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
-        self.ask(drawn, |decider, drawn| decider.choice(seat, of, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.choice(seat, of, drawn))
     }
 
     fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
-        self.ask(drawn, |decider, drawn| decider.entropy(seat, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.entropy(seat, drawn))
     }
 
     fn crash(
@@ -57,26 +58,26 @@ impl Decider for ChainedDecider {
         step: &PendingStep<'_>,
         drawn: Option<MidStepCrash>,
     ) -> Option<MidStepCrash> {
-        self.ask(drawn, |decider, drawn| decider.crash(step, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.crash(step, drawn))
     }
 
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
-        self.ask(drawn, |decider, drawn| decider.trap(trap, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.trap(trap, drawn))
     }
 
     fn crash_point(&mut self, seat: Seat, effects: usize, drawn: usize) -> usize {
-        self.ask(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        self.ask(drawn, |decider, drawn| decider.left(seat, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.left(seat, drawn))
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.ask(drawn, |decider, drawn| decider.gap(client, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.gap(client, drawn))
     }
 
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
-        self.ask(drawn, |decider, drawn| decider.stream(client, drawn))
+        self.decide_in_turn(drawn, |decider, drawn| decider.stream(client, drawn))
     }
 }

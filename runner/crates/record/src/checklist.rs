@@ -1,8 +1,8 @@
 //! The checklist behind every verdict, which tracks each requested check and its result.
 //!
 //! A [`Checklist`] is created from the requested checks, and each item counts as unchecked until a result is recorded.
-//! A [`Pass`] can only be obtained if every item held or has an [`Exemption`], which the pass then reports. A command
-//! that forgets to check a property is therefore inconclusive, and cannot pass by accident.
+//! A [`PassingVerdict`] can only be obtained if every item held or has an [`Exemption`], which the pass then reports. A
+//! command that forgets to check a property is therefore inconclusive, and cannot pass by accident.
 
 use sim_text::words::{grouped, listed};
 
@@ -16,7 +16,7 @@ pub type ChecklistItem = (ExpectationKind, &'static str);
 pub enum Status {
     /// The item was checked and met its expectation.
     Held,
-    /// There is evidence that a correct system could not have produced.
+    /// The item was violated: a run showed behaviour that a correct system could not have produced.
     Violated,
     /// An expected event did not happen. Contains a description.
     Unmet(String),
@@ -29,7 +29,7 @@ pub enum Status {
 /// The reasons why an unchecked item may be exempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exemption {
-    /// The property comes from `always: all` and concerns requests, but the scenario sends none.
+    /// The property checks client requests, but the scenario sends none, and only included it through `always: all`.
     NoRequests,
     /// The item depends on time or probability, which an exhaustive search does not model.
     OutsideSearch,
@@ -43,7 +43,7 @@ pub enum Exemption {
 #[derive(Clone, Debug)]
 pub struct Checklist {
     items: Vec<(ChecklistItem, Option<Status>)>,
-    /// Reasons why the evidence as a whole is too weak.
+    /// Reasons why the runs are too weak to count as a pass, for example because no fault was injected.
     doubts: Vec<String>,
     /// Limitations that do not prevent a pass but must be reported with it.
     gaps: Vec<String>,
@@ -53,8 +53,8 @@ pub struct Checklist {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Conclusion {
     /// Every item held or is exempt.
-    Passed(Pass),
-    /// An item is violated.
+    Passed(PassingVerdict),
+    /// At least one item was violated.
     Violated,
     /// No item is violated, but these expectations are not met.
     Unmet(Vec<String>),
@@ -64,7 +64,7 @@ pub enum Conclusion {
 
 /// Proof that every requested check is accounted for. Only [`Checklist::conclusion`] can create one.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Pass {
+pub struct PassingVerdict {
     exceptions: Vec<String>,
 }
 
@@ -80,8 +80,8 @@ impl Conclusion {
     }
 }
 
-impl Pass {
-    /// The exempt items, as sentences that the verdict must include.
+impl PassingVerdict {
+    /// Returns sentences that describe the exempt items and other limitations. They must be printed with the verdict.
     #[must_use]
     pub fn exceptions(self) -> Vec<String> {
         self.exceptions
@@ -89,7 +89,7 @@ impl Pass {
 }
 
 impl Checklist {
-    /// A checklist in which nothing is checked yet.
+    /// Creates a checklist of the requested items, none of which has a result yet.
     pub fn new(requested: impl IntoIterator<Item = ChecklistItem>) -> Self {
         Self {
             items: requested.into_iter().map(|item| (item, None)).collect(),
@@ -98,7 +98,7 @@ impl Checklist {
         }
     }
 
-    /// A checklist of safety properties whose checkers have all given a result.
+    /// Creates a checklist from the names and results of safety properties that have already been checked.
     pub fn of_results(results: impl IntoIterator<Item = (&'static str, Status)>) -> Self {
         let mut checklist = Self::new([]);
         results
@@ -127,7 +127,7 @@ impl Checklist {
         self.doubts.extend(reasons);
     }
 
-    /// Records gaps in the evidence that a pass must mention.
+    /// Records limitations that do not prevent a pass, but must be reported with it.
     pub fn qualify(&mut self, gaps: impl IntoIterator<Item = String>) {
         self.gaps.extend(gaps);
     }
@@ -168,7 +168,7 @@ impl Checklist {
         }
         let exceptions = self.exceptions();
         if statuses().any(|status| *status == Status::Held) {
-            return Conclusion::Passed(Pass { exceptions });
+            return Conclusion::Passed(PassingVerdict { exceptions });
         }
         Conclusion::Inconclusive(
             [String::from("nothing was checked")].into_iter().chain(exceptions).collect(),
@@ -183,7 +183,7 @@ impl Checklist {
         })
     }
 
-    /// One sentence for each kind of exemption.
+    /// Returns one sentence for each kind of exemption that applies, followed by the other recorded limitations.
     fn exceptions(&self) -> Vec<String> {
         let mut groups: Vec<(Exemption, Vec<&str>)> = Vec::new();
         for ((_, name), status) in &self.items {
@@ -238,7 +238,7 @@ mod tests {
     fn an_item_without_a_result_prevents_a_pass() {
         let forgotten = Conclusion::Inconclusive(vec!["live was never checked".into()]);
         assert_eq!(conclusion(&[(SAFE, Status::Held)]), forgotten);
-        let passed = Conclusion::Passed(Pass { exceptions: Vec::new() });
+        let passed = Conclusion::Passed(PassingVerdict { exceptions: Vec::new() });
         assert_eq!(conclusion(&[(SAFE, Status::Held), (LIVE, Status::Held)]), passed);
     }
 

@@ -1,8 +1,8 @@
 //! A structured trace of one run, in which each event is linked to its cause.
 //!
-//! Timelines, exports and explanations are all built from this data. An event depends on its [cause](Event::cause) (the
-//! send for a delivery, or the step that set a timer) and on the event [before](Event::before) it at the same node or
-//! client. Together, these form Lamport's happens-before relation.
+//! Timelines, exports and explanations are all built from this data. An event depends on two others: its
+//! [cause](Event::cause), such as the step that sent the message or set the timer, and the [previous
+//! event](Event::before) at the same node or client. These dependencies form Lamport's happens-before relation.
 //!
 //! Recording a trace does not check or change the run.
 
@@ -35,8 +35,8 @@ use sim_text::names::Names;
 pub use chain::Chain;
 #[doc(hidden)]
 pub use headline::WORLD;
-pub use lines::Lines;
-pub(crate) use recorder::Recorder;
+pub use lines::{EffectSourceLocations, Lines};
+pub(crate) use recorder::RunRecorder;
 pub use state_changes::Part;
 
 /// The events, messages and client operations of one run, with their causal links.
@@ -56,7 +56,7 @@ pub struct RunTrace {
     pub messages: Vec<Message>,
     /// The client operations, in order of invocation.
     pub operations: Vec<Operation>,
-    /// The violation, if any. It is always the last event.
+    /// The event that reports the violation, if there was one. It is always the last event.
     pub violation: Option<EventId>,
     /// The outcome of the run.
     pub outcome: Outcome,
@@ -75,15 +75,15 @@ pub struct Excerpt {
     pub until: Time,
     /// Whether to record process states, which is far slower than recording everything else.
     pub has_states: bool,
-    /// Whether the states include the fields and log that the protocol highlights. These are recorded as extra
-    /// [entries](Part) whose paths start with `@`.
+    /// Whether to also record the fields and log entries that the protocol selects for display. They are stored as
+    /// extra [state entries](Part) whose paths start with `@`.
     pub has_highlights: bool,
     /// The maximum number of events to record.
     pub most_events: usize,
 }
 
 impl Default for Excerpt {
-    /// The whole run.
+    /// Returns options that record the whole run, including the states of processes.
     fn default() -> Self {
         Self {
             from: Time::ZERO,
@@ -106,7 +106,8 @@ pub struct MessageId(pub usize);
 /// An event in a run, such as a handler call, a client action, or the start or end of a fault.
 #[derive(Clone, Debug)]
 pub struct Event {
-    /// The 1-based number of the engine event during which this happened.
+    /// The sequence number of the engine event that produced this one, counted from 1. Several trace events can share
+    /// it.
     pub number: u64,
     /// The simulated time of the event.
     pub time: Time,
@@ -152,14 +153,14 @@ pub enum EventKind {
     },
     /// A fault begins.
     FaultBegins {
-        /// The fault.
+        /// The kind, targets and schedule of the fault that begins.
         fault: Rc<Fault>,
         /// A description of the fault.
         text: String,
     },
     /// A fault ends.
     FaultEnds {
-        /// The fault.
+        /// The kind, targets and schedule of the fault that ends.
         fault: Rc<Fault>,
         /// A description of how the fault ends.
         text: String,
@@ -177,29 +178,29 @@ pub enum EventKind {
     },
 }
 
-/// The name under which [`EventKind`] was released.
+/// The former name of [`EventKind`], kept for backward compatibility.
 pub use EventKind as What;
 
-/// An effect of an event.
+/// An action that a node or client performs while handling an event, such as sending a message or writing to disk.
 #[derive(Clone, Debug)]
 pub enum Effect {
     /// A message is sent to one receiver.
     Sent(MessageId),
     /// A timer is set.
     SetTimer {
-        /// The formatted timer.
+        /// The name and arguments of the timer, as text.
         timer: Rc<str>,
         /// The delay until the timer fires, as a duration or a distribution.
         delay: String,
     },
     /// A timer is cancelled.
     CancelTimer {
-        /// The formatted timer.
+        /// The name and arguments of the timer, as text.
         timer: Rc<str>,
     },
     /// A record is written. It becomes durable after the next flush or sync.
     Write {
-        /// The formatted record.
+        /// The contents of the record, as text.
         record: String,
     },
     /// A checkpoint replaces all earlier records.
@@ -207,7 +208,7 @@ pub enum Effect {
         /// A description of the last few records in the checkpoint.
         text: String,
     },
-    /// A sync begins.
+    /// An asynchronous disk sync begins.
     Sync {
         /// A description of the sync.
         text: String,
@@ -236,13 +237,13 @@ pub enum Effect {
 pub struct Message {
     /// The protocol's name for the message type, or `request`, `reply` or `redirect`.
     pub kind: &'static str,
-    /// The formatted contents.
+    /// The contents of the message, as text.
     pub text: Rc<str>,
     /// The client request that this message belongs to, or `None` for a message between nodes.
     pub request: Option<RequestId>,
-    /// The sender.
+    /// The node or client that sent the message.
     pub from: Endpoint,
-    /// The receiver.
+    /// The node or client to which the message is addressed.
     pub to: Endpoint,
     /// The event that sent the message, which also gives the send time.
     pub sent: EventId,
@@ -250,7 +251,8 @@ pub struct Message {
     pub latency: Option<Duration>,
     /// Whether this is a duplicate created by the network.
     pub is_copy: bool,
-    /// For a forged message, the honest message that it replaces, or an empty string if it replaces none.
+    /// If a Byzantine node forged this message, the text of the message that an honest node would have sent instead,
+    /// which is empty if it would have sent nothing. `None` for an honest message.
     pub lie: Option<Rc<str>>,
     /// Whether the message was delivered, and if not, why.
     pub end: DeliveryStatus,
@@ -269,31 +271,31 @@ pub enum DeliveryStatus {
     Down(Time),
     /// The message was queued at a busy receiver, which crashed before handling it.
     Forgotten(Time),
-    /// The message has been held by a clogged link since the given time.
+    /// Since the given time, the message has been waiting on a link that holds all messages back (a `clog` fault).
     Held(Time),
     /// The message was still in flight when the run ended.
     UnderWay,
 }
 
-/// The name under which [`DeliveryStatus`] was released.
+/// The former name of [`DeliveryStatus`], kept for backward compatibility.
 pub use DeliveryStatus as End;
 
 /// A client operation and its result.
 #[derive(Clone, Debug)]
 pub struct Operation {
-    /// The request ID.
+    /// The ID of the request, which consists of the client and a sequence number.
     pub id: RequestId,
-    /// The formatted operation.
+    /// The operation and its arguments, as text.
     pub asked: String,
     /// The event that invoked the operation.
     pub invoked: EventId,
     /// The event that completed the operation, or `None` if it was still pending when the run ended.
     pub completed: Option<EventId>,
-    /// The formatted reply, or `refused` or `unknown`.
+    /// The reply as text, or the word `refused` or `unknown`. `None` if the operation never completed.
     pub told: Option<String>,
     /// Whether the client got a reply.
     pub is_ok: bool,
-    /// Whether the violation names this operation.
+    /// Whether the violation message lists this operation as one of those at fault.
     pub is_blamed: bool,
 }
 

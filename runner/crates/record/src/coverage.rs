@@ -7,7 +7,7 @@ use sim_core::Time;
 use sim_core::events::{Event, Observer};
 use sim_core::id::Seat;
 
-use crate::signature::handled;
+use crate::signature::input_name;
 use sim_scenario::vocabulary::Vocabulary;
 
 /// How often a coverage point was reached.
@@ -30,9 +30,9 @@ impl Reached {
 /// The coverage of one or more runs.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Coverage {
-    /// Handled inputs, by role and input.
+    /// How often each input was handled, keyed by the node's role and the name of the input.
     pub handled: BTreeMap<(&'static str, String), Reached>,
-    /// Role changes: from, to, and the input that caused the change.
+    /// How often each role change occurred, keyed by the old role, the new role and the input that caused it.
     pub turns: BTreeMap<(&'static str, &'static str, String), Reached>,
 }
 
@@ -92,7 +92,7 @@ impl CoverageRecorder {
         Self { messages, coverage: Coverage::default(), under_way: BTreeMap::new() }
     }
 
-    /// The coverage of the run.
+    /// Takes the coverage recorded during the run.
     pub(crate) fn coverage(&mut self) -> Coverage {
         let mut coverage = std::mem::take(&mut self.coverage);
         coverage
@@ -108,11 +108,11 @@ impl Observer for CoverageRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input, process } => {
-                let began = (process.role, handled(self.messages, input));
+                let began = (process.role, input_name(self.messages, input));
                 self.coverage.handled.entry(began.clone()).or_default().times += 1;
                 self.under_way.insert(*seat, began);
             }
-            // A step that is interrupted by a crash never gets here, and so is not a role transition.
+            // A step that a crash interrupts never produces this event, so it is not counted as a role change.
             Event::Stepped { seat, process } => {
                 let Some((role, what)) = self.under_way.remove(seat) else { return };
                 if role != process.role {

@@ -18,10 +18,11 @@ use crate::measure::{Measure, QuantityKind, Reading};
 pub struct Estimate {
     /// The quantity being estimated.
     pub measure: Measure,
-    /// The durations, or the times at which a point was first reached.
+    /// The distribution of the measured durations or, for a coverage point, of the times at which it was first reached.
     pub lengths: Histogram,
     runs: f64,
-    /// Sums over the runs: numerators, denominators, their squares and their products.
+    /// This field and the next four are sums over all runs: of the numerators, the denominators, the squares of each,
+    /// and their products.
     part: f64,
     whole: f64,
     part_squared: f64,
@@ -30,10 +31,10 @@ pub struct Estimate {
 }
 
 /// A normally distributed value lies within this many standard deviations of its mean with a probability of 95 %.
-const IN_95_PERCENT: f64 = 1.959_964;
+const Z_95: f64 = 1.959_964;
 
 impl Estimate {
-    /// An estimate without any runs.
+    /// Creates an estimate to which no run has been added yet.
     #[must_use]
     pub fn new(measure: Measure) -> Self {
         Self {
@@ -48,7 +49,7 @@ impl Estimate {
         }
     }
 
-    /// Adds the reading of one run.
+    /// Adds the value that was measured in one run.
     pub fn add(&mut self, reading: &Reading) {
         match reading {
             Reading::Reached(when) => {
@@ -84,10 +85,10 @@ impl Estimate {
     pub fn interval(&self) -> Option<[f64; 2]> {
         let value = self.value()?;
         if self.measure.sort != QuantityKind::Point {
-            let reach = IN_95_PERCENT * self.error()?;
+            let reach = Z_95 * self.error()?;
             return Some([value - reach, value + reach]);
         }
-        let square = IN_95_PERCENT * IN_95_PERCENT / self.runs;
+        let square = Z_95 * Z_95 / self.runs;
         let middle = (value + square / 2.0) / (1.0 + square);
         let spread = (value * (1.0 - value) * square + square * square / 4.0).sqrt();
         let reach = spread / (1.0 + square);
@@ -150,7 +151,7 @@ pub struct Scale {
 }
 
 impl Scale {
-    /// The unit in which a number of this size is easy to read.
+    /// Chooses a unit in which `value` is easy to read.
     pub fn of(sort: QuantityKind, value: f64) -> Self {
         let (factor, unit) = match sort {
             QuantityKind::Point | QuantityKind::Share => (100.0, "%"),
@@ -168,7 +169,8 @@ impl Scale {
         [10.0, 1.0, 0.1, 0.01].iter().position(shown).unwrap_or(4)
     }
 
-    /// A value with the digits that its error justifies. If the error is too small to show, trailing zeros are dropped.
+    /// Formats a value with as many decimal places as its margin of error justifies. If the error is negligible,
+    /// trailing zeros are dropped.
     pub fn show_with_error(self, value: f64, error: f64) -> String {
         let shown = self.show(value, self.decimals(error));
         if error * self.factor >= 0.000_05 {
@@ -185,7 +187,7 @@ impl Scale {
 }
 
 impl Reading {
-    /// Numerator and denominator.
+    /// Returns the numerator and denominator that this run contributes to the overall ratio.
     pub(crate) fn terms(&self) -> [f64; 2] {
         match self {
             Self::Reached(when) => [f64::from(u8::from(when.is_some())), 1.0],
@@ -197,7 +199,7 @@ impl Reading {
     }
 }
 
-/// A duration in seconds.
+/// Converts a duration to seconds.
 fn seconds(length: Duration) -> f64 {
     length.as_nanos() as f64 / 1e9
 }

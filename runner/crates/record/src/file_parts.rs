@@ -1,4 +1,4 @@
-//! Records that are shared by all result file formats.
+//! Serializable types that are shared by all result file formats.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ use super::summary::Failure;
 use sim_text::PROGRAM;
 use sim_text::words::hex;
 
-/// The build that wrote a file.
+/// The name and version of the program that wrote a result file.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct BuildInfo {
     pub(crate) name: String,
@@ -31,7 +31,7 @@ pub struct ScenarioIdentity {
     pub overrides: Vec<String>,
 }
 
-/// The violation of one run.
+/// A property violation, in the form in which result files store it.
 #[derive(Serialize, Deserialize)]
 pub struct Violation {
     pub(crate) seed: String,
@@ -43,7 +43,7 @@ pub struct Violation {
 }
 
 impl BuildInfo {
-    /// The build that is running.
+    /// Returns the name and version of the running program.
     pub fn this() -> Self {
         Self { name: PROGRAM.into(), version: env!("CARGO_PKG_VERSION").into() }
     }

@@ -5,7 +5,8 @@ use sim_core::events::{Event, Observer};
 
 use super::words::headline;
 
-/// Records the fingerprint after every event, with a description: the cause, then a line for each effect.
+/// Records the run's fingerprint (a running hash) after every event, together with a description of the event and its
+/// effects.
 #[derive(Default)]
 pub(crate) struct FingerprintRecorder {
     entries: Vec<(u64, String)>,

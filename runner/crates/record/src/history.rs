@@ -9,9 +9,9 @@ use sim_text::names::Names;
 /// A client operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Operation {
-    /// The request ID.
+    /// The ID of the request, which consists of the client and a sequence number.
     pub id: RequestId,
-    /// The formatted operation.
+    /// The operation and its arguments, as text.
     pub asked: String,
     /// When the operation was invoked.
     pub invoked: Moment,
@@ -36,7 +36,7 @@ pub enum OperationStatus {
     Unknown,
 }
 
-/// The name under which [`OperationStatus`] was released.
+/// The former name of [`OperationStatus`], kept for backward compatibility.
 pub use OperationStatus as How;
 
 impl OperationStatus {
@@ -60,7 +60,7 @@ impl Operation {
 }
 
 /// The operations of a finished run, in order of invocation.
-pub(crate) fn told(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
+pub(crate) fn operations_of(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
     let mut told = Vec::new();
     run.operations(&mut |operation| {
         let (how, result) = match operation.outcome {

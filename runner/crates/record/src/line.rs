@@ -6,14 +6,14 @@ use sim_core::world::Endpoint;
 
 /// One line of a text trace.
 #[derive(Clone)]
-pub(crate) struct Line {
+pub(crate) struct TraceLine {
     /// The keyword or arrow in the action column.
     pub(crate) op: String,
     pub(crate) text: String,
     pub(crate) sort: LineKind,
-    pub(crate) tone: LineStyle,
+    pub(crate) line_style: LineStyle,
     pub(crate) request: Option<RequestId>,
-    /// The number of receivers. `fates` lists those affected by a network fault.
+    /// The number of receivers of the message that this line sends.
     pub(crate) receivers: usize,
     pub(crate) fates: Vec<(Endpoint, NetworkFault)>,
     /// Whether the line is omitted from summaries.
@@ -29,7 +29,7 @@ pub(crate) enum LineStyle {
     Dim,
     /// The name of the acting node or client.
     Strong,
-    /// A role change, coverage point or log message.
+    /// A notable event: a role change, a coverage point or a log message.
     Milestone,
     /// A fault or its consequence.
     Fault,
@@ -77,19 +77,19 @@ impl NetworkFault {
     }
 }
 
-impl Line {
+impl TraceLine {
     pub(crate) fn new(
         op: impl Into<String>,
         text: impl Into<String>,
         sort: LineKind,
-        tone: LineStyle,
+        line_style: LineStyle,
     ) -> Self {
         let (op, text) = (printable(op.into()), printable(text.into()));
         Self {
             op,
             text,
             sort,
-            tone,
+            line_style,
             request: None,
             receivers: 0,
             fates: Vec::new(),
@@ -125,7 +125,7 @@ impl Line {
     }
 
     /// Whether the line is shown regardless of the `--kind` filter.
-    pub(crate) const fn always_stays(&self) -> bool {
+    pub(crate) const fn is_always_shown(&self) -> bool {
         matches!(self.sort, LineKind::Fault | LineKind::Violation)
     }
 }

@@ -1,11 +1,11 @@
-//! The quantities that a scenario measures, and their readings from one run. A sweep combines the readings into an
-//! [estimate](crate::estimate).
+//! The quantities that a scenario measures, and their values in a single run. A sweep combines the values of many runs
+//! into an [estimate](crate::estimate).
 
 use sim_core::{Duration, Time};
 
 pub use sim_scenario::quantity::QuantityKind;
 
-/// The name under which [`QuantityKind`] was released.
+/// The former name of [`QuantityKind`], kept for backward compatibility.
 pub use QuantityKind as Sort;
 
 /// A quantity that a scenario measures.
@@ -15,17 +15,17 @@ pub struct Measure {
     pub name: &'static str,
     /// The kind of quantity.
     pub sort: QuantityKind,
-    /// The theoretical prediction and its source, if the protocol provides one.
+    /// The value that theory predicts and a citation for it, if the protocol provides them.
     pub law: Option<(f64, &'static str)>,
 }
 
-/// The reading of a quantity from one run.
+/// The value of a quantity that was measured in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reading {
-    /// When a point was first reached, if it was.
+    /// The time at which a coverage point was first reached, or `None` if it never was.
     Reached(Option<Time>),
-    /// Numerator and denominator.
+    /// A ratio, given as its numerator and denominator.
     Ratio(u64, u64),
-    /// Any number of durations.
+    /// A list of durations, such as the latency of each request.
     Lengths(Vec<Duration>),
 }

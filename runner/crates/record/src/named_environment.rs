@@ -66,7 +66,7 @@ impl NamedEnvironment {
         self.names.format(format_args!("{:#?}", process.state))
     }
 
-    /// Formats endpoints as `A,B,c1`. They are sorted because a swarm shuffles them.
+    /// Formats endpoints as `A,B,c1`. The output is sorted, because randomly generated faults list them in any order.
     pub(crate) fn group(&self, ends: &[Endpoint]) -> String {
         let ends: BTreeSet<Endpoint> = ends.iter().copied().collect();
         joined(ends.into_iter().map(|end| self.endpoint(end)))
@@ -88,13 +88,13 @@ impl NamedEnvironment {
     }
 
     /// The names of all nodes.
-    pub(crate) fn introduction(&self) -> String {
+    pub(crate) fn node_list(&self) -> String {
         let nodes = (0..self.world.nodes).map(|node| self.node(NodeId(node)));
         nodes.collect::<Vec<_>>().join(", ")
     }
 
-    /// The endpoints with this name. A node with a Byzantine twin has more than one.
-    pub(crate) fn ends_called(&self, name: &str) -> Vec<Endpoint> {
+    /// Returns the endpoints with this name. There can be several, because a Byzantine node can run as two processes.
+    pub(crate) fn endpoints_named(&self, name: &str) -> Vec<Endpoint> {
         if let Some(client) = client(name) {
             return vec![Endpoint::Client(client)];
         }

@@ -30,13 +30,13 @@ impl LogMessage {
 }
 
 /// Captures this thread's log messages until dropped.
-#[must_use = "notes are collected only as long as this lives"]
+#[must_use = "log messages are only captured until the guard is dropped"]
 pub(crate) struct CaptureGuard {
     _subscriber: DefaultGuard,
 }
 
 /// Captures log messages of at least this severity on the current thread, until the guard is dropped.
-pub(crate) fn listen(level: Level) -> CaptureGuard {
+pub(crate) fn capture(level: Level) -> CaptureGuard {
     clear();
     let subscriber = tracing_subscriber::registry().with(CaptureLayer { level });
     CaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }
@@ -44,7 +44,7 @@ pub(crate) fn listen(level: Level) -> CaptureGuard {
 
 /// Whether pending log messages belong to this event rather than the previous one. A new process or client logs before
 /// the engine reports that it has started.
-pub(crate) const fn come_before(what: &EngineEvent<'_>) -> bool {
+pub(crate) const fn logs_precede(what: &EngineEvent<'_>) -> bool {
     matches!(
         what,
         EngineEvent::Input { input: Input::Start { .. }, .. } | EngineEvent::Invoked { .. }
@@ -62,8 +62,10 @@ pub(crate) fn take() -> Vec<LogMessage> {
     NOTES.take()
 }
 
-/// If capturing is active, returns a function that adds a message without going through `tracing`. Otherwise a
-/// service's own subscriber would print the message, and that output would be captured again.
+/// Returns a function that records a log message directly, or `None` if logs are not being captured.
+///
+/// The function bypasses `tracing`, because a simulated service's own subscriber would print the message, and that
+/// output would then be captured a second time.
 pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
     let is_listening = tracing::dispatcher::get_default(|current| current.is::<CaptureLayer>());
     is_listening.then_some(|text| {
@@ -77,6 +79,7 @@ pub(crate) fn clear() {
     NOTES.with_borrow_mut(Vec::clear);
 }
 
+/// A `tracing` layer that stores log messages of at least the given severity.
 struct CaptureLayer {
     level: Level,
 }

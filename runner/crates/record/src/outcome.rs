@@ -9,28 +9,28 @@ use crate::coverage::Coverage;
 use crate::measure::Reading;
 use crate::signature::Signature;
 
-/// The outcome of one seed.
+/// The verdict, counters and measurements from running one seed.
 #[derive(Clone, Debug)]
 pub struct Outcome {
-    /// The seed.
+    /// The seed that determined the run's random choices.
     pub seed: u64,
-    /// The hash over all events.
+    /// A hash of all events in the run, which shows whether two runs were identical.
     pub fingerprint: u64,
     /// Whether the run passed, failed or was inconclusive.
     pub verdict: Verdict,
-    /// The node whose step violated a property, if a step did.
+    /// The name of the node at which a violation was detected, if it was detected at a node.
     pub culprit: Option<String>,
-    /// The signature of the violation, if there is one and it was requested.
+    /// The features by which this failure is grouped with similar ones. Only computed on request.
     pub signature: Option<Signature>,
     /// The coverage of the run, if it was requested.
     pub coverage: Option<Coverage>,
     /// The time at which the run ended, either normally or with a violation.
     pub ended: Time,
-    /// The counters of the run.
+    /// The counts of events, messages and faults in the run.
     pub counters: Counters,
     /// The results of the clients' operations.
-    pub operations: Operations,
-    /// The readings of the quantities that the scenario measures.
+    pub operations: OperationStats,
+    /// The value of each quantity that the scenario measures.
     pub readings: Vec<Reading>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
@@ -56,18 +56,21 @@ pub enum Verdict {
 
 /// The results of clients' operations.
 #[derive(Clone, Default, Debug)]
-pub struct Operations {
+pub struct OperationStats {
     /// The latency of each answered operation.
     pub latencies: Vec<Duration>,
     /// The number of operations that definitely had no effect.
     pub refused: u64,
     /// The number of operations that may or may not have taken effect, including those still pending at the end.
     pub unknown: u64,
-    /// The availability of the service.
+    /// The share of the run during which requests were being answered.
     pub served: AvailabilitySamples,
 }
 
-impl Operations {
+/// The former name of [`OperationStats`], kept for backward compatibility.
+pub use self::OperationStats as Operations;
+
+impl OperationStats {
     /// The number of operations.
     #[doc(hidden)]
     pub const fn count(&self) -> u64 {

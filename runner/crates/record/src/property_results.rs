@@ -15,7 +15,7 @@ pub struct PropertyResult {
     pub property: &'static str,
     /// The kind of expectation.
     pub tense: ExpectationKind,
-    /// Whether that expectation was met.
+    /// Whether the expectation was met.
     pub how: ExpectationStatus,
     /// The time limit, for liveness properties.
     pub within: Option<Duration>,
@@ -47,7 +47,7 @@ pub enum ExpectationKind {
 }
 
 impl ExpectationKind {
-    /// The corresponding key under `expect`.
+    /// The key under which a scenario's `expect` section lists this kind of expectation.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Always => "always",
@@ -76,7 +76,7 @@ pub enum ExpectationStatus {
 }
 
 impl ExpectationStatus {
-    /// The name in JSON.
+    /// The name of this status in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Held => "held",
@@ -88,7 +88,7 @@ impl ExpectationStatus {
     }
 }
 
-/// The results, in the order in which the scenario names the properties.
+/// Returns the result of each property, in the order in which the scenario lists them.
 pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
     let expectations = &summary.expectations;
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
@@ -117,9 +117,9 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
     rows
 }
 
-/// The failures, in the order in which the scenario lists their properties.
+/// Returns the failures grouped by property, in the order in which the scenario lists the properties.
 pub fn groups(summary: &Summary) -> Vec<(&'static str, &Failures)> {
-    // A coverage point can have the same name as a property.
+    // Skip coverage points and quantities, because one of them could have the same name as a failed property.
     let is_point = |row: &PropertyResult| {
         matches!(
             row.tense,
@@ -163,7 +163,7 @@ fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
     PropertyResult { tense: ExpectationKind::Sometimes, how, runs, times, ..always(summary, point) }
 }
 
-/// As with `sometimes`, a shortfall only counts as unmet once enough seeds have run.
+/// Checks that enough runs reached a coverage point. A shortfall only counts as unmet once enough seeds have run.
 fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> PropertyResult {
     let row = sometimes(summary, point);
     let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
@@ -174,7 +174,8 @@ fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> Property
     PropertyResult { tense: ExpectationKind::Often, how, ..row }
 }
 
-/// An estimate from few seeds is imprecise, so an out-of-range value only counts as unmet once enough seeds have run.
+/// Checks that a measured value is in its expected range. An estimate from few seeds is imprecise, so a value outside
+/// the range only counts as unmet once enough seeds have run.
 fn measured(summary: &Summary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
     let how = match found.value() {
         Some(value) if expected.includes(value) => ExpectationStatus::Held,

@@ -9,19 +9,19 @@ use sim_core::Time;
 
 use super::outcome::Outcome;
 
-pub(crate) use self::tape::DecisionTape;
+pub(crate) use self::tape::DecisionLog;
 pub use self::tape::Decisions;
 pub(crate) use self::trail::EventLogRecorder;
 pub use self::trail::{Event, Trail};
 
-/// A recorded run.
+/// The random decisions and the events of a run, stored so that a later build can replay it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Recording {
     /// Whether the whole run was recorded. Very long runs are truncated.
     pub is_complete: bool,
-    /// The decisions of the run.
+    /// The outcomes of the run's random decisions, such as message delays.
     pub decisions: Decisions,
-    /// The events of the run.
+    /// The log of events against which a replay is compared.
     pub trail: Trail,
 }
 
@@ -46,9 +46,10 @@ pub struct ReplayResult {
     pub outcome: Outcome,
     /// The first divergence from the recording, if any.
     pub departure: Option<ReplayDivergence>,
-    /// The number of replayed decisions that this build would have made differently.
+    /// The number of recorded decisions that differ from what this build's random number generator would have chosen.
     pub changed: u64,
-    /// The differing decisions that a schedule can express, each as the keys and values of a schedule entry.
+    /// Schedule entries, as key-value pairs, that would force those of the differing decisions that a scenario can
+    /// express.
     pub entries: Vec<Vec<(&'static str, String)>>,
 }
 

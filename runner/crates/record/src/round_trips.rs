@@ -11,13 +11,13 @@ use sim_core::id::{NodeId, RequestId, Seat};
 #[derive(Default)]
 pub(crate) struct RoundTripRecorder {
     /// For each step that handled a message, the index of the step that sent it.
-    led_by: Vec<Option<usize>>,
+    caused_by_step: Vec<Option<usize>>,
     /// The most recent step of each process.
     last: BTreeMap<Seat, usize>,
     /// The step that sent each message, keyed by sender and content hash.
     sent: BTreeMap<(Seat, u64), usize>,
     /// The step count at the time each request was first sent.
-    asked: BTreeMap<RequestId, usize>,
+    requested_at: BTreeMap<RequestId, usize>,
     /// The number of sequential hops up to each node's latest reply to a request.
     answers: BTreeMap<(RequestId, NodeId), u64>,
     received: BTreeMap<RequestId, u64>,
@@ -31,11 +31,13 @@ impl RoundTripRecorder {
         (self.hops, self.answered * 2)
     }
 
-    /// The number of sequential hops from a request to this process's reply, including both.
-    fn until_answer(&self, id: RequestId, seat: Seat) -> u64 {
+    /// Counts the messages on the causal path from a request to this process's reply, including the request and the
+    /// reply.
+    fn hops_to_reply(&self, id: RequestId, seat: Seat) -> u64 {
         // Messages sent before the request are not on its critical path.
-        let since = self.asked.get(&id).copied().unwrap_or(0);
-        let back = std::iter::successors(self.last.get(&seat).copied(), |step| self.led_by[*step]);
+        let since = self.requested_at.get(&id).copied().unwrap_or(0);
+        let back =
+            std::iter::successors(self.last.get(&seat).copied(), |step| self.caused_by_step[*step]);
         1 + back.take_while(|step| *step >= since).count() as u64
     }
 }
@@ -44,19 +46,19 @@ impl Observer for RoundTripRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Asked { id, .. } => {
-                self.asked.entry(*id).or_insert(self.led_by.len());
+                self.requested_at.entry(*id).or_insert(self.caused_by_step.len());
             }
             Event::Input { seat, input, .. } => {
-                let led_by = match input {
+                let caused_by_step = match input {
                     Input::Message { from, message } => {
                         self.sent.get(&(*from, message.payload.content())).copied()
                     }
-                    // A sync completion continues the previous step.
+                    // The completion of a disk sync continues the previous step, so it does not count as a new hop.
                     Input::Disk { .. } => return,
                     _ => None,
                 };
-                self.last.insert(*seat, self.led_by.len());
-                self.led_by.push(led_by);
+                self.last.insert(*seat, self.caused_by_step.len());
+                self.caused_by_step.push(caused_by_step);
             }
             Event::Effect { seat, effect: Effect::Send { message, .. } } => {
                 if let Some(&step) = self.last.get(seat) {
@@ -64,7 +66,7 @@ impl Observer for RoundTripRecorder {
                 }
             }
             Event::Effect { seat, effect: Effect::Reply { request, .. } } => {
-                let hops = self.until_answer(*request, *seat);
+                let hops = self.hops_to_reply(*request, *seat);
                 self.answers.insert((*request, NodeId(seat.0)), hops);
             }
             Event::Answered { id, from, .. } => {

@@ -14,10 +14,11 @@ use sim_core::{Status, Time};
 use sim_text::names;
 use sim_text::words::listed;
 
-/// The features that failures from the same bug share, apart from the violated property.
+/// A key for grouping failures of one property. Failures with equal signatures probably come from the same bug.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Signature {
-    /// A step violated the property. Lists the inputs of the preceding steps, then that step's role and input.
+    /// A step of a node violated the property. Holds the inputs of the steps that led to it, followed by the role and
+    /// input of the violating step.
     Steps(Vec<String>),
     /// No single step caused the violation. Lists the distinct roles at the end of the run.
     Roles(Vec<&'static str>),
@@ -59,7 +60,7 @@ impl Signature {
         }
     }
 
-    /// The role and the input of the step that broke the property, if one did.
+    /// The node's role and the input that it was handling, if a single step violated the property.
     #[doc(hidden)]
     pub fn last_step(&self) -> Option<(&str, &str)> {
         let Self::Steps(steps) = self else { return None };
@@ -79,13 +80,13 @@ impl Signature {
     }
 }
 
-/// The maximum number of steps in a signature. More would distinguish more runs, but not more bugs.
+/// The maximum number of steps in a signature. Longer signatures would only split one bug into more groups.
 const STEPS: usize = 3;
 
 /// Records the causal links between steps.
-pub(crate) struct SignatureRecorder {
+pub(crate) struct CausalStepRecorder {
     messages: &'static [&'static str],
-    steps: Vec<Step>,
+    steps: Vec<CausalStep>,
     /// The most recent step of each process.
     last: BTreeMap<Seat, usize>,
     /// The step that sent each message, keyed by sender and content hash.
@@ -94,13 +95,14 @@ pub(crate) struct SignatureRecorder {
     culprit: Option<Seat>,
 }
 
-struct Step {
+/// One handler call, with the index of the step that caused it.
+struct CausalStep {
     role: &'static str,
     handled: String,
-    led_by: Option<usize>,
+    caused_by_step: Option<usize>,
 }
 
-impl SignatureRecorder {
+impl CausalStepRecorder {
     pub(crate) const fn new(messages: &'static [&'static str]) -> Self {
         Self {
             messages,
@@ -114,7 +116,7 @@ impl SignatureRecorder {
     /// Builds the signature from the steps that led to the violation. It is empty if there was no violation.
     pub(crate) fn signature(&self) -> Signature {
         let last = self.culprit.and_then(|seat| self.last.get(&seat).copied());
-        let back = std::iter::successors(last, |step| self.steps[*step].led_by);
+        let back = std::iter::successors(last, |step| self.steps[*step].caused_by_step);
         let mut steps: Vec<String> =
             back.take(STEPS).map(|step| self.steps[step].handled.clone()).collect();
         if let (Some(step), Some(last)) = (steps.first_mut(), last) {
@@ -125,8 +127,8 @@ impl SignatureRecorder {
     }
 
     fn begin(&mut self, seat: Seat, role: &'static str, input: &Input<'_>) {
-        let handled = handled(self.messages, input);
-        let led_by = match input {
+        let handled = input_name(self.messages, input);
+        let caused_by_step = match input {
             Input::Message { from, message } => {
                 self.sent.get(&(*from, message.payload.content())).copied()
             }
@@ -134,11 +136,11 @@ impl SignatureRecorder {
             _ => None,
         };
         self.last.insert(seat, self.steps.len());
-        self.steps.push(Step { role, handled, led_by });
+        self.steps.push(CausalStep { role, handled, caused_by_step });
     }
 }
 
-impl Observer for SignatureRecorder {
+impl Observer for CausalStepRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input, process } => self.begin(*seat, process.role, input),
@@ -154,7 +156,7 @@ impl Observer for SignatureRecorder {
 }
 
 /// A short name for a handler's input: a message type, a timer, `start`, `restart`, `request` or `sync`.
-pub(crate) fn handled(messages: &'static [&'static str], input: &Input<'_>) -> String {
+pub(crate) fn input_name(messages: &'static [&'static str], input: &Input<'_>) -> String {
     match input {
         Input::Start { found: None } => "start".into(),
         Input::Start { found: Some(_) } => "restart".into(),

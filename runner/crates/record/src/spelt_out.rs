@@ -14,21 +14,21 @@ use crate::variation::{chosen_fate, next};
 use sim_scenario::schedule_entry::{entry_of, step_name};
 use sim_text::names::{self, Names};
 
-/// The random choices of a run, in a form that a script or schedule can express.
+/// The random choices of a run, in a form that can be written into a scenario file.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct ExplicitChoices {
     /// The generated operations in chronological order, or `None` if a script cannot express all of them.
     pub asked: Option<Vec<GeneratedOperation>>,
-    /// Every step, in chronological order.
+    /// The start of every handler call, in chronological order.
     pub steps: Vec<StepStart>,
     /// The mid-step crashes caused by timed faults, in chronological order.
     pub cuts: Vec<InterruptedStep>,
-    /// The faults caused by traps, as scenario entries.
+    /// The faults that protocol events triggered, as entries for a scenario's `faults` list.
     #[doc(hidden)]
     pub sprung: Vec<Node>,
-    /// The message drops, delays and duplications caused by traps, as schedule entries.
+    /// The message drops, delays and duplications that triggered faults caused, as entries for a scenario's `schedule`.
     pub tampered: Vec<Vec<(&'static str, String)>>,
-    /// The mid-step crashes caused by traps, with their durations.
+    /// The mid-step crashes that protocol events triggered, each with the time that the node stayed down.
     pub trapped: Vec<(InterruptedStep, Option<Duration>)>,
 }
 
@@ -49,12 +49,12 @@ pub struct GeneratedOperation {
 /// The former name of [`GeneratedOperation`], kept for backward compatibility.
 pub use self::GeneratedOperation as Asked;
 
-/// The beginning of a step.
+/// The start of a step, in which a node handles one input.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StepStart {
     /// The name of the node.
     pub node: String,
-    /// The name of the step: `AppendEntries#3`.
+    /// The step's input and its occurrence number, such as `AppendEntries#3`.
     pub step: String,
     /// When the step started.
     pub at: Time,
@@ -68,7 +68,7 @@ pub use self::StepStart as Begun;
 pub struct InterruptedStep {
     /// The name of the node.
     pub node: String,
-    /// The name of the step: `AppendEntries#3`.
+    /// The step's input and its occurrence number, such as `AppendEntries#3`.
     pub step: String,
     /// The number of effects that were applied before the crash.
     pub after: usize,
@@ -91,15 +91,15 @@ pub(crate) struct ChoiceRecorder {
     steps: BTreeMap<(Seat, String), u64>,
     /// The number of messages, by sender, receiver and kind.
     sent: BTreeMap<Sent, u64>,
-    /// Whether a trap tampers with the next message.
+    /// Whether a triggered fault drops, delays or duplicates the next message.
     is_tampered: bool,
     /// If the next step is going to crash, the number of effects that it applies first.
     crash_after: Option<usize>,
     /// The pending mid-step crashes.
     cuts: BTreeMap<Seat, InterruptedStep>,
-    /// The faults that traps caused.
+    /// The faults that protocol events have triggered.
     pub(crate) sprung: Vec<Fault>,
-    spelt: ExplicitChoices,
+    choices: ExplicitChoices,
 }
 
 impl ChoiceRecorder {
@@ -115,18 +115,18 @@ impl ChoiceRecorder {
             crash_after: None,
             cuts: BTreeMap::new(),
             sprung: Vec::new(),
-            spelt: ExplicitChoices { asked: Some(Vec::new()), ..ExplicitChoices::default() },
+            choices: ExplicitChoices { asked: Some(Vec::new()), ..ExplicitChoices::default() },
         }
     }
 
     /// Records that the workload assigned an operation to a client.
-    pub(crate) fn gave(&mut self, id: RequestId, task: String) {
+    pub(crate) fn record_operation(&mut self, id: RequestId, task: String) {
         self.given.push((id.client, task));
     }
 
     /// Takes the recorded choices.
-    pub(crate) fn spelt_out(&mut self) -> ExplicitChoices {
-        std::mem::take(&mut self.spelt)
+    pub(crate) fn take_choices(&mut self) -> ExplicitChoices {
+        std::mem::take(&mut self.choices)
     }
 
     /// The name of a step in schedule syntax.
@@ -149,12 +149,12 @@ impl Decider for ChoiceRecorder {
         if std::mem::take(&mut self.is_tampered)
             && let Some(chosen) = chosen_fate(sent, nth, drawn)
         {
-            self.spelt.tampered.push(entry_of(&chosen, &self.names, self.messages));
+            self.choices.tampered.push(entry_of(&chosen, &self.names, self.messages));
         }
         drawn
     }
 
-    /// Called just before [`crash`](Self::crash), for the same step.
+    /// Remembers where a step will be interrupted. The engine calls this just before [`crash`](Self::crash).
     fn crash_point(&mut self, _: Seat, _: usize, drawn: usize) -> usize {
         self.crash_after = Some(drawn);
         drawn
@@ -172,7 +172,7 @@ impl Decider for ChoiceRecorder {
         self.begun.push((node.clone(), step_name.clone()));
         let cut = |after| InterruptedStep { node, step: step_name, after, at: Time::ZERO };
         if let Some(MidStepCrash { after, lasting }) = drawn {
-            self.spelt.trapped.push((cut(after), lasting));
+            self.choices.trapped.push((cut(after), lasting));
         } else if let Some(after) = self.crash_after.take() {
             self.cuts.insert(step.seat, cut(after));
         }
@@ -190,16 +190,16 @@ impl Observer for ChoiceRecorder {
         if let Event::Crashed { seat, .. } = event
             && let Some(cut) = self.cuts.remove(seat)
         {
-            self.spelt.cuts.push(InterruptedStep { at, ..cut });
+            self.choices.cuts.push(InterruptedStep { at, ..cut });
         }
     }
 
     fn event_over(&mut self, _: u64, at: Time, _: u64) {
         let begun = self.begun.drain(..).map(|(node, step)| StepStart { node, step, at });
-        self.spelt.steps.extend(begun);
+        self.choices.steps.extend(begun);
         for (client, what) in self.given.drain(..) {
             let asked = GeneratedOperation { at, by: client.to_string(), what };
-            self.spelt.asked.get_or_insert_default().push(asked);
+            self.choices.asked.get_or_insert_default().push(asked);
         }
     }
 }
@@ -211,8 +211,8 @@ mod tests {
     use crate::run::catalogue::Catalogue;
     use sim_scenario::Source;
 
-    /// The restart is only the last step if the scheduled torn write is applied, which causes a violation before the
-    /// second request.
+    /// The scheduled torn write causes a violation when the node restarts, which ends the run. If the schedule were
+    /// ignored, the run would continue to the second request.
     #[test]
     fn the_schedule_applies_while_choices_are_recorded() {
         let scenario = "\

@@ -13,26 +13,27 @@ const BEFORE_ALL: Moment = Moment { time: Time::ZERO, order: 0 };
 
 /// The writes and reads of an object, in order of invocation.
 #[derive(Default)]
-struct Register {
-    writes: Vec<Write>,
-    reads: Vec<Read>,
+struct RegisterHistory {
+    writes: Vec<WriteOperation>,
+    reads: Vec<ReadOperation>,
 }
 
-struct Write {
+struct WriteOperation {
     value: Value,
     invoked: Moment,
     ended: Moment,
 }
 
-struct Read {
+struct ReadOperation {
     /// The returned values. There may be several if the store exposes concurrent writes.
     found: Vec<Value>,
     invoked: Moment,
 }
 
-/// For each answered read of a run, the time since the value that it returned was overwritten; zero if it was not.
+/// Returns the staleness of each answered read: how long before the read its value had been overwritten, or zero if the
+/// value was current.
 pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
-    let mut registers: BTreeMap<Value, Register> = BTreeMap::new();
+    let mut registers: BTreeMap<Value, RegisterHistory> = BTreeMap::new();
     let mut place = 0;
     run.operations(&mut |operation| {
         let reading = run.reading(place);
@@ -47,7 +48,7 @@ pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
                     Some(Value::List(values)) => values,
                     found => found.into_iter().collect(),
                 };
-                register.reads.push(Read { found, invoked });
+                register.reads.push(ReadOperation { found, invoked });
                 return;
             }
             ("write", value) => value,
@@ -59,12 +60,12 @@ pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
             _ => return,
         };
         let ended = operation.ended.filter(|_| is_ok).unwrap_or(NEVER);
-        register.writes.push(Write { value, invoked, ended });
+        register.writes.push(WriteOperation { value, invoked, ended });
     });
-    registers.values().flat_map(Register::staleness).collect()
+    registers.values().flat_map(RegisterHistory::staleness).collect()
 }
 
-impl Register {
+impl RegisterHistory {
     /// A value counts as overwritten when a strictly later write completes, meaning one that was invoked after the
     /// value's own write completed. Reads of a linearizable object are therefore never stale.
     fn staleness(&self) -> Vec<Duration> {
@@ -96,7 +97,7 @@ mod tests {
     #[test]
     fn a_value_ages_from_the_end_of_the_first_later_write() {
         let at = |order| Moment { time: Time::from_nanos(order * 10), order };
-        let write = |value, invoked, ended| Write {
+        let write = |value, invoked, ended| WriteOperation {
             value: Value::Number(value),
             invoked: at(invoked),
             ended: if ended == 0 { NEVER } else { at(ended) },
@@ -104,14 +105,17 @@ mod tests {
         // The second and third writes are concurrent, and the fourth is never acknowledged.
         let writes = vec![write(1, 1, 2), write(2, 3, 6), write(3, 4, 5), write(4, 7, 0)];
         let found = [vec![], vec![1], vec![2], vec![3], vec![1, 3], vec![4], vec![9]];
-        let read = |values: Vec<u64>| Read {
+        let read = |values: Vec<u64>| ReadOperation {
             found: values.into_iter().map(Value::Number).collect(),
             invoked: at(20),
         };
-        let mut reads: Vec<Read> = found.into_iter().map(read).collect();
+        let mut reads: Vec<ReadOperation> = found.into_iter().map(read).collect();
         reads[0].found.push(Value::Nil);
-        let ages: Vec<u64> =
-            Register { writes, reads }.staleness().into_iter().map(Duration::as_nanos).collect();
+        let ages: Vec<u64> = RegisterHistory { writes, reads }
+            .staleness()
+            .into_iter()
+            .map(Duration::as_nanos)
+            .collect();
         // The initial value is overwritten at time 20, and value 1 at time 50. Value 9 is never written.
         assert_eq!(ages, [180, 150, 0, 0, 0, 0]);
     }

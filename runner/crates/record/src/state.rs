@@ -26,7 +26,7 @@ impl StateDiff {
     pub(crate) fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.before != self.after {
-            differ("", &DebugNode::parse(&self.before), &DebugNode::parse(&self.after), &mut lines);
+            diff("", &DebugNode::parse(&self.before), &DebugNode::parse(&self.after), &mut lines);
         }
         lines
     }
@@ -58,13 +58,13 @@ struct DebugNode<'a> {
 
 impl<'a> DebugNode<'a> {
     fn parse(printed: &'a str) -> Self {
-        let lines: Vec<Line<'a>> = printed.lines().map(Line::of).collect();
+        let lines: Vec<IndentedLine<'a>> = printed.lines().map(IndentedLine::of).collect();
         let (item, _) = Self::at(&lines, false);
         item
     }
 
     /// Parses the value that starts on the first line, and returns it with the number of lines consumed.
-    fn at(lines: &[Line<'a>], is_in_map: bool) -> (Self, usize) {
+    fn at(lines: &[IndentedLine<'a>], is_in_map: bool) -> (Self, usize) {
         let Some(first) = lines.first() else { return (Self::of("", false), 1) };
         let mut item = Self::of(first.text, is_in_map);
         let mut taken = 1;
@@ -125,7 +125,7 @@ impl<'a> DebugNode<'a> {
     /// first.
     fn short_within(&self, room: usize) -> Option<String> {
         fn is_within(item: &DebugNode<'_>, room: &mut usize) -> bool {
-            // `Some(` and `None` may be shorter in the result.
+            // Do not count `Some(`, because the one-line form omits it.
             let own = if item.text == "Some(" { 0 } else { item.text.chars().count() };
             match room.checked_sub(own) {
                 Some(rest) => *room = rest,
@@ -151,13 +151,13 @@ impl<'a> DebugNode<'a> {
             return parts.push((path.into(), clipped(&short, MAX_VALUE_LENGTH)));
         }
         for (number, item) in self.inside.iter().enumerate() {
-            item.part(&below(path, item, number), parts);
+            item.part(&child_path(path, item, number), parts);
         }
     }
 }
 
-/// Adds a line for each difference.
-fn differ(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
+/// Compares two values recursively, and appends a description of each difference to `lines`.
+fn diff(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
     let (was, is) = (before.short(), after.short());
     if was == is {
         return;
@@ -169,29 +169,39 @@ fn differ(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut
         return lines.push(format!("{path} {was} -> {is}").trim_start().into());
     }
     if before.is_named() && after.is_named() {
-        by_name(path, before, after, lines);
+        diff_by_name(path, before, after, lines);
     } else {
-        by_place(path, before, after, lines);
+        diff_by_index(path, before, after, lines);
     }
 }
 
-fn by_name(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
+fn diff_by_name(
+    path: &str,
+    before: &DebugNode<'_>,
+    after: &DebugNode<'_>,
+    lines: &mut Vec<String>,
+) {
     for (number, item) in after.inside.iter().enumerate() {
         match before.inside.iter().find(|known| known.name == item.name) {
-            Some(known) => differ(&below(path, item, number), known, item, lines),
-            None => lines.push(more(path, '+', item)),
+            Some(known) => diff(&child_path(path, item, number), known, item, lines),
+            None => lines.push(describe_item(path, '+', item)),
         }
     }
     let gone = |item: &&DebugNode<'_>| !after.inside.iter().any(|left| left.name == item.name);
-    lines.extend(before.inside.iter().filter(gone).map(|item| more(path, '-', item)));
+    lines.extend(before.inside.iter().filter(gone).map(|item| describe_item(path, '-', item)));
 }
 
 /// Compares lists of equal length item by item. Otherwise, reports the items between the common prefix and suffix.
-fn by_place(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
+fn diff_by_index(
+    path: &str,
+    before: &DebugNode<'_>,
+    after: &DebugNode<'_>,
+    lines: &mut Vec<String>,
+) {
     let (was, is) = (&before.inside[..], &after.inside[..]);
     if was.len() == is.len() {
         for (number, (was, is)) in was.iter().zip(is).enumerate() {
-            differ(&below(path, is, number), was, is, lines);
+            diff(&child_path(path, is, number), was, is, lines);
         }
         return;
     }
@@ -200,18 +210,18 @@ fn by_place(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &m
     let (was, is) = (&was[first..], &is[first..]);
     let last = was.iter().rev().zip(is.iter().rev()).take_while(same).count();
     let (was, is) = (&was[..was.len() - last], &is[..is.len() - last]);
-    lines.extend(was.iter().map(|item| more(path, '-', item)));
-    lines.extend(is.iter().map(|item| more(path, '+', item)));
+    lines.extend(was.iter().map(|item| describe_item(path, '-', item)));
+    lines.extend(is.iter().map(|item| describe_item(path, '+', item)));
 }
 
 /// Describes an added or removed item.
-fn more(path: &str, sign: char, item: &DebugNode<'_>) -> String {
+fn describe_item(path: &str, sign: char, item: &DebugNode<'_>) -> String {
     let name = if item.name.is_empty() { String::new() } else { format!("{}: ", item.name) };
     let text = clipped(&item.short(), MAX_VALUE_LENGTH);
     format!("{path} {sign} {name}{text}").trim_start().into()
 }
 
-fn below(path: &str, item: &DebugNode<'_>, number: usize) -> String {
+fn child_path(path: &str, item: &DebugNode<'_>, number: usize) -> String {
     match (path, &*item.name) {
         (_, "") => format!("{path}[{number}]"),
         ("", name) => name.into(),
@@ -243,12 +253,12 @@ fn is_name(text: &str) -> bool {
 }
 
 /// A line with its indentation precomputed, because a state can have thousands of lines and is parsed after every step.
-struct Line<'a> {
+struct IndentedLine<'a> {
     indentation: usize,
     text: &'a str,
 }
 
-impl<'a> Line<'a> {
+impl<'a> IndentedLine<'a> {
     fn of(line: &'a str) -> Self {
         let text = line.trim_start();
         Self { indentation: line.len() - text.len(), text: text.trim_end() }
@@ -268,50 +278,50 @@ mod tests {
     use super::*;
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
-    struct Node {
+    #[expect(dead_code, reason = "the fields are only read through `Debug`")]
+    struct SampleNodeState {
         term: u64,
-        vote: Option<Id>,
+        vote: Option<SampleNodeId>,
         role: Role,
-        log: Vec<Entry>,
-        values: BTreeMap<Id, u64>,
+        log: Vec<LogEntry>,
+        values: BTreeMap<SampleNodeId, u64>,
     }
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
+    #[expect(dead_code, reason = "the fields are only read through `Debug`")]
     enum Role {
         Follower,
-        Candidate { votes: BTreeSet<Id> },
-        Leader { others: Vec<Progress> },
+        Candidate { votes: BTreeSet<SampleNodeId> },
+        Leader { others: Vec<FollowerProgress> },
     }
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
-    struct Progress {
+    #[expect(dead_code, reason = "the fields are only read through `Debug`")]
+    struct FollowerProgress {
         next: u64,
         matched: u64,
         in_flight: &'static str,
     }
 
     #[derive(Debug)]
-    #[expect(dead_code, reason = "it is printed")]
-    struct Entry {
+    #[expect(dead_code, reason = "the fields are only read through `Debug`")]
+    struct LogEntry {
         term: u64,
         what: &'static str,
     }
 
     #[derive(PartialEq, Eq, PartialOrd, Ord)]
-    struct Id(u32);
+    struct SampleNodeId(u32);
 
-    impl fmt::Debug for Id {
+    impl fmt::Debug for SampleNodeId {
         fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             write!(f, "n{}", self.0)
         }
     }
 
-    fn node() -> Node {
+    fn node() -> SampleNodeState {
         let (log, values) = (Vec::new(), BTreeMap::new());
-        Node { term: 3, vote: None, role: Role::Follower, log, values }
+        SampleNodeState { term: 3, vote: None, role: Role::Follower, log, values }
     }
 
     fn change(before: &impl fmt::Debug, after: &impl fmt::Debug) -> StateDiff {
@@ -319,8 +329,8 @@ mod tests {
         StateDiff { before: printed(before), after: printed(after) }
     }
 
-    fn entries(count: u64) -> Vec<Entry> {
-        (1..=count).map(|term| Entry { term, what: "a: text, with [brackets" }).collect()
+    fn entries(count: u64) -> Vec<LogEntry> {
+        (1..=count).map(|term| LogEntry { term, what: "a: text, with [brackets" }).collect()
     }
 
     #[test]
@@ -330,13 +340,23 @@ mod tests {
 
     #[test]
     fn fields_that_changed_are_named() {
-        let votes = BTreeSet::from([Id(0), Id(2)]);
-        let after = Node { term: 4, vote: Some(Id(0)), role: Role::Candidate { votes }, ..node() };
+        let votes = BTreeSet::from([SampleNodeId(0), SampleNodeId(2)]);
+        let after = SampleNodeState {
+            term: 4,
+            vote: Some(SampleNodeId(0)),
+            role: Role::Candidate { votes },
+            ..node()
+        };
         let expected =
             ["term 3 -> 4", "vote none -> n0", "role Follower -> Candidate { votes: {n0, n2} }"];
         assert_eq!(change(&node(), &after).lines(), expected);
-        let votes = BTreeSet::from([Id(0), Id(2), Id(3)]);
-        let more = Node { term: 4, vote: Some(Id(0)), role: Role::Candidate { votes }, ..node() };
+        let votes = BTreeSet::from([SampleNodeId(0), SampleNodeId(2), SampleNodeId(3)]);
+        let more = SampleNodeState {
+            term: 4,
+            vote: Some(SampleNodeId(0)),
+            role: Role::Candidate { votes },
+            ..node()
+        };
         let expected = ["role Candidate { votes: {n0, n2} } -> Candidate { votes: {n0, n2, n3} }"];
         let diff = change(&after, &more).lines().join(" ");
         assert!(diff == expected[0] || diff == "role.votes {n0, n2} -> {n0, n2, n3}", "{diff}");
@@ -345,25 +365,34 @@ mod tests {
     #[test]
     fn a_nested_change_is_named_by_its_path() {
         let others = |matched| {
-            let one =
-                |matched| Progress { next: 9, matched, in_flight: "nothing, as far as is known" };
+            let one = |matched| FollowerProgress {
+                next: 9,
+                matched,
+                in_flight: "nothing, as far as is known",
+            };
             Role::Leader { others: vec![one(1), one(matched), one(3)] }
         };
-        let before = Node { role: others(2), ..node() };
-        let after = Node { role: others(7), ..node() };
+        let before = SampleNodeState { role: others(2), ..node() };
+        let after = SampleNodeState { role: others(7), ..node() };
         assert_eq!(change(&before, &after).lines(), ["role.others[1].matched 2 -> 7"]);
     }
 
     #[test]
     fn added_and_removed_items_have_a_sign() {
-        let before = Node { log: entries(3), ..node() };
-        let after = Node { log: entries(4), values: BTreeMap::from([(Id(7), 1)]), ..node() };
+        let before = SampleNodeState { log: entries(3), ..node() };
+        let after = SampleNodeState {
+            log: entries(4),
+            values: BTreeMap::from([(SampleNodeId(7), 1)]),
+            ..node()
+        };
         let entry = "log + Entry { term: 4, what: \"a: text, with [brackets\" }";
         assert_eq!(change(&before, &after).lines(), [entry, "values {} -> {n7: 1}"]);
         let back = change(&after, &before).lines();
         assert_eq!(back[0], entry.replace('+', "-"));
-        let many =
-            |last| Node { values: (0..40).chain([last]).map(|n| (Id(n), 1)).collect(), ..node() };
+        let many = |last| SampleNodeState {
+            values: (0..40).chain([last]).map(|n| (SampleNodeId(n), 1)).collect(),
+            ..node()
+        };
         assert_eq!(change(&many(41), &many(42)).lines(), ["values + n42: 1", "values - n41: 1"]);
     }
 
@@ -376,7 +405,7 @@ mod tests {
             let new = parts(&change.after).into_iter().filter(|part| !before.contains(part));
             (change.lines(), new.map(|(path, _)| path).collect())
         }
-        let tuples = added(|n| ("vote", Id(n)));
+        let tuples = added(|n| ("vote", SampleNodeId(n)));
         assert_eq!(tuples.0, ["+ (\"vote\", n10): 10"]);
         assert_eq!(tuples.1, ["(\"vote\", n10)"]);
         assert_eq!(added(|n| format!("a: \"{n}")).1, [r#""a: \"10""#]);
@@ -384,7 +413,7 @@ mod tests {
 
     #[test]
     fn a_full_state_has_one_field_per_line() {
-        let state = Node { vote: Some(Id(1)), log: entries(2), ..node() };
+        let state = SampleNodeState { vote: Some(SampleNodeId(1)), log: entries(2), ..node() };
         let diff = change(&state, &state).all_before();
         let entry =
             |n| format!("log[{}] Entry {{ term: {n}, what: \"a: text, with [brackets\" }}", n - 1);
@@ -394,13 +423,13 @@ mod tests {
 
     #[test]
     fn a_state_of_one_line_is_compared_as_a_whole() {
-        struct Terse(u32);
-        impl fmt::Debug for Terse {
+        struct SingleLineState(u32);
+        impl fmt::Debug for SingleLineState {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 write!(f, "leader of term {}, commit: 3", self.0)
             }
         }
-        let diff = change(&Terse(1), &Terse(2));
+        let diff = change(&SingleLineState(1), &SingleLineState(2));
         let expected = ["leader of term 1, commit: 3 -> leader of term 2, commit: 3"];
         assert_eq!(diff.lines(), expected);
         assert_eq!(diff.all_before(), ["leader of term 1, commit: 3"]);

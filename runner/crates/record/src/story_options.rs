@@ -16,7 +16,8 @@ pub struct StoryOptions {
     pub until: Option<Time>,
     /// Show only events that involve these nodes or clients. An empty list shows all.
     pub nodes: Vec<String>,
-    /// Show only these message types or [`WORDS`]. An empty list shows all. Faults and violations are always shown.
+    /// Show only these message types or [kinds of events](WORDS). An empty list shows all. Faults and violations are
+    /// always shown.
     pub kinds: Vec<String>,
     /// Show only this much time before the violation. Without any filter, a failing run shows the last events before
     /// it.
@@ -37,12 +38,12 @@ pub struct StoryOptions {
 /// Selects the nodes whose states appear in a trace.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub enum StateFilter {
-    /// No node.
+    /// Show no states.
     #[default]
     None,
-    /// Every node.
+    /// Show the state of every node.
     All,
-    /// These nodes, by name.
+    /// Show the states of the nodes with these names.
     Of(Vec<String>),
 }
 
@@ -123,13 +124,13 @@ impl StoryOptions {
     }
 
     /// Whether to show this process's state.
-    pub(crate) fn shows_state_of(&self, named: &NamedEnvironment, seat: Seat) -> bool {
+    pub(crate) fn shows_state_of(&self, environment: &NamedEnvironment, seat: Seat) -> bool {
         let end = Endpoint::Seat(seat);
         match &self.states {
             StateFilter::None => false,
             StateFilter::All => true,
             StateFilter::Of(nodes) => {
-                nodes.iter().any(|name| named.ends_called(name).contains(&end))
+                nodes.iter().any(|name| environment.endpoints_named(name).contains(&end))
             }
         }
     }

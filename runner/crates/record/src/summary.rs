@@ -21,13 +21,13 @@ use crate::estimate::Estimate;
 use crate::histogram::Histogram;
 use crate::measure::Measure;
 use crate::outcome::{AvailabilitySamples, Outcome, Verdict};
-use crate::run::caveats::{Warnings, subject};
+use crate::run::caveats::{WarningsBySeed, warning_topic};
 use crate::signature::Signature;
 use sim_scenario::MinimumRuns;
 use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::Vocabulary;
 
-/// A scenario's expectations, together with its protocol's vocabulary.
+/// The properties, coverage points and measurements that a scenario expects, and the names that its protocol defines.
 #[derive(Clone, Default, Debug)]
 pub struct Expectations {
     /// Properties that must hold in every run.
@@ -40,17 +40,17 @@ pub struct Expectations {
     pub often: Vec<(&'static str, MinimumRuns)>,
     /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
-    /// The minimum number of seeds for which `sometimes` is enforced.
+    /// The number of seeds that must have run before a missed coverage point counts as a failure.
     pub enough_seeds: u64,
     /// Whether the scenario has clients.
     pub has_clients: bool,
     /// The number of scripted operations that have an expected result.
     pub scripted: u64,
-    /// The fault families that the scenario schedules or can generate.
+    /// The kinds of faults that the scenario schedules or can generate.
     pub planned: Vec<Family>,
     /// The quantities to measure.
     pub measures: Vec<Measure>,
-    /// The names that the protocol defines.
+    /// The names of the protocol's roles, messages, timers and other features.
     pub words: Vocabulary,
     /// The line number and description of each scheduled decision.
     pub schedule: Vec<(usize, String)>,
@@ -58,21 +58,22 @@ pub struct Expectations {
     pub traps: Vec<(usize, String)>,
 }
 
-/// Scenario details that affect the verdict. They are separate because the released [`Expectations`] cannot gain
-/// fields.
+/// Scenario details that affect the verdict. They are not part of [`Expectations`], because adding fields to that
+/// public struct would be a breaking change.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct VerdictContext {
-    /// The properties that come from `always: all` but do not apply.
+    /// The properties that `always: all` includes, but that cannot be checked because the scenario has no requests.
     pub(crate) inapplicable: Vec<&'static str>,
-    /// The settings that are not applied as written, followed by the warnings of the runs so far.
+    /// Warnings about scenario settings that were ignored or replaced, followed by warnings from the runs so far.
     pub(crate) warnings: Vec<String>,
     /// The warnings of runs that have not been added to the summary yet.
-    pub(crate) run_warnings: Warnings,
-    /// The family of each fault that has a fixed time.
+    pub(crate) run_warnings: WarningsBySeed,
+    /// The kind of each fault that is scheduled for a fixed time.
     pub(crate) scheduled: Vec<Family>,
-    /// Whether a coverage point can end a run.
+    /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
     pub(crate) may_end_early: bool,
-    /// Whether a sweep may pass although it never applies a decision of the schedule, or never triggers a trap.
+    /// Whether a sweep can pass even if a scheduled decision is never applied, or a conditional fault is never
+    /// triggered.
     pub(crate) is_schedule_optional: bool,
 }
 
@@ -85,7 +86,8 @@ pub struct Summary {
     pub seeds: Range<u64>,
     /// The number of seeds that have run, counting from the start of `seeds`.
     pub ran: u64,
-    /// The simulated time of all runs, in nanoseconds. 64 bits hold 584 years, which a large sweep exceeds.
+    /// The total simulated time of all runs, in nanoseconds. A `u64` would overflow after 584 years, which a large
+    /// sweep exceeds.
     pub simulated_ns: u128,
     /// A hash over every run's fingerprint, in the order of the seeds.
     pub fingerprint: u64,
@@ -107,7 +109,7 @@ pub struct Summary {
     pub refused: u64,
     /// The number of operations that may or may not have taken effect.
     pub unknown: u64,
-    /// The availability of the service.
+    /// The share of simulated time during which requests were being answered.
     pub served: AvailabilitySamples,
     /// The seeds with a violation, by property, in the order of the seeds.
     pub failures: BTreeMap<&'static str, Failures>,
@@ -131,11 +133,11 @@ pub struct Failures {
     pub count: u64,
     /// The failures with the lowest seeds.
     pub lowest: Vec<Failure>,
-    /// The failures grouped by signature.
+    /// The failures, grouped by their probable cause.
     pub ways: BTreeMap<Signature, FailureGroup>,
 }
 
-/// The failures that share a property and signature, and so probably come from the same bug.
+/// Failures of one property that happened in the same way, and so probably come from the same bug.
 #[derive(Clone, Debug)]
 pub struct FailureGroup {
     /// The number of failing seeds in the group.
@@ -154,8 +156,8 @@ impl Failures {
         commonest_first(&self.ways)
     }
 
-    /// Chooses up to `most` failures to save: the shortest run for each signature, most common first, followed by the
-    /// lowest remaining seeds.
+    /// Chooses up to `most` failures to save: the shortest run of each failure group, largest group first, followed by
+    /// the lowest remaining seeds.
     #[must_use]
     pub fn to_keep(&self, most: usize) -> Vec<&Failure> {
         self.cheapest_then_lowest(self.ways().into_iter().map(|(_, way)| way), most)
@@ -175,7 +177,7 @@ impl Failures {
         kept
     }
 
-    /// The most representative failure, which is the shortest run with the most common signature.
+    /// The most representative failure, which is the shortest run in the largest failure group.
     #[must_use]
     pub fn shown(&self) -> Option<&Failure> {
         self.to_keep(1).pop()
@@ -188,7 +190,7 @@ fn commonest_first<K>(ways: &BTreeMap<K, FailureGroup>) -> Vec<(&K, &FailureGrou
     ways
 }
 
-/// Merges failures into the group for a signature or anomaly.
+/// Merges `more` into the failure group for `key`, creating that group if necessary.
 fn add_to_group<K: Ord>(ways: &mut BTreeMap<K, FailureGroup>, key: K, more: FailureGroup) {
     match ways.entry(key) {
         Entry::Occupied(mut known) => {
@@ -214,15 +216,15 @@ impl Failure {
 pub struct Failure {
     /// The failing seed.
     pub seed: u64,
-    /// The fingerprint of the run, to recognise it in a replay.
+    /// The hash of the run's events, used to verify that a replay is identical.
     pub fingerprint: u64,
-    /// The node whose step broke the property, if a step did.
+    /// The name of the node at which the violation was detected, if it was detected at a node.
     pub culprit: Option<String>,
-    /// The violation.
+    /// The violated property, with the time of the violation and the checker's message.
     pub violation: Violation,
 }
 
-/// The seeds in which one property could not be decided.
+/// The seeds for which a checker could not decide whether a property held.
 #[derive(Clone, Default, Debug)]
 pub struct Undecided {
     /// The number of undecided seeds.
@@ -333,8 +335,8 @@ impl Summary {
         self.over_time.add(run);
     }
 
-    /// The time series of requests and faults, or `None` unless every run contributed. Shards from earlier releases do
-    /// not.
+    /// The time series of requests and faults. Returns `None` if any run is missing from it, as happens when shard
+    /// files from earlier releases are merged.
     #[doc(hidden)]
     pub fn over_time(&self) -> Option<&TimeSeries> {
         Some(&self.over_time).filter(|series| series.runs() == self.ran && self.ran > 0)
@@ -343,13 +345,13 @@ impl Summary {
     /// Adds warnings, skipping those that are similar to an existing one.
     fn warn(&mut self, warnings: Vec<String>) {
         for warning in warnings {
-            if self.warnings().iter().all(|known| subject(known) != subject(&warning)) {
+            if self.warnings().iter().all(|known| warning_topic(known) != warning_topic(&warning)) {
                 self.conditions.warnings.push(warning);
             }
         }
     }
 
-    /// Adds the fingerprint of a run.
+    /// Mixes one run's seed and fingerprint into the fingerprint of the whole sweep.
     fn absorb(&mut self, seed: u64, run: u64) {
         let mut fingerprint = Fingerprint::from_value(self.fingerprint);
         fingerprint.absorb(seed);
@@ -382,8 +384,10 @@ impl Summary {
         }
     }
 
-    /// A property's history violations grouped by anomaly, most common first. Empty for step violations, and if any run
-    /// lacks an anomaly, as in shards from earlier releases.
+    /// Groups a property's violations by consistency anomaly, such as "stale read", most common first.
+    ///
+    /// The result is empty unless every violation has an anomaly. Invariant violations have none, nor do those in shard
+    /// files from earlier releases.
     #[doc(hidden)]
     pub fn anomalies(&self, property: &str) -> Vec<(&String, &FailureGroup)> {
         let runs = self.failures.get(property).map_or(0, |failures| failures.count);
@@ -402,7 +406,7 @@ impl Summary {
         }
     }
 
-    /// The best example of a violation of a property.
+    /// The most representative failure of a property, for display in a report.
     #[doc(hidden)]
     pub fn shown(&self, property: &str) -> Option<&Failure> {
         self.to_keep(property, 1).pop()
@@ -452,7 +456,7 @@ impl Summary {
         row.map_or(("", String::new()), |(expected, found)| (&expected.text, found.to_string()))
     }
 
-    /// Whether enough seeds ran to say that something never happens.
+    /// Whether enough seeds have run to treat a missed coverage point as a failure.
     #[must_use]
     pub const fn judges_sometimes(&self) -> bool {
         self.ran >= self.expectations.enough_seeds

@@ -1,4 +1,5 @@
-//! The verdict of a sweep: whether all expectations of the scenario are met, and whether enough ran to say so.
+//! Decides the verdict of a sweep: whether the scenario's expectations were met, and whether the runs exercised enough
+//! to justify a pass.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -9,7 +10,7 @@ use super::estimate::Estimate;
 use super::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, property_results,
 };
-use super::run::caveats::ESCAPED;
+use super::run::caveats::UNSIMULATED_CALL_PREFIX;
 use super::summary::Summary;
 use sim_text::words::{grouped, many};
 
@@ -38,7 +39,7 @@ impl Summary {
         }
     }
 
-    /// Like [`verdict`](Self::verdict), but a pass also lists its exemptions.
+    /// Like [`verdict`](Self::verdict), but a passing result also lists the checks that were allowed to be skipped.
     #[doc(hidden)]
     pub fn conclusion(&self) -> Conclusion {
         match self.ran {
@@ -75,7 +76,7 @@ impl Summary {
     /// The scenario's checklist, filled in with the results of the runs.
     pub(crate) fn checklist(&self) -> Checklist {
         let mut checklist = self.requested();
-        if let Some(why) = self.escape() {
+        if let Some(why) = self.unsimulated_call() {
             checklist.doubt([why.clone()]);
             for item in checklist.open() {
                 checklist.record(item, Status::NotChecked(why.clone()));
@@ -141,7 +142,7 @@ impl Summary {
         })
     }
 
-    /// The traps that no run triggered.
+    /// Describes each conditional fault (a fault with `when`) that no run triggered.
     fn untriggered_traps(&self) -> impl Iterator<Item = String> + '_ {
         let sprung = |trap: usize| self.totals.sprung.get(trap).is_some_and(|&times| times > 0);
         let traps = self.expectations.traps.iter().enumerate();
@@ -150,13 +151,18 @@ impl Summary {
         })
     }
 
-    /// If every run made an unsimulated call, returns the reason. That single cause explains all missing results.
-    fn escape(&self) -> Option<String> {
+    /// If every run was inconclusive because the service made a call that cannot be simulated, returns that reason, so
+    /// that it is reported once instead of for every property.
+    fn unsimulated_call(&self) -> Option<String> {
         let undecided = self
             .undecided
             .get(builtin::NO_PANIC)
             .filter(|undecided| undecided.count == self.ran)?;
-        undecided.lowest.first().map(|(_, why)| why.clone()).filter(|why| why.starts_with(ESCAPED))
+        undecided
+            .lowest
+            .first()
+            .map(|(_, why)| why.clone())
+            .filter(|why| why.starts_with(UNSIMULATED_CALL_PREFIX))
     }
 
     fn status(&self, row: &PropertyResult) -> Status {
@@ -171,12 +177,12 @@ impl Summary {
                 let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
                 Status::NotChecked(format!("{property} could not be decided in {runs}{first}"))
             }
-            ExpectationStatus::NotJudged => self.exit_on_signal(row),
+            ExpectationStatus::NotJudged => self.unchecked_status(row),
         }
     }
 
-    /// Why no run gave a result for an expectation.
-    fn exit_on_signal(&self, row: &PropertyResult) -> Status {
+    /// Explains why no run checked an expectation, or exempts the expectation if that is acceptable.
+    fn unchecked_status(&self, row: &PropertyResult) -> Status {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
         Status::NotChecked(match row.tense {
             ExpectationKind::Sometimes | ExpectationKind::Often => {
@@ -215,7 +221,8 @@ impl Summary {
                 0 => format!("{property} was never checked, because no request was answered"),
                 _ => format!("{property} was never checked"),
             },
-            // The script is checked implicitly, and an expected violation may end a run before the script finishes.
+            // Exempt the implicit check of the script, because an expected violation may end each run before the script
+            // finishes.
             ExpectationKind::Always if !self.expectations.always.contains(&property) => {
                 return Status::Exempt(Exemption::CutShort);
             }
@@ -226,10 +233,10 @@ impl Summary {
         })
     }
 
-    /// Reasons why a sweep without violations would prove nothing.
+    /// Returns reasons why the runs did too little to count as a pass, for example that no request was answered.
     fn nothing_exercised(&self) -> Vec<String> {
         let mut reasons = Vec::new();
-        // An expected violation shows that the runs exercised something.
+        // If any run found a violation, the runs evidently exercised the protocol.
         if self.broken_runs() > 0 {
             return reasons;
         }
@@ -276,7 +283,7 @@ fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
 mod tests {
     use super::*;
     use crate::measure::{Measure, QuantityKind, Reading};
-    use crate::outcome::{Operations, Outcome, Verdict};
+    use crate::outcome::{OperationStats, Outcome, Verdict};
     use crate::property_results::groups;
     use crate::summary::Expectations;
     use sim_core::Time;
@@ -295,7 +302,7 @@ mod tests {
             coverage: None,
             ended: Time::MAX,
             counters: Counters { steps: 1, ..Counters::default() },
-            operations: Operations::default(),
+            operations: OperationStats::default(),
             readings: Vec::new(),
             taken: Vec::new(),
             judged: judged.to_vec(),
@@ -338,7 +345,11 @@ mod tests {
             says(always, &(0..runs).map(reached).collect::<Vec<_>>())
         };
         assert_eq!(says(0.45, 1_000), SweepVerdict::Held, "half of them, 3.2σ above");
-        assert_eq!(says(0.1, 20), SweepVerdict::Held, "too few to say so");
+        assert_eq!(
+            says(0.1, 20),
+            SweepVerdict::Held,
+            "20 runs are too few to contradict a prediction"
+        );
         let why = reason(says(0.6, 1_000));
         assert!(why.starts_with("share is 6.5σ below the value predicted by the law: "), "{why}");
     }
@@ -362,7 +373,9 @@ mod tests {
             summary.verdict()
         };
         assert_eq!(says("45%..55%", 10), SweepVerdict::Held);
-        let SweepVerdict::Unmet(why) = says("60%..70%", 10) else { panic!("it is 50 %") };
+        let SweepVerdict::Unmet(why) = says("60%..70%", 10) else {
+            panic!("50% should be out of range")
+        };
         assert_eq!(why, ["share is 50%, but the scenario expects 60%..70%"]);
         let why = "share is 50%, but the scenario expects 60%..70%; run 10 seeds to find out whether that is due to chance";
         assert_eq!(reason(says("60%..70%", 4)), why);

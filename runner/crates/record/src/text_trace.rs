@@ -23,13 +23,13 @@ use crate::outcome::{Outcome, Verdict};
 use crate::story_options::StoryOptions;
 use crate::trace_buffer::TraceBuffer;
 
-pub(crate) use opening::{TraceHeader, opening};
-use paint::{Columns, Printer};
+pub(crate) use opening::{TraceHeader, build_header};
+use paint::{ColumnLayout, TracePrinter};
 
 /// Everything needed to render the text trace of a run.
 pub(crate) struct TextTrace<'a> {
     pub(crate) trace_buffer: &'a TraceBuffer,
-    pub(crate) named: &'a NamedEnvironment,
+    pub(crate) environment: &'a NamedEnvironment,
     pub(crate) options: &'a StoryOptions,
     pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
@@ -44,7 +44,7 @@ pub(crate) struct TextTrace<'a> {
 impl TextTrace<'_> {
     /// Writes the header, the selected events and the verdict.
     pub(crate) fn render(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
-        let printer = Printer { color: self.options.color, width: self.options.width.max(40) };
+        let printer = TracePrinter { color: self.options.color, width: self.options.width.max(40) };
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(violation),
             Verdict::Passed | Verdict::Inconclusive { .. } => None,
@@ -63,7 +63,7 @@ impl TextTrace<'_> {
         for line in opening {
             printer.paragraph(out, &line, LineStyle::Plain)?;
         }
-        let columns = Columns::of(&self.trace_buffer.blocks, self.named, printer.width);
+        let columns = ColumnLayout::of(&self.trace_buffer.blocks, self.environment, printer.width);
         printer.legend(out, &columns)?;
         if self.trace_buffer.forgotten > 0 {
             let gone = format!(
@@ -76,9 +76,9 @@ impl TextTrace<'_> {
         ending::write(self, outcome, &printer, out)
     }
 
-    /// The first client that was added because an open-loop load needed more than the scenario has.
+    /// The first extra client, if a fixed-rate workload had to add clients because the configured ones were all busy.
     fn first_added_client(&self) -> Option<ClientId> {
-        let known = self.named.world.clients.count.max(self.scripted.end);
+        let known = self.environment.world.clients.count.max(self.scripted.end);
         (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
     }
 }

@@ -12,26 +12,26 @@ use sim_core::events::Process;
 use sim_core::world::Endpoint;
 use sim_core::{Fate, RequestId, Seat, Time};
 
-use super::line::{Line, NetworkFault};
+use super::line::{NetworkFault, TraceLine};
 use super::named_environment::NamedEnvironment;
 use super::state::StateDiff;
 use super::story_options::StoryOptions;
 
-pub(crate) use block::Block;
+pub(crate) use block::EventBlock;
 
 /// The text lines for one run. The default value is disabled and records nothing.
 #[derive(Default)]
 pub(crate) struct TraceBuffer {
-    pub(crate) blocks: VecDeque<Block>,
+    pub(crate) blocks: VecDeque<EventBlock>,
     /// The number of lines that were dropped because there were too many.
     pub(crate) forgotten: usize,
     /// The time of the last event.
     pub(crate) ended: Time,
-    /// The number of clients, up to the last one that took part. The HTML timeline has a lane for each.
+    /// The highest number of any client that has taken part in the run.
     pub(crate) clients: u32,
     /// The time range to record, or `None` if recording is disabled.
     times: Option<RangeInclusive<Time>>,
-    /// The number of lines that are kept.
+    /// The number of lines currently in the buffer.
     lines: usize,
     /// The number of the last completed engine event.
     event: u64,
@@ -41,9 +41,9 @@ pub(crate) struct TraceBuffer {
     is_open: bool,
     /// The index, within the last block, of the most recent line that sends a message.
     sending: usize,
-    /// If that line is a client request, its ID and the number of nodes that it has been sent to.
+    /// If the most recent send is a client request, its ID and the number of nodes that it has been sent to.
     asking: Option<(RequestId, u32)>,
-    /// The process that is waiting for a flush, according to the last line.
+    /// If the last line says that a process is waiting for a disk flush, that process.
     flushing: Option<Seat>,
 }
 
@@ -52,9 +52,9 @@ const MAX_LINES: usize = 2_000_000;
 
 impl TraceBuffer {
     /// Creates a buffer that records the time range and states selected by `options`.
-    pub(crate) fn new(named: &NamedEnvironment, options: &StoryOptions) -> Self {
-        let seats = (0..named.world.seats()).map(Seat);
-        let seats = seats.filter(|seat| options.shows_state_of(named, *seat));
+    pub(crate) fn new(environment: &NamedEnvironment, options: &StoryOptions) -> Self {
+        let seats = (0..environment.world.seats()).map(Seat);
+        let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),
             states: seats.map(|seat| (seat, Rc::default())).collect(),
@@ -63,17 +63,17 @@ impl TraceBuffer {
     }
 
     /// The block for the current engine event, if one has been started.
-    pub(super) fn open(&mut self) -> Option<&mut Block> {
+    pub(super) fn open(&mut self) -> Option<&mut EventBlock> {
         self.blocks.back_mut().filter(|_| self.is_open)
     }
 
-    /// Starts a new block with the line that describes its cause.
+    /// Starts the block of lines for a new event. `line` describes the input that caused the event.
     pub(super) fn begin(
         &mut self,
         time: Time,
         actor: Option<Endpoint>,
         role: &'static str,
-        line: Line,
+        line: TraceLine,
     ) {
         if self.times.is_none() {
             return;
@@ -82,11 +82,11 @@ impl TraceBuffer {
         self.lines += 1;
         let (event, involved) = (self.event + 1, actor.into_iter().collect());
         let (lines, state) = (vec![line], None);
-        self.blocks.push_back(Block { time, event, actor, role, involved, lines, state });
+        self.blocks.push_back(EventBlock { time, event, actor, role, involved, lines, state });
     }
 
     /// Adds an effect to the current block.
-    pub(super) fn add(&mut self, line: Line) {
+    pub(super) fn add(&mut self, line: TraceLine) {
         let Some(block) = self.open() else { return };
         block.lines.push(line);
         self.lines += 1;
@@ -101,19 +101,19 @@ impl TraceBuffer {
 
     /// Marks the last line as a send, so that delivery outcomes are attached to it. `request` is set for client
     /// requests.
-    pub(super) fn sends(&mut self, request: Option<RequestId>) {
+    pub(super) fn mark_send(&mut self, request: Option<RequestId>) {
         let Some(block) = self.open() else { return };
         self.sending = block.lines.len() - 1;
         self.asking = request.map(|request| (request, 0));
     }
 
-    /// Whether the current send line belongs to this request.
-    pub(super) fn is_asking(&self, request: RequestId) -> bool {
+    /// Whether the most recent line that sends a message belongs to this request.
+    pub(super) fn is_sending_request(&self, request: RequestId) -> bool {
         self.asking.is_some_and(|(id, _)| self.is_open && id == request)
     }
 
     /// Adds a receiver to the current request's line. `nodes` is the size of the cluster.
-    pub(super) fn asks(&mut self, name: &str, nodes: u32) {
+    pub(super) fn add_request_receiver(&mut self, name: &str, nodes: u32) {
         let (Some((_, asked)), Some(block)) = (&mut self.asking, self.blocks.back_mut()) else {
             return;
         };
@@ -142,12 +142,12 @@ impl TraceBuffer {
     }
 
     /// Records that the last line shows this process waiting for a flush.
-    pub(super) const fn flushes(&mut self, seat: Seat) {
+    pub(super) const fn mark_flush(&mut self, seat: Seat) {
         self.flushing = Some(seat);
     }
 
     /// If the process's flush finished without any delay, replaces the text of its "waiting" line with `instead`.
-    pub(super) fn did_not_wait(&mut self, seat: Seat, instead: &str) {
+    pub(super) fn replace_flush_line(&mut self, seat: Seat, instead: &str) {
         if self.flushing.take() == Some(seat)
             && let Some(line) = self.open().and_then(|block| block.lines.last_mut())
         {
@@ -160,10 +160,10 @@ impl TraceBuffer {
         &mut self,
         seat: Seat,
         process: &Process<'_>,
-        named: &NamedEnvironment,
+        environment: &NamedEnvironment,
     ) {
         if let Some(before) = self.states.get_mut(&seat) {
-            *before = named.state(process).into();
+            *before = environment.state(process).into();
         }
     }
 
@@ -172,15 +172,15 @@ impl TraceBuffer {
         &mut self,
         seat: Seat,
         process: &Process<'_>,
-        named: &NamedEnvironment,
+        environment: &NamedEnvironment,
     ) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
-        let after = named.state(process);
+        let after = environment.state(process);
         // Share the string if nothing changed, as is the case for many steps.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
         block.state = Some(StateDiff { before, after });
-        self.lines += Block::STATE_LINES;
+        self.lines += EventBlock::STATE_LINES;
     }
 
     /// Finishes an engine event, dropping its blocks if they are outside the time range.

@@ -10,14 +10,14 @@ use sim_core::{NodeId, Seat, Time};
 use sim_text::names::Names;
 
 /// Writes the trace of a run, a line of JSON for each event.
-pub(crate) struct TraceRecorder {
+pub(crate) struct JsonLogRecorder {
     tracer: Box<dyn Tracer>,
     names: Names,
     restarted: BTreeSet<Seat>,
     text: String,
 }
 
-impl TraceRecorder {
+impl JsonLogRecorder {
     pub(crate) fn new(tracer: Box<dyn Tracer>, names: &Names) -> Self {
         let (restarted, text) = (BTreeSet::new(), String::new());
         Self { tracer, names: names.clone(), restarted, text }
@@ -28,7 +28,7 @@ impl TraceRecorder {
     }
 }
 
-impl Observer for TraceRecorder {
+impl Observer for JsonLogRecorder {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input: Input::Start { found: Some(_) }, .. } => {

@@ -10,7 +10,7 @@ use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Fate, Time};
 
-/// The changes to a run.
+/// Changes to apply when a seed is run again, in order to see how the outcome differs.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Variation {
     /// Forced decisions, which take precedence over the scenario's schedule.
@@ -22,14 +22,14 @@ pub struct Variation {
 }
 
 impl Variation {
-    /// A variation with one changed decision.
+    /// Creates a variation that forces a single decision.
     #[must_use]
     pub fn choosing(chosen: ScheduledDecision) -> Self {
         Self { chosen: vec![chosen], ..Self::default() }
     }
 }
 
-/// A decision that was made in a run.
+/// A random decision that was made during a run, such as the delay of a message.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Decision {
     /// The decision and its outcome.
@@ -56,12 +56,13 @@ pub(crate) struct DecisionRecorder {
 
 impl DecisionRecorder {
     /// Takes the recorded decisions, in order.
-    pub(crate) fn noted(&mut self) -> Vec<Decision> {
+    pub(crate) fn take_decisions(&mut self) -> Vec<Decision> {
         std::mem::take(&mut self.noted)
     }
 }
 
-/// Converts a delivery outcome into a decision. Returns `None` for a cut link, which is determined by the faults.
+/// Converts the outcome of sending a message into a scheduled decision. Returns `None` if the link was cut, because
+/// that depends on the faults rather than on chance.
 pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<ScheduledDecision> {
     let fate = match fate {
         Fate::Cut => return None,

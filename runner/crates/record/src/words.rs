@@ -13,106 +13,127 @@ use sim_core::protocol::{DiskDone, RecoveredEntry};
 use sim_core::trace::Undelivered;
 use sim_core::world::LinkSettings;
 
-use super::line::{Line, LineKind, LineStyle};
+use super::line::{LineKind, LineStyle, TraceLine};
 use super::named_environment::NamedEnvironment;
 use sim_scenario::FaultDefinition;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
 
 /// Describes the input that caused a step.
-pub(crate) fn cause(named: &NamedEnvironment, input: &Input<'_>) -> Line {
+pub(crate) fn cause(environment: &NamedEnvironment, input: &Input<'_>) -> TraceLine {
     match input {
-        Input::Start { found: None } => Line::new("start", "", LineKind::Start, LineStyle::Plain),
-        Input::Start { found: Some(found) } => {
-            Line::new("restart", finds(named, *found), LineKind::Fault, LineStyle::Fault)
+        Input::Start { found: None } => {
+            TraceLine::new("start", "", LineKind::Start, LineStyle::Plain)
         }
+        Input::Start { found: Some(found) } => TraceLine::new(
+            "restart",
+            recovered_records(environment, *found),
+            LineKind::Fault,
+            LineStyle::Fault,
+        ),
         Input::Message { from, message } => {
-            let (op, sort) = (format!("<- {}", named.seat(*from)), LineKind::Message(message.kind));
-            Line::new(op, named.print(&message.payload), sort, LineStyle::Plain)
+            let (op, sort) =
+                (format!("<- {}", environment.seat(*from)), LineKind::Message(message.kind));
+            TraceLine::new(op, environment.print(&message.payload), sort, LineStyle::Plain)
         }
-        Input::Timer { timer } => Line::new(
+        Input::Timer { timer } => TraceLine::new(
             "timer",
-            format!("{} fires", named.print(timer)),
+            format!("{} fires", environment.print(timer)),
             LineKind::Timer,
             LineStyle::Plain,
         ),
         Input::Request { id, request } => {
-            let (op, text) = (format!("<= {id}"), named.print(request));
-            Line::new(op, text, LineKind::Client, LineStyle::Plain).about(*id)
+            let (op, text) = (format!("<= {id}"), environment.print(request));
+            TraceLine::new(op, text, LineKind::Client, LineStyle::Plain).about(*id)
         }
-        Input::Disk { done: DiskDone::Synced(tag) } => {
-            Line::new("disk", format!("sync {} completed", tag.0), LineKind::Disk, LineStyle::Plain)
-        }
+        Input::Disk { done: DiskDone::Synced(tag) } => TraceLine::new(
+            "disk",
+            format!("sync {} completed", tag.0),
+            LineKind::Disk,
+            LineStyle::Plain,
+        ),
         Input::Disk { done: DiskDone::Failed(tag) } => {
             let text = format!("sync {} failed", tag.0);
-            Line::new("disk", text, LineKind::Disk, LineStyle::Fault)
+            TraceLine::new("disk", text, LineKind::Disk, LineStyle::Fault)
         }
         _ => unreachable!("a handler has no other input"),
     }
 }
 
 /// Describes an effect of a handler.
-pub(crate) fn effect(named: &NamedEnvironment, effect: &Effect<'_>) -> Line {
-    let disk = |text: String| Line::new("disk", text, LineKind::Disk, LineStyle::Plain);
-    let timer = |text: String| Line::new("timer", text, LineKind::Timer, LineStyle::Dim);
+pub(crate) fn effect(environment: &NamedEnvironment, effect: &Effect<'_>) -> TraceLine {
+    let disk = |text: String| TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain);
+    let timer = |text: String| TraceLine::new("timer", text, LineKind::Timer, LineStyle::Dim);
     match effect {
         Effect::Send { to, message } => {
             let to = match to {
-                Destination::One(node) => named.node(*node),
-                Destination::Many(nodes) => named.set(nodes),
+                Destination::One(node) => environment.node(*node),
+                Destination::Many(nodes) => environment.set(nodes),
                 Destination::Others => "*".into(),
             };
             let sort = LineKind::Message(message.kind);
-            Line::new(format!("-> {to}"), named.print(&message.payload), sort, LineStyle::Plain)
+            TraceLine::new(
+                format!("-> {to}"),
+                environment.print(&message.payload),
+                sort,
+                LineStyle::Plain,
+            )
         }
         Effect::SetTimer { timer: name, delay: after } => {
-            timer(format!("{} in {}", named.print(name), delay(*after)))
+            timer(format!("{} in {}", environment.print(name), delay(*after)))
         }
-        Effect::CancelTimer { timer: name } => timer(format!("{} cancelled", named.print(name))),
-        Effect::Write { record } => disk(named.print(record)),
-        Effect::Checkpoint { records } => {
-            disk(format!("checkpoint replaces earlier records: {}", last_few(named, *records)))
+        Effect::CancelTimer { timer: name } => {
+            timer(format!("{} cancelled", environment.print(name)))
         }
+        Effect::Write { record } => disk(environment.print(record)),
+        Effect::Checkpoint { records } => disk(format!(
+            "checkpoint replaces earlier records: {}",
+            last_few(environment, *records)
+        )),
         Effect::Sync { tag } => disk(format!("sync {} begins", tag.0)),
-        Effect::Flush => {
-            Line::new("disk", "sync started; the node waits for it", LineKind::Disk, LineStyle::Dim)
-        }
+        Effect::Flush => TraceLine::new(
+            "disk",
+            "sync started; the node waits for it",
+            LineKind::Disk,
+            LineStyle::Dim,
+        ),
         Effect::Reply { request, reply } => {
-            let (op, text) = (format!("=> {request}"), named.print(reply));
-            Line::new(op, text, LineKind::Client, LineStyle::Good).about(*request)
+            let (op, text) = (format!("=> {request}"), environment.print(reply));
+            TraceLine::new(op, text, LineKind::Client, LineStyle::Good).about(*request)
         }
         Effect::Redirect { request, to } => {
-            let whom = to.map_or_else(|| "another node".into(), |node| named.node(node));
+            let whom = to.map_or_else(|| "another node".into(), |node| environment.node(node));
             let (op, text) = (format!("=> {request}"), format!("redirect to {whom}"));
-            Line::new(op, text, LineKind::Client, LineStyle::Warning).about(*request)
+            TraceLine::new(op, text, LineKind::Client, LineStyle::Warning).about(*request)
         }
         Effect::Reached { point } => {
-            Line::new("reached", *point, LineKind::Reached, LineStyle::Milestone)
+            TraceLine::new("reached", *point, LineKind::Reached, LineStyle::Milestone)
         }
         Effect::Halt => {
-            Line::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
+            TraceLine::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
         }
-        other => Line::new("", format!("{other:?}"), LineKind::Note, LineStyle::Plain),
+        other => TraceLine::new("", format!("{other:?}"), LineKind::Note, LineStyle::Plain),
     }
 }
 
-/// Describes the honest effects that a Byzantine node omits. Its forged effects are recorded separately.
+/// Describes the actions that an honest node would have taken but a Byzantine node omits. Its forged actions are
+/// recorded separately.
 pub(crate) fn deviation(
-    named: &NamedEnvironment,
+    environment: &NamedEnvironment,
     honest: &[Effect<'_>],
     forged: &[Effect<'_>],
-) -> Vec<Line> {
+) -> Vec<TraceLine> {
     // Compare the `Debug` output, because messages need not implement `PartialEq`.
     let forged: Vec<String> = forged.iter().map(|effect| format!("{effect:?}")).collect();
     let missing = honest.iter().filter(|effect| !forged.contains(&format!("{effect:?}")));
     let instead = missing.map(|missing| {
-        let line = effect(named, missing);
+        let line = effect(environment, missing);
         let text = format!("omits {} {}", line.op, line.text);
-        Line::new("deviates", text, line.sort, LineStyle::Fault)
+        TraceLine::new("deviates", text, line.sort, LineStyle::Fault)
     });
-    let lines: Vec<Line> = instead.collect();
+    let lines: Vec<TraceLine> = instead.collect();
     if lines.is_empty() {
-        return vec![Line::new(
+        return vec![TraceLine::new(
             "deviates",
             "sends additional messages",
             LineKind::Fault,
@@ -124,19 +145,19 @@ pub(crate) fn deviation(
 
 /// Describes a reply or redirect.
 pub(crate) fn answer<R: fmt::Debug>(
-    named: &NamedEnvironment,
+    environment: &NamedEnvironment,
     answer: &Answer<R>,
 ) -> (String, LineStyle) {
     match answer {
-        Answer::Reply(reply) => (named.print(reply), LineStyle::Plain),
+        Answer::Reply(reply) => (environment.print(reply), LineStyle::Plain),
         Answer::Redirect(Some(node)) => {
-            (format!("redirect to {}", named.node(*node)), LineStyle::Warning)
+            (format!("redirect to {}", environment.node(*node)), LineStyle::Warning)
         }
         Answer::Redirect(None) => ("redirect to another node".into(), LineStyle::Warning),
     }
 }
 
-/// Why a message did not arrive.
+/// Describes why a message did not arrive.
 pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
     match why {
         Undelivered::Down => format!("{to} is down"),
@@ -147,38 +168,42 @@ pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
 }
 
 /// Describes the start of a fault.
-pub(crate) fn fault_begins(named: &NamedEnvironment, kind: &FaultKind) -> String {
-    filled(named, kind, FaultDefinition::of(kind).beginning)
+pub(crate) fn fault_begins(environment: &NamedEnvironment, kind: &FaultKind) -> String {
+    fill_template(environment, kind, FaultDefinition::of(kind).beginning)
 }
 
 /// Describes the end of a fault.
-pub(crate) fn fault_ends(named: &NamedEnvironment, fault: &Fault) -> String {
+pub(crate) fn fault_ends(environment: &NamedEnvironment, fault: &Fault) -> String {
     match FaultDefinition::of(&fault.kind).end {
-        Some(end) => filled(named, &fault.kind, end),
-        None => format!("end of: {}", fault_begins(named, &fault.kind)),
+        Some(end) => fill_template(environment, &fault.kind, end),
+        None => format!("end of: {}", fault_begins(environment, &fault.kind)),
     }
 }
 
-/// Fills in a message template from the table of fault types.
-fn filled(named: &NamedEnvironment, kind: &FaultKind, words: &str) -> String {
+/// Fills in the `{key}`, `{targets}` and `{settings}` placeholders in a fault's description.
+fn fill_template(environment: &NamedEnvironment, kind: &FaultKind, words: &str) -> String {
     let targets = match kind.targets() {
         Targets::Sides(sides) => {
-            sides.iter().map(|side| named.group(side)).collect::<Vec<_>>().join(" | ")
+            sides.iter().map(|side| environment.group(side)).collect::<Vec<_>>().join(" | ")
         }
-        Targets::Link { from, to } if named.has_all_nodes(from) && named.has_all_nodes(to) => {
+        Targets::Link { from, to }
+            if environment.has_all_nodes(from) && environment.has_all_nodes(to) =>
+        {
             "every link".into()
         }
-        Targets::Link { from, to } => format!("{} -> {}", named.group(from), named.group(to)),
-        Targets::Nodes(seats) => named.seats(seats),
+        Targets::Link { from, to } => {
+            format!("{} -> {}", environment.group(from), environment.group(to))
+        }
+        Targets::Nodes(seats) => environment.seats(seats),
         Targets::Site(site) => site.into(),
         Targets::All => "everything".into(),
     };
     let words = words.replace("{key}", kind.name());
-    words.replace("{settings}", &settings(named, kind)).replace("{targets}", &targets)
+    words.replace("{settings}", &settings(environment, kind)).replace("{targets}", &targets)
 }
 
-/// The settings of a fault, if it has any.
-fn settings(named: &NamedEnvironment, kind: &FaultKind) -> String {
+/// Describes the settings of a fault, or returns an empty string if it has none.
+fn settings(environment: &NamedEnvironment, kind: &FaultKind) -> String {
     match kind {
         FaultKind::Link { link, .. } => link_settings(link),
         FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
@@ -192,20 +217,20 @@ fn settings(named: &NamedEnvironment, kind: &FaultKind) -> String {
             Chance::ALWAYS => "the newest".into(),
             _ => "a".into(),
         },
-        FaultKind::Corrupt { lie, .. } => behaviour(named, lie),
+        FaultKind::Corrupt { lie, .. } => behaviour(environment, lie),
         _ => String::new(),
     }
 }
 
-/// Describes a fault caused by a trap.
-pub(crate) fn sprung(named: &NamedEnvironment, fault: &Fault) -> String {
-    format!("{} at {}", fault_begins(named, &fault.kind), fault.at)
+/// Describes a fault that a protocol event has triggered, including when it will start.
+pub(crate) fn triggered_fault(environment: &NamedEnvironment, fault: &Fault) -> String {
+    format!("{} at {}", fault_begins(environment, &fault.kind), fault.at)
 }
 
 /// Describes a Byzantine node's behaviour and its victims.
-fn behaviour(named: &NamedEnvironment, lie: &Attack) -> String {
+fn behaviour(environment: &NamedEnvironment, lie: &Attack) -> String {
     let to = |preposition: &str| match &lie.towards {
-        Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
+        Some(nodes) => format!(" {preposition} {}", environment.set(nodes)),
         None => String::new(),
     };
     match lie.how {
@@ -237,28 +262,28 @@ pub(crate) fn link_settings(link: &LinkSettings) -> String {
 }
 
 /// Describes the records that a restarting process recovers from disk.
-fn finds(named: &NamedEnvironment, found: &dyn Records) -> String {
+fn recovered_records(environment: &NamedEnvironment, found: &dyn Records) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
-        _ => format!("finds on disk: {}", last_few(named, found)),
+        _ => format!("finds on disk: {}", last_few(environment, found)),
     }
 }
 
 /// Describes the first few writes that a disk lost.
-pub(crate) fn lost(named: &NamedEnvironment, writes: &[String]) -> String {
+pub(crate) fn lost(environment: &NamedEnvironment, writes: &[String]) -> String {
     const SHOWN: usize = 5;
-    let shown = writes.iter().take(SHOWN).map(|write| named.names.rename(write));
+    let shown = writes.iter().take(SHOWN).map(|write| environment.names.rename(write));
     let hidden = writes.len().saturating_sub(SHOWN);
     let more = (hidden > 0).then(|| format!("{hidden} more"));
     format!("loses {}", shown.chain(more).collect::<Vec<_>>().join("; "))
 }
 
 /// Describes the last few records, and the total count if there are more.
-fn last_few(named: &NamedEnvironment, records: &dyn Records) -> String {
+fn last_few(environment: &NamedEnvironment, records: &dyn Records) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
     let printed = |place| match records.record(place) {
-        RecoveredEntry::Record(record) => named.print(&record),
+        RecoveredEntry::Record(record) => environment.print(&record),
         RecoveredEntry::Torn => "a torn record".into(),
         RecoveredEntry::Corrupt => "a corrupt record".into(),
     };
@@ -272,35 +297,39 @@ fn last_few(named: &NamedEnvironment, records: &dyn Records) -> String {
 
 /// Describes an event in one line, using node IDs and unabbreviated values.
 pub(crate) fn headline(event: &Event<'_>) -> String {
-    let named = NamedEnvironment::anonymous().in_full();
-    let line = |who: String, line: &Line| format!("{who} {} {}", line.op, line.text);
+    let environment = NamedEnvironment::anonymous().in_full();
+    let line = |who: String, line: &TraceLine| format!("{who} {} {}", line.op, line.text);
     match event {
-        Event::Input { seat, input, .. } => line(named.seat(*seat), &cause(&named, input)),
-        Event::Effect { seat, effect: done } => line(named.seat(*seat), &effect(&named, done)),
-        Event::Fate { to, fate } => format!("to {}: {fate:?}", named.endpoint(*to)),
-        Event::Durable { seat } => format!("{} disk durable", named.seat(*seat)),
+        Event::Input { seat, input, .. } => {
+            line(environment.seat(*seat), &cause(&environment, input))
+        }
+        Event::Effect { seat, effect: done } => {
+            line(environment.seat(*seat), &effect(&environment, done))
+        }
+        Event::Fate { to, fate } => format!("to {}: {fate:?}", environment.endpoint(*to)),
+        Event::Durable { seat } => format!("{} disk durable", environment.seat(*seat)),
         Event::Stepped { seat, process } => {
-            format!("{} is {}", named.seat(*seat), process.role)
+            format!("{} is {}", environment.seat(*seat), process.role)
         }
         Event::Undelivered { to, from, why } => {
-            let (to, from) = (named.endpoint(*to), named.endpoint(*from));
+            let (to, from) = (environment.endpoint(*to), environment.endpoint(*from));
             format!("{to} x  {from} {}", undelivered(&to, *why))
         }
-        Event::FaultBegins { fault } => fault_begins(&named, &fault.kind),
-        Event::FaultEnds { fault } => fault_ends(&named, fault),
-        Event::Sprung { fault, .. } => sprung(&named, fault),
+        Event::FaultBegins { fault } => fault_begins(&environment, &fault.kind),
+        Event::FaultEnds { fault } => fault_ends(&environment, fault),
+        Event::Sprung { fault, .. } => triggered_fault(&environment, fault),
         Event::Tampered => "a trap tampers with the message".into(),
-        Event::Lied { seat, .. } => format!("{} deviates", named.seat(*seat)),
-        Event::Crashed { seat, .. } => format!("{} crash", named.seat(*seat)),
+        Event::Lied { seat, .. } => format!("{} deviates", environment.seat(*seat)),
+        Event::Crashed { seat, .. } => format!("{} crash", environment.seat(*seat)),
         Event::DiskLost { seat, writes } => {
-            format!("{} disk {}", named.seat(*seat), lost(&named, writes))
+            format!("{} disk {}", environment.seat(*seat), lost(&environment, writes))
         }
         Event::Invoked { id, asked } => format!("{} invokes {id} {asked:?}", id.client),
         Event::Asked { id, request, to } => {
-            format!("{} => {} {id} {request:?}", id.client, named.node(*to))
+            format!("{} => {} {id} {request:?}", id.client, environment.node(*to))
         }
         Event::Answered { client, from, id, answer: told } => {
-            format!("{client} <= {} {id} {}", named.node(*from), answer(&named, told).0)
+            format!("{client} <= {} {id} {}", environment.node(*from), answer(&environment, told).0)
         }
         Event::Completed { id, asked, outcome } => {
             format!("{} {id} {asked:?} = {outcome}", id.client)

@@ -7,10 +7,10 @@ use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
 
 use super::error::Problem;
 use super::explicit::allow_overlapping_outages;
-use super::schedule_entry::{Entry, as_node};
-use super::{ScenarioErrors, Source, place, tree_of, yaml};
+use super::schedule_entry::{ScheduleEntryFields, as_node};
+use super::{ScenarioErrors, Source, key_order, tree_of, yaml};
 
-/// An entry, and the list to which it is added.
+/// A fault, request or decision that the user adds to a scenario interactively.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AddedEntry {
     /// The key of the target list, which must be one of [`LISTS`].
@@ -24,14 +24,14 @@ pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
 impl AddedEntry {
     /// Creates an entry that overrides a decision.
-    pub fn decision(entry: &Entry) -> Self {
+    pub fn decision(entry: &ScheduleEntryFields) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
     /// Creates an entry from user input. It takes effect just after `now`, unless it has its own time or trigger.
     pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
-        // An error in the entry is reported when it is added.
+        // Keep an invalid entry as it is. Its error is reported later, when it is added to the scenario.
         let Ok(mut node) = typed.read() else { return typed };
         let has_time = ["at", "when"].iter().any(|key| node.get(key).is_some());
         if to != "schedule" && !has_time {
@@ -115,7 +115,7 @@ impl Source {
 
     fn written(&self, tree: &Node) -> Self {
         let mut entries = tree.entries().to_vec();
-        entries.sort_by_key(|(key, _)| place(key));
+        entries.sort_by_key(|(key, _)| key_order(key));
         Self { text: document(&entries), ..self.clone() }
     }
 }

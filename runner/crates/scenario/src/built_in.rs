@@ -14,7 +14,7 @@ impl BuiltIn {
     /// No built-in scenarios.
     pub const NONE: Self = Self(&[]);
 
-    /// Takes pairs of a name, such as `raft/swarm`, and the text of that scenario.
+    /// Creates the collection from pairs of a name, such as `raft/swarm`, and the scenario's YAML text.
     #[must_use]
     pub const fn new(scenarios: &'static [(&'static str, &'static str)]) -> Self {
         Self(scenarios)
@@ -48,7 +48,7 @@ impl BuiltIn {
         names.filter(|name| name.starts_with(folder) && name != folder).collect()
     }
 
-    /// Whether any scenario belongs to this protocol, which means that a build with all features includes it.
+    /// Whether any built-in scenario uses this protocol. If so, the protocol exists, even if this build leaves it out.
     pub(crate) fn has_protocol(self, protocol: &str) -> bool {
         self.names().any(|name| name.split_once('/').is_some_and(|(of, _)| of == protocol))
     }

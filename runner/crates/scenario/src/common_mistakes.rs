@@ -9,17 +9,17 @@ use sim_yaml::{Node, Value};
 pub(super) use self::quantities::of_commas;
 use self::quantities::{dashed, ends, seeds};
 use super::error::Problem;
-use super::remedy::{Edit, Suggestion, write};
+use super::remedy::{ScenarioEdit, SuggestedFix, write};
 use super::splice::{follow, path_to};
 
 /// Rewords errors caused by common mistakes, and drops "missing key" errors for keys that are only misnamed.
-pub(super) fn recognized(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec<Problem> {
+pub(super) fn reword_errors(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec<Problem> {
     let reword = |problem: Problem| common_mistake(text, tree, &problem).unwrap_or(problem);
     let mut problems: Vec<Problem> = problems.into_iter().map(reword).collect();
     let place = |problem: &Problem| Some(path_to(text, tree, problem.span.as_ref()?));
     let mut renamed: Vec<(Vec<String>, String)> = Vec::new();
     for problem in &problems {
-        if let (Some((mut path, true)), Some([Edit::Write(name)])) =
+        if let (Some((mut path, true)), Some([ScenarioEdit::Write(name)])) =
             (place(problem), problem.changes().first().map(Vec::as_slice))
         {
             path.pop();
@@ -27,7 +27,7 @@ pub(super) fn recognized(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec
         }
     }
     let is_there = |problem: &Problem| {
-        let Some([Edit::Set(key, _)]) = problem.changes().first().map(Vec::as_slice) else {
+        let Some([ScenarioEdit::Set(key, _)]) = problem.changes().first().map(Vec::as_slice) else {
             return false;
         };
         let named = renamed.iter().filter(|(_, name)| name == key);
@@ -47,19 +47,19 @@ fn common_mistake(text: &str, tree: &Node, problem: &Problem) -> Option<Problem>
     {
         return Some(Problem::at(section.span.clone(), IS_A_RANGE).help(write(range)));
     }
-    let (what, remedy) = if is_key {
+    let (what, suggestion) = if is_key {
         keys::misplaced(text, (section, key), above, &span)?
     } else {
         let node = follow(tree, &path).filter(|node| node.span == span)?;
         let path: Vec<&str> = path.iter().map(String::as_str).collect();
         value(node, &path, problem)?
     };
-    Some(Problem::at(span, what).help(remedy))
+    Some(Problem::at(span, what).help(suggestion))
 }
 
 const IS_A_RANGE: &str = "a range must be written as two values separated by `..`";
 
-fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Suggestion)> {
+fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, SuggestedFix)> {
     let found = match &node.value {
         Value::Scalar { text, .. } => scalar(text, path)?,
         Value::List(items) if path == ["run", "seeds"] => {
@@ -87,7 +87,7 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Sugge
     Some((found.0.into(), found.1))
 }
 
-fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Suggestion)> {
+fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, SuggestedFix)> {
     if text.contains("${") {
         let value = format!("--set {}=…", path.join("."));
         let help = format!("write the literal value, or pass it on the command line: `{value}`");
@@ -109,7 +109,7 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Suggestion)> {
 /// Whether the expected value can be written as a range with `..`.
 fn may_be_a_range(problem: &Problem) -> bool {
     let notations = problem.changes().iter().flatten().filter_map(|edit| match edit {
-        Edit::Choose(notations) => Some(notations),
+        ScenarioEdit::Choose(notations) => Some(notations),
         _ => None,
     });
     notations.flatten().any(|notation| notation.contains(".."))
@@ -117,7 +117,7 @@ fn may_be_a_range(problem: &Problem) -> bool {
 
 const HAS_VALUES: &str = "expected a map from names to values";
 
-fn with_values(names: &[&str], example: &str) -> Suggestion {
+fn with_values(names: &[&str], example: &str) -> SuggestedFix {
     let entries: Vec<String> = names.iter().map(|name| format!("{name}: {example}")).collect();
     write(format!("{{ {} }}", entries.join(", ")))
 }

@@ -1,5 +1,5 @@
-//! Compiles a document: names become numbers, and everything is checked. All errors are recorded before the scenario is
-//! rejected.
+//! Compiles a parsed scenario, resolving its names and validating its settings. All errors are collected before the
+//! scenario is rejected.
 //!
 //! # Order of the passes
 //!
@@ -8,14 +8,14 @@
 //! 1. **Expand and parse.** Shorthands rewrite the YAML tree, so later passes see only the long forms.
 //! 2. **Nodes and run length.** Most other sections refer to node names, or to times within the run.
 //! 3. **Network and planned faults.** Faults can refer to the network's regions.
-//! 4. **Protocol configuration.** This follows the faults because each upgrade adds a configuration.
+//! 4. **Protocol configuration.** This follows the faults, because each `upgrade` fault adds a configuration.
 //! 5. **Random faults.** The configuration determines how many Byzantine nodes are tolerated. The timeline of planned
 //!    faults is checked last, because random crashes and pauses make a node's state unpredictable.
 //! 6. **Environment and workload.** The results so far are combined into a [`World`].
 //! 7. **Expectations and measurements.** Liveness properties need to know when the last fault ends.
 //! 8. **Whole-scenario checks**, such as whether a quorum survives. They run only if there were no errors, because an
 //!    invalid fault that was skipped would make their results misleading.
-//! 9. **Assemble** the compiled scenario.
+//! 9. **Assembly.** The results are combined into a [`CompiledScenario`].
 //!
 //! A pass that finds an error records it and returns a fallback value, so later passes can report their errors too.
 
@@ -43,26 +43,26 @@ mod topology;
 mod traffic;
 mod traps;
 
-use sim_core::engine::{Facts, Terms};
+use sim_core::engine::{Facts, ValueStore};
 use sim_core::time::Time;
 use sim_core::world::World;
 use sim_yaml::Node;
 
 pub(super) use self::config::merged;
 use self::diagnostics::{Diagnostics, section};
-use self::expect::CalmPhase;
+use self::expect::FaultFreePhase;
 pub(super) use self::kinds::KINDS;
-pub use self::kinds::{FaultDefinition, Operand};
-pub use self::roles::Roles;
+pub use self::kinds::{FaultDefinition, FaultOperandKind};
+pub use self::roles::InitialRoles;
 use self::topology::Topology;
 use super::de;
 use super::error::Problem;
 use super::knobs::Knobs;
 use super::remedy::{set_at, write};
-use super::schema::Document;
+use super::schema::ScenarioDocument;
 use super::{CompiledScenario, Outline};
 use crate::swarm_all;
-use crate::tactics::SwarmTactics;
+use crate::tactics::RunRandomiser;
 use crate::unvaried::unvaried;
 use crate::vocabulary::Vocabulary;
 
@@ -72,11 +72,11 @@ pub(super) fn scenario(
     text: &str,
     tree: &Node,
     facts: &Facts,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> Result<(CompiledScenario, Vec<Problem>), Vec<Problem>> {
     let vocabulary = &Vocabulary::new(facts);
 
-    // 1. Expand and parse.
+    // 1. Expand shorthands and deserialize the document.
     let (written, expanded) = (tree, swarm_all::expanded(tree, facts));
     let tree = expanded.as_ref().unwrap_or(written);
     let arranged = roles::arranged(text, tree, vocabulary, terms);
@@ -85,35 +85,43 @@ pub(super) fn scenario(
         return Err(vec![problem]);
     }
     let mut problems = Vec::new();
-    let Some(document) = de::read::<Document>(tree, &mut problems) else { return Err(problems) };
-    let mut check = Diagnostics {
+    let Some(document) = de::read::<ScenarioDocument>(tree, &mut problems) else {
+        return Err(problems);
+    };
+    let mut diagnostics = Diagnostics {
         text,
         problems,
         warnings: Vec::new(),
         chaos: None,
         embedded_messages: &facts.embedded_messages,
     };
-    check_protocol(&mut check, vocabulary, &document);
+    check_protocol(&mut diagnostics, vocabulary, &document);
 
-    // 2. Nodes and run length.
-    let topology = Topology::new(&mut check, vocabulary, &document);
-    let run = run::run(&mut check, &document);
-    check.chaos = run.chaos;
+    // 2. Determine the nodes and the length of a run.
+    let topology = Topology::new(&mut diagnostics, vocabulary, &document);
+    let run = run::run(&mut diagnostics, &document);
+    diagnostics.chaos = run.chaos;
     // If the run length is invalid, avoid follow-up errors about times that are too late.
     let end = run.end.unwrap_or(Time::MAX);
 
-    // 3. Network and planned faults.
-    let network = network::network(&mut check, &topology, vocabulary, &document);
+    // 3. Compile the network settings and the planned faults.
+    let network = network::network(&mut diagnostics, &topology, vocabulary, &document);
     let calm = run.chaos.unwrap_or(end);
-    let plan =
-        faults::faults(&mut check, &topology, &network, vocabulary, (tree, &document), (calm, end));
+    let plan = faults::faults(
+        &mut diagnostics,
+        &topology,
+        &network,
+        vocabulary,
+        (tree, &document),
+        (calm, end),
+    );
 
-    // 4. Protocol configuration.
+    // 4. Parse the protocol's configuration, and let the protocol validate it.
     let knobs = Knobs::of(tree);
     let mut reader = config::ConfigReader { terms: &mut *terms, flaws: &vocabulary.flaws };
-    let configs = reader.configs(&mut check, tree, &plan.upgrades);
+    let configs = reader.configs(&mut diagnostics, tree, &plan.upgrades);
     let turned = match &configs {
-        Some(_) => reader.variants(&mut check, tree, &plan.upgrades, &knobs),
+        Some(_) => reader.variants(&mut diagnostics, tree, &plan.upgrades, &knobs),
         None => Vec::new(),
     };
     let configs = configs.as_ref();
@@ -126,25 +134,31 @@ pub(super) fn scenario(
             drawn: &turned,
             upgrades,
         };
-        review::review(&mut check, tree, terms, &clusters);
+        review::review(&mut diagnostics, tree, terms, &clusters);
     }
 
-    // 5. Random faults.
+    // 5. Compile the settings for randomly generated faults.
     let sizes = topology.sizes.iter().copied().filter(|&nodes| nodes > 0);
     let tolerated = sizes.filter_map(|nodes| Some((nodes, terms.liars(&configs?.cluster(nodes)))));
     let tolerated: Vec<(u32, usize)> = tolerated.collect();
-    let corrupt = byzantine::drawn(&mut check, &document, &vocabulary.forgeries, &tolerated);
-    let mut swarm = swarm::swarm(&mut check, (tree, &document), corrupt, run.chaos);
+    let corrupt = byzantine::random_byzantine_nodes(
+        &mut diagnostics,
+        &document,
+        &vocabulary.forgeries,
+        &tolerated,
+    );
+    let mut swarm = swarm::swarm(&mut diagnostics, (tree, &document), corrupt, run.chaos);
     if let Some(swarm) = &mut swarm {
         let faults = section(&document.swarm).and_then(|swarm| section(&swarm.faults));
-        swarm.sites = sites::drawn(&mut check, &vocabulary.sites, faults);
-        swarm.traps = faults.and_then(|faults| traps::drawn(&mut check, vocabulary, faults));
+        swarm.sites = sites::random_sites(&mut diagnostics, &vocabulary.sites, faults);
+        swarm.traps =
+            faults.and_then(|faults| traps::random_traps(&mut diagnostics, vocabulary, faults));
     }
     let unplanned = swarm.as_ref().is_some_and(|s| s.crash.is_some() || s.pause.is_some());
     let unplanned = unplanned || !plan.traps.is_empty();
-    timeline::timeline(&mut check, &topology, &plan.faults, unplanned);
+    timeline::timeline(&mut diagnostics, &topology, &plan.faults, unplanned);
 
-    // 6. Environment and workload.
+    // 6. Build the environment and the workload.
     let mut world = World {
         nodes: topology.count,
         twins: Vec::new(),
@@ -152,51 +166,57 @@ pub(super) fn scenario(
         network,
         disk: network::disk(&document, terms.is_service()),
         clocks: network::clocks(&topology, &document),
-        clients: clients::clients(&mut check, vocabulary, &document, end),
+        clients: clients::clients(&mut diagnostics, vocabulary, &document, end),
         faults: plan.faults.into_iter().map(|placed| placed.fault).collect(),
         traps: plan.traps,
-        core: expect::core(&mut check, &topology, &document),
+        core: expect::core(&mut diagnostics, &topology, &document),
         safety_only: false,
         chaos: run.chaos.unwrap_or(Time::ZERO),
         end,
-        until: measure::until(&mut check, &document, vocabulary),
-        seeded_ties: run::seeded_ties(&mut check, &document),
-        limits: run::limits(&mut check, &document),
+        until: measure::until(&mut diagnostics, &document, vocabulary),
+        seeded_ties: run::seeded_ties(&mut diagnostics, &document),
+        limits: run::limits(&mut diagnostics, &document),
     };
     let (script, asks) =
-        clients::script(&mut check, (&topology, vocabulary), &document, end, terms);
-    let schedule = schedule::schedule(&mut check, &topology, vocabulary, &document);
-    let traffic = traffic::traffic(&mut check, &document, &world);
+        clients::script(&mut diagnostics, (&topology, vocabulary), &document, end, terms);
+    let schedule = schedule::schedule(&mut diagnostics, &topology, vocabulary, &document);
+    let traffic = traffic::traffic(&mut diagnostics, &document, &world);
     world.faults.sort_by_key(|fault| fault.at);
 
-    // 7. Expectations and measurements.
+    // 7. Compile the expectations and measurements.
     let waits = world.traps.iter().zip(&plan.entries).find(|(trap, _)| trap.until >= world.end);
     let waits = waits.map(|(_, entry)| (entry.line, entry.number));
-    let calm = run.end.map(|end| CalmPhase { from: world.calm_from(), end, waits });
+    let calm = run.end.map(|end| FaultFreePhase { from: world.calm_from(), end, waits });
     let queue = clients::queue(&document);
-    let expect = expect::expect(&mut check, &document, vocabulary, calm.as_ref());
-    let answered_within = expect::answered_within(&mut check, &document);
-    let is_schedule_optional = expect::is_schedule_optional(&mut check, &document);
-    let mut measure = measure::measure(&mut check, &document, vocabulary);
-    let measured = measure::expected(&mut check, &document, vocabulary, facts);
+    let expect = expect::expect(&mut diagnostics, &document, vocabulary, calm.as_ref());
+    let answered_within = expect::answered_within(&mut diagnostics, &document);
+    let is_schedule_optional = expect::is_schedule_optional(&mut diagnostics, &document);
+    let mut measure = measure::measure(&mut diagnostics, &document, vocabulary);
+    let measured = measure::expected(&mut diagnostics, &document, vocabulary, facts);
     let unlisted =
         measured.iter().map(|quantity| quantity.name).filter(|name| !measure.contains(name));
     measure.extend(unlisted.collect::<Vec<_>>());
-    let explore = explore::explore(&mut check, &topology, vocabulary, &document);
+    let explore = explore::explore(&mut diagnostics, &topology, vocabulary, &document);
 
-    // 8. Whole-scenario checks.
-    let (Some(configs), true) = (configs, check.problems.is_empty()) else {
-        return Err(check.problems);
+    // 8. Run the checks that need an otherwise valid scenario.
+    let (Some(configs), true) = (configs, diagnostics.problems.is_empty()) else {
+        return Err(diagnostics.problems);
     };
     let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
-    ambiguous::warn(&mut check, &plan.ambiguous, terms, &cluster);
-    let roles = || Roles::of(terms, &cluster);
-    roles::check(&mut check, tree, (vocabulary, &topology.names), roles);
+    ambiguous::warn(&mut diagnostics, &plan.ambiguous, terms, &cluster);
+    let roles = || InitialRoles::of(terms, &cluster);
+    roles::check(&mut diagnostics, tree, (vocabulary, &topology.names), roles);
     let (needed, tolerated) = (terms.quorum(&cluster), terms.liars(&cluster));
     let quorum_remains = quorum::remains(&world, needed);
-    byzantine::budget(&mut check, vocabulary, &document, &world.faults, (&expect, tolerated));
+    byzantine::check_tolerance(
+        &mut diagnostics,
+        vocabulary,
+        &document,
+        &world.faults,
+        (&expect, tolerated),
+    );
     quorum::quorum(
-        &mut check,
+        &mut diagnostics,
         vocabulary,
         &document,
         &topology.names,
@@ -204,20 +224,21 @@ pub(super) fn scenario(
         &expect,
         (needed, &roles),
     );
-    let (Some(seeds), true) = (run.seeds, check.problems.is_empty()) else {
-        return Err(check.problems);
+    let (Some(seeds), true) = (run.seeds, diagnostics.problems.is_empty()) else {
+        return Err(diagnostics.problems);
     };
 
-    // 9. Assemble.
+    // 9. Assemble the compiled scenario.
     let about = section(&document.about).map_or_else(String::new, |about| about.trim().to_owned());
     let spared = topology.spared.clone();
     let names = clients::register_script_data(tree, topology.names, terms);
     let implied = expect::implied(&document, &expect);
-    // A protocol may lower a default of `swarm: all` to fit a small cluster. Don't warn about values that the author
-    // never wrote.
+    // Drop warnings about the defaults that `swarm: all` generated, because the author never wrote those values. A
+    // protocol may lower one of them to fit a small cluster.
     let defaults = swarm_all::requested(written).map(|word| word.span.clone());
-    check.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
-    let warnings = check.warnings.iter().map(|warning| warning.with_line_number(text)).collect();
+    diagnostics.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
+    let warnings =
+        diagnostics.warnings.iter().map(|warning| warning.with_line_number(text)).collect();
     let outline = Outline {
         about,
         names,
@@ -233,7 +254,7 @@ pub(super) fn scenario(
         quorum_remains,
     };
     let configs = configs.clone();
-    let tactics = || SwarmTactics::new(written, facts, &outline.expect, !spared.is_empty());
+    let tactics = || RunRandomiser::new(written, facts, &outline.expect, !spared.is_empty());
     let tactics = expanded.is_some().then(tactics);
     let unvaried = unvaried(tree, facts, &outline, tactics.as_ref());
     let compiled = CompiledScenario {
@@ -253,12 +274,16 @@ pub(super) fn scenario(
         unvaried,
         tactics,
     };
-    Ok((compiled, check.warnings))
+    Ok((compiled, diagnostics.warnings))
 }
 
-fn check_protocol(check: &mut Diagnostics<'_>, vocabulary: &Vocabulary, document: &Document) {
+fn check_protocol(
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    document: &ScenarioDocument,
+) {
     let Some(protocol) = &document.protocol else {
-        return check
+        return diagnostics
             .missing("missing required key `protocol`", set_at(["protocol"], vocabulary.protocol));
     };
     if let Some(name) = protocol.value.as_deref().filter(|name| *name != vocabulary.protocol) {
@@ -266,6 +291,6 @@ fn check_protocol(check: &mut Diagnostics<'_>, vocabulary: &Vocabulary, document
             "this scenario is written for protocol `{name}`, not `{}`",
             vocabulary.protocol
         );
-        check.error(&protocol.span, what, write(vocabulary.protocol));
+        diagnostics.error(&protocol.span, what, write(vocabulary.protocol));
     }
 }

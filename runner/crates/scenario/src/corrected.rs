@@ -5,8 +5,8 @@ use std::ops::Range;
 use sim_yaml::{Node, Value};
 
 use super::error::{Problem, ScenarioErrors};
-use super::remedy::{APPENDED, Edit, EditSet};
-use super::splice::{self, Splice, follow, path_to};
+use super::remedy::{APPENDED, EditSet, ScenarioEdit};
+use super::splice::{self, TextReplacement, follow, path_to};
 use super::yaml;
 
 /// The messages of all errors.
@@ -28,15 +28,16 @@ pub fn corrected(errors: &ScenarioErrors) -> Vec<(String, Vec<Vec<String>>)> {
 }
 
 fn applied(text: &str, problem: &Problem, change: &EditSet) -> Vec<String> {
-    if let [Edit::Choose(names)] = &change[..] {
-        let written = names.iter().map(|name| vec![Edit::Write(name.clone())]);
+    if let [ScenarioEdit::Choose(names)] = &change[..] {
+        let written = names.iter().map(|name| vec![ScenarioEdit::Write(name.clone())]);
         return written.flat_map(|change| applied(text, problem, &change)).collect();
     }
     // Invalid YAML has no tree, but fixes for syntax errors do not need one.
     let tree =
         yaml::parse(text).unwrap_or(Node { value: Value::Null, span: 0..0, borrowed: false });
     let here = ErrorLocation { text, tree: &tree, span: problem.span.clone().unwrap_or(0..0) };
-    let splices: Option<Vec<Splice>> = change.iter().map(|edit| here.splice(edit)).collect();
+    let splices: Option<Vec<TextReplacement>> =
+        change.iter().map(|edit| here.splice(edit)).collect();
     let Some(mut splices) = splices else { return Vec::new() };
     splices.sort_by_key(|splice| std::cmp::Reverse(splice.at.start));
     vec![splices.iter().fold(text.to_owned(), |text, splice| splice.applied_to(&text))]
@@ -50,16 +51,18 @@ struct ErrorLocation<'a> {
 }
 
 impl ErrorLocation<'_> {
-    fn splice(&self, edit: &Edit) -> Option<Splice> {
+    fn splice(&self, edit: &ScenarioEdit) -> Option<TextReplacement> {
         let (path, is_key) = path_to(self.text, self.tree, &self.span);
         let node = follow(self.tree, &path)?;
         match edit {
-            Edit::Splice(at, with) => Some(Splice { at: at.clone(), with: with.clone() }),
-            Edit::SetAt(path, value) => match path.split_last() {
+            ScenarioEdit::Splice(at, with) => {
+                Some(TextReplacement { at: at.clone(), with: with.clone() })
+            }
+            ScenarioEdit::SetAt(path, value) => match path.split_last() {
                 Some((last, list)) if last == APPENDED => self.append(list, value),
                 _ => self.set(path, value),
             },
-            Edit::Write(with) => match node.value {
+            ScenarioEdit::Write(with) => match node.value {
                 Value::Null | Value::List(_) | Value::Map(_)
                     if !is_key && node.span == self.span =>
                 {
@@ -67,28 +70,28 @@ impl ErrorLocation<'_> {
                 }
                 // A block scalar cannot be edited in place, so replace the whole value.
                 Value::Scalar { ref text, .. } if text.contains('\n') => self.set(&path, with),
-                _ => Some(Splice { at: self.span.clone(), with: with.clone() }),
+                _ => Some(TextReplacement { at: self.span.clone(), with: with.clone() }),
             },
-            Edit::Choose(_) => None,
-            Edit::Set(key, value) => {
+            ScenarioEdit::Choose(_) => None,
+            ScenarioEdit::Set(key, value) => {
                 let mut map = &path[..path.len() - usize::from(is_key)];
                 while !matches!(follow(self.tree, map)?.value, Value::Map(_) | Value::Null) {
                     map = map.split_last()?.1;
                 }
                 self.set(&[map, std::slice::from_ref(key)].concat(), value)
             }
-            Edit::Remove(key) => {
+            ScenarioEdit::Remove(key) => {
                 let maps = (0..=path.len()).rev().map(|depth| &path[..depth]);
                 let mut with_it = maps
                     .filter(|map| follow(self.tree, map).is_some_and(|map| map.get(key).is_some()));
                 self.remove(&[with_it.next()?, std::slice::from_ref(key)].concat())
             }
-            Edit::RemoveAt(path) => self.remove(path),
-            Edit::Cut if !is_key && node.text().is_some() && node.span != self.span => {
+            ScenarioEdit::RemoveAt(path) => self.remove(path),
+            ScenarioEdit::Cut if !is_key && node.text().is_some() && node.span != self.span => {
                 Some(self.cut_word())
             }
-            Edit::Cut => self.remove(&path),
-            Edit::CutEntry => {
+            ScenarioEdit::Cut => self.remove(&path),
+            ScenarioEdit::CutEntry => {
                 let is_entry = |depth: &usize| {
                     let above = follow(self.tree, &path[..depth - 1]);
                     above.is_some_and(|above| matches!(above.value, Value::List(_)))
@@ -99,13 +102,13 @@ impl ErrorLocation<'_> {
         }
     }
 
-    fn set(&self, path: &[String], value: &str) -> Option<Splice> {
+    fn set(&self, path: &[String], value: &str) -> Option<TextReplacement> {
         let path: Vec<&str> = path.iter().map(String::as_str).collect();
         splice::set(self.text, self.tree, &path, value).ok()
     }
 
     /// Appends a name to a list, which may be absent or written as a single bare name.
-    fn append(&self, list: &[String], name: &str) -> Option<Splice> {
+    fn append(&self, list: &[String], name: &str) -> Option<TextReplacement> {
         let names = follow(self.tree, list).map(|names| match &names.value {
             Value::List(items) => items.iter().map(sim_yaml::in_brackets).collect(),
             _ => vec![sim_yaml::in_brackets(names)],
@@ -114,12 +117,12 @@ impl ErrorLocation<'_> {
         self.set(list, &format!("[{}]", names.collect::<Vec<_>>().join(", ")))
     }
 
-    fn remove(&self, path: &[String]) -> Option<Splice> {
+    fn remove(&self, path: &[String]) -> Option<TextReplacement> {
         splice::remove(self.text, self.tree, path)
     }
 
     /// Removes a name and its comma from a comma-separated string such as `A,B`.
-    fn cut_word(&self) -> Splice {
+    fn cut_word(&self) -> TextReplacement {
         let Range { start, end } = self.span;
         let before = self.text[..start].trim_end();
         let at = match before.strip_suffix(',') {
@@ -130,6 +133,6 @@ impl ErrorLocation<'_> {
                 start..self.text.len() - kept.len()
             }
         };
-        Splice { at, with: String::new() }
+        TextReplacement { at, with: String::new() }
     }
 }

@@ -3,21 +3,21 @@
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::explore::Counterexample;
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::Fault;
 use sim_core::id::{NodeId, Seat};
 use sim_core::schedule::ScheduledDecision;
 use sim_core::time::Time;
 use sim_yaml::{Node, document, list, map, scalar};
 
 use super::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
-use super::{place, tree_of};
+use super::{key_order, tree_of};
 use sim_text::names::Names;
 
 /// Builds a scenario that reproduces the counterexample, based on the scenario that was searched.
 ///
 /// # Panics
 /// If the text is not a valid scenario.
-pub fn retell(
+pub fn counterexample_scenario(
     text: &str,
     names: &Names,
     messages: &[&'static str],
@@ -28,7 +28,8 @@ pub fn retell(
         tree.set(key, None);
     }
     if tree.get("nodes").is_some_and(|nodes| nodes.items().is_empty()) {
-        // The original only gives a node count, but the decisions refer to nodes by name.
+        // List the nodes explicitly if the original only gives their number, because the schedule refers to them by
+        // name.
         tree.set("nodes", Some(list(names.iter().map(scalar).collect())));
     }
     let beat = scalar(Counterexample::BEAT.to_string());
@@ -42,7 +43,7 @@ pub fn retell(
     let broken = list(vec![scalar(found.property)]);
     tree.set("expect", Some(map([("always", broken)])));
     let mut entries = tree.entries().to_vec();
-    entries.sort_by_key(|(key, _)| place(key));
+    entries.sort_by_key(|(key, _)| key_order(key));
     document(&entries)
 }
 
@@ -54,7 +55,8 @@ fn since_start(time: Time) -> Node {
     scalar(time.since(Time::ZERO).to_string())
 }
 
-/// The script lines that the counterexample uses, with their new times. The search indexes them chronologically.
+/// Returns the script lines that the counterexample uses, with their times updated. The counterexample refers to lines
+/// by their position in chronological order.
 fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     let mut lines = tree.get("script").map_or(&[][..], Node::items).to_vec();
     lines.sort_by_key(|line| {
@@ -72,7 +74,7 @@ fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
 }
 
 fn crash(fault: &Fault, names: &Names) -> Node {
-    let FaultKind::Crash { seats, .. } = &fault.kind else { unreachable!("nothing else is found") };
+    let seats = fault.kind.seats();
     let node = seats.iter().map(|seat| names.node(NodeId(seat.0))).collect::<Vec<_>>().join(",");
     let until = fault.until.map(|until| ("until", since_start(until)));
     map([("crash", scalar(node)), ("at", since_start(fault.at))].into_iter().chain(until))

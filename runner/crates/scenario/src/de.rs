@@ -1,7 +1,7 @@
 //! A serde deserializer for YAML trees that tracks source positions.
 //!
-//! Most deserializers stop at the first error. This one records any error inside an [`Spanned`] and continues with the next
-//! value. It also records and skips unknown keys, so a single pass finds every error in a file.
+//! Most deserializers stop at the first error. This one records any error inside a [`Spanned`] and continues with the
+//! next value. It also records and skips unknown keys, so a single pass finds every error in a file.
 
 mod marked;
 mod read_error;
@@ -16,14 +16,14 @@ use serde::de::{
 };
 use sim_yaml::{Node, Value};
 
-pub(super) use self::marked::{Entries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
+pub(super) use self::marked::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use self::read_error::ReadError;
 use super::common_mistakes;
 use super::error::Problem;
-use super::remedy::{meant, write};
+use super::remedy::{did_you_mean, write};
 use sim_text::suggest;
 
-/// Reads a value and records all errors in it. `None` if no value can be built.
+/// Deserializes a value, adding all errors to `problems`. Returns `None` if no value can be built.
 pub(super) fn read<'de, T: Deserialize<'de>>(
     node: &'de Node,
     problems: &mut Vec<Problem>,
@@ -31,7 +31,7 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
     read_as(node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
 }
 
-/// Reads the value of a key whose type only the protocol knows.
+/// Deserializes the value of `key` with a type-erased function, for types that only the protocol knows.
 pub(super) fn read_part<T>(
     node: &Node,
     key: &str,
@@ -71,7 +71,8 @@ struct NodeDeserializer<'de, 's> {
     node: &'de Node,
     owner: ParentMap<'de>,
     sink: &'s ErrorSink,
-    /// Whether the value was truncated at a comma. That error has already been recorded.
+    /// Whether an unquoted comma cut the value short, as in `{ crash: A,B }`. If so, an error has already been
+    /// recorded.
     is_cut: bool,
 }
 
@@ -222,7 +223,7 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        // `~` means none. An empty value was more likely forgotten, so its type reports an error.
+        // Only an explicit `~` means `None`. An empty value is probably an oversight, so let the inner type reject it.
         match &self.node.value {
             Value::Null if !self.node.span.is_empty() => visitor.visit_none(),
             _ => visitor.visit_some(self),
@@ -232,7 +233,7 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
     fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match &self.node.value {
             Value::Null => visitor.visit_unit(),
-            // A protocol without settings has `()` as its config, and a swarm then sets no keys in it.
+            // Accept an empty map as `()`, which is the config type of a protocol without settings.
             Value::Map(entries) if entries.is_empty() => visitor.visit_unit(),
             _ => Err(self.mismatch(&visitor)),
         }
@@ -309,7 +310,9 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
                 visitor.visit_enum(variant)
             }
             Value::Map(entries) => match &entries[..] {
-                [(variant, value)] => visitor.visit_enum(Variant { variant, value, parent: self }),
+                [(variant, value)] => {
+                    visitor.visit_enum(EnumVariantAccess { variant, value, parent: self })
+                }
                 _ => Err(self.mismatch(&visitor)),
             },
             _ => Err(self.mismatch(&visitor)),
@@ -322,7 +325,7 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
     }
 }
 
-/// The entries of a list.
+/// Gives serde access to the items of a YAML list.
 struct ListAccess<'de, 's> {
     items: std::slice::Iter<'de, Node>,
     parent: NodeDeserializer<'de, 's>,
@@ -345,7 +348,7 @@ impl<'de> SeqAccess<'de> for ListAccess<'de, '_> {
     }
 }
 
-/// The entries of a map, without unknown keys.
+/// Gives serde access to the entries of a YAML map. Unknown keys are reported and skipped.
 struct FieldAccess<'de, 's> {
     entries: std::slice::Iter<'de, (Node, Node)>,
     value: Option<NodeDeserializer<'de, 's>>,
@@ -360,7 +363,7 @@ impl<'de, 's> FieldAccess<'de, 's> {
             let text = key.text().unwrap_or_default();
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
                 let what = format!("unknown key `{text}` in {}", self.parent.owner);
-                let help = meant(text, known.iter().copied(), "The valid keys are");
+                let help = did_you_mean(text, known.iter().copied(), "The valid keys are");
                 let problem = Problem::at(key.span.clone(), what).help(help);
                 self.parent.sink.problems.borrow_mut().push(problem);
                 continue;
@@ -373,8 +376,8 @@ impl<'de, 's> FieldAccess<'de, 's> {
         None
     }
 
-    /// Reports a value in braces that a comma cut short, as in `{ crash: A,B }`, and skips the rest, which YAML reads
-    /// as keys.
+    /// Detects an unquoted value that contains a comma, as in `{ crash: A,B }`. YAML parses the text after the comma as
+    /// further keys, so this reports an error and skips them.
     fn is_cut_by_a_comma(&mut self, key: &str, value: &Node) -> bool {
         let Value::Scalar { text, quoted: false } = &value.value else { return false };
         if matches!(self.parent.owner, ParentMap::Scenario) {
@@ -384,12 +387,13 @@ impl<'de, 's> FieldAccess<'de, 's> {
         let begins_with_digit = text.starts_with(|c: char| c.is_ascii_digit());
         let goes_on = |part: &str| match self.known {
             Some(known) => !known.contains(&part),
-            // This map accepts any key, so treat a name after a quantity as a key with a missing value.
+            // This map accepts any key. A name that follows a number is more likely a key without a value than part of
+            // that number.
             None => !begins_with_digit || is_digits(part),
         };
         let (mut whole, mut end) = (text.clone(), value.span.end);
         while let [(next, nothing), ..] = self.entries.as_slice() {
-            // In flow style, the parts are separated by a comma and an optional space. Block style has a longer gap.
+            // Only join parts that are separated by just a comma and an optional space. A longer gap means a new line.
             let gap = match next.span.start.checked_sub(end) {
                 Some(1) => ",",
                 Some(2) => ", ",
@@ -444,14 +448,14 @@ impl<'de> MapAccess<'de> for FieldAccess<'de, '_> {
     }
 }
 
-/// A variant with a value: `{ name: value }`.
-struct Variant<'de, 's> {
+/// Gives serde access to an enum variant that is written as `{ name: value }`.
+struct EnumVariantAccess<'de, 's> {
     variant: &'de Node,
     value: &'de Node,
     parent: NodeDeserializer<'de, 's>,
 }
 
-impl<'de, 's> EnumAccess<'de> for Variant<'de, 's> {
+impl<'de, 's> EnumAccess<'de> for EnumVariantAccess<'de, 's> {
     type Error = ReadError;
     type Variant = NodeDeserializer<'de, 's>;
 
@@ -489,7 +493,7 @@ impl<'de> VariantAccess<'de> for NodeDeserializer<'de, '_> {
     }
 }
 
-/// Yields the fields of an [`Spanned`]: the start and end of its span, then the value if it is valid.
+/// Yields the fields of a [`Spanned`]: the start and end of its span, then the value if it is valid.
 struct SpannedAccess<'de, 's> {
     reader: NodeDeserializer<'de, 's>,
     step: usize,
@@ -521,7 +525,7 @@ fn is_one_of(text: &str, words: &[&str]) -> bool {
     words.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-/// Reads an unquoted scalar. Numbers may be grouped: `1_000`.
+/// Passes an unquoted scalar to `visitor` as a boolean, number or string. Numbers may contain underscores: `1_000`.
 fn visit_plain<'de, V: Visitor<'de>>(text: &'de str, visitor: V) -> Result<V::Value, ReadError> {
     match text {
         "true" => return visitor.visit_bool(true),

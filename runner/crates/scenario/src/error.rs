@@ -4,7 +4,7 @@ mod render;
 
 use std::ops::Range;
 
-use super::remedy::{EditSet, Suggestion};
+use super::remedy::{EditSet, SuggestedFix};
 
 /// All errors in a scenario, in source order.
 #[derive(Clone, Debug)]
@@ -22,18 +22,18 @@ pub struct Problem {
     /// The byte range of the error, or `None` if it concerns the whole file.
     pub(crate) span: Option<Range<usize>>,
     what: String,
-    remedy: Option<Suggestion>,
+    suggestion: Option<SuggestedFix>,
 }
 
 impl Problem {
-    /// An error about the file as a whole.
+    /// Creates an error about the file as a whole.
     pub fn new(what: impl Into<String>) -> Self {
-        Self { span: None, what: what.into(), remedy: None }
+        Self { span: None, what: what.into(), suggestion: None }
     }
 
     /// Creates an error for a byte range of the source.
     pub fn at(span: Range<usize>, what: impl Into<String>) -> Self {
-        Self { span: Some(span), what: what.into(), remedy: None }
+        Self { span: Some(span), what: what.into(), suggestion: None }
     }
 
     /// Formats a warning as one sentence that includes its line number in `text`.
@@ -52,19 +52,19 @@ impl Problem {
     }
 
     /// Attaches a suggested fix.
-    pub fn help(self, remedy: impl Into<Suggestion>) -> Self {
-        Self { remedy: Some(remedy.into()), ..self }
+    pub fn help(self, suggestion: impl Into<SuggestedFix>) -> Self {
+        Self { suggestion: Some(suggestion.into()), ..self }
     }
 
     /// The alternative ways to fix the error.
     pub(super) fn changes(&self) -> &[EditSet] {
-        self.remedy.as_ref().map_or(&[], Suggestion::changes)
+        self.suggestion.as_ref().map_or(&[], SuggestedFix::changes)
     }
 
     /// The message and the suggested fix, separated by a semicolon.
     pub(crate) fn text(&self) -> String {
-        match &self.remedy {
-            Some(remedy) => format!("{}; {remedy}", self.what),
+        match &self.suggestion {
+            Some(suggestion) => format!("{}; {suggestion}", self.what),
             None => self.what.clone(),
         }
     }
@@ -72,7 +72,7 @@ impl Problem {
     /// Parses the format that [`text`](Self::text) produces.
     pub(crate) fn from_text(text: &str) -> Self {
         match text.split_once("; ") {
-            Some((what, remedy)) => Self::new(what).help(Suggestion::from_text(remedy)),
+            Some((what, suggestion)) => Self::new(what).help(SuggestedFix::from_text(suggestion)),
             None => Self::new(text),
         }
     }
@@ -106,8 +106,10 @@ impl ScenarioErrors {
             let why = match problem {
                 Problem { span: Some(span), .. } if !is_inside(span) => "points beyond the text",
                 Problem { what, .. } if is_empty(what) => "has no message",
-                Problem { remedy: None, .. } => "has no remedy",
-                Problem { remedy: Some(remedy), .. } if is_empty(&remedy.to_string()) => {
+                Problem { suggestion: None, .. } => "has no remedy",
+                Problem { suggestion: Some(suggestion), .. }
+                    if is_empty(&suggestion.to_string()) =>
+                {
                     "has an empty remedy"
                 }
                 Problem { .. } => return None,

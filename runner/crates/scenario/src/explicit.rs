@@ -14,7 +14,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::compile::{FaultDefinition, merged};
 use super::knobs::Knobs;
-use super::schedule_entry::{Entry, step_name};
+use super::schedule_entry::{ScheduleEntryFields, step_name};
 use super::{swarm_all, yaml};
 use sim_text::names::Names;
 
@@ -27,7 +27,7 @@ pub fn explicit(
     (names, facts): (&Names, &Facts),
     (base, world): (&World, &World),
     seed: u64,
-    decisions: &[Entry],
+    decisions: &[ScheduleEntryFields],
 ) -> String {
     let tree = yaml::parse(text).expect("the text has been parsed before");
     let tree = swarm_all::expanded(&tree, facts).unwrap_or(tree);
@@ -42,8 +42,8 @@ pub fn explicit(
             builder.set("config", Some(merged(builder.get("config"), &drawn_config)));
         }
         builder.set("disk", Some(disk(world)));
-        builder.end_waiting();
-        builder.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts);
+        builder.limit_triggers();
+        builder.faults(&generated_faults(base, world), &world.traps[base.traps.len()..], facts);
         builder.workload(base, facts.operations);
         builder.core();
         builder.deadlines();
@@ -63,12 +63,12 @@ pub fn explicit(
     builder.set("run", Some(map(run)));
     builder.expect();
     let mut entries = builder.tree.entries().to_vec();
-    entries.sort_by_key(|(key, _)| place(key));
+    entries.sort_by_key(|(key, _)| key_order(key));
     document(&entries)
 }
 
 /// Converts the faults of a run into scenario entries.
-pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
+pub fn fault_entries(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
     let builder = ScenarioBuilder { tree: map([]), names, world };
     let spell = |fault: &Fault| {
         let mut node = builder.fault(fault);
@@ -79,7 +79,7 @@ pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node>
 }
 
 /// The index of a top-level key in the conventional order.
-pub fn place(key: &Node) -> usize {
+pub fn key_order(key: &Node) -> usize {
     ORDER.iter().position(|known| key.text() == Some(known)).unwrap_or(ORDER.len())
 }
 
@@ -162,15 +162,16 @@ impl ScenarioBuilder<'_> {
         Node { value: Value::Map(entries), span: 0..0, borrowed: false }
     }
 
-    fn schedule(&mut self, decisions: &[Entry]) {
+    fn schedule(&mut self, decisions: &[ScheduleEntryFields]) {
         let mut schedule = self.written("schedule");
-        let entry =
-            |entry: &Entry| map(entry.iter().map(|(key, value)| (*key, scalar(value.as_str()))));
+        let entry = |entry: &ScheduleEntryFields| {
+            map(entry.iter().map(|(key, value)| (*key, scalar(value.as_str()))))
+        };
         schedule.extend(decisions.iter().map(entry));
         self.set("schedule", (!schedule.is_empty()).then(|| list(schedule)));
     }
 
-    /// Removes the expectations that only a sweep can meet.
+    /// Removes the expectations that apply to many runs together, such as coverage, which a single run may not meet.
     fn expect(&mut self) {
         if let Some(Node { value: Value::Map(entries), .. }) = self.tree.get_mut("expect")
             && entries.iter().any(|(key, _)| !is_counted(key.text()))
@@ -179,7 +180,7 @@ impl ScenarioBuilder<'_> {
         }
     }
 
-    /// Writes the original faults, followed by the generated faults and traps.
+    /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
     fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &Facts) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
@@ -190,8 +191,9 @@ impl ScenarioBuilder<'_> {
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
-    /// Limits triggered faults to the chaos phase. Without the swarm, they would stay armed until the end of the run.
-    fn end_waiting(&mut self) {
+    /// Gives each triggered fault an explicit `until` at the time when random faults stop. Once the `swarm` section is
+    /// removed, it could otherwise be triggered up to the end of the run.
+    fn limit_triggers(&mut self) {
         let chaos = self.get("run").and_then(|run| run.get("chaos")).cloned();
         let Some(Node { value: Value::List(faults), .. }) = self.tree.get_mut("faults") else {
             return;
@@ -210,7 +212,7 @@ impl ScenarioBuilder<'_> {
             Trigger::Message(kind) => {
                 let embedded = facts.embedded_messages.iter().map(String::as_str);
                 let name = facts.messages.iter().copied().chain(embedded).nth(kind.0.into());
-                ("message", scalar(name.expect("a trap waits for a declared kind of message")))
+                ("message", scalar(name.expect("the trigger is a declared message type")))
             }
             Trigger::Step(step) => ("step", scalar(step_name(step, facts.messages))),
             Trigger::Persisted => ("step", scalar("persisted")),
@@ -262,8 +264,8 @@ impl ScenarioBuilder<'_> {
         self.set("clients", Some(clients));
     }
 
-    /// Restricts liveness properties to the nodes that the seed selected, or removes them if the seed only checks
-    /// safety.
+    /// Limits the liveness properties to the nodes that this seed requires to make progress. Removes them entirely if
+    /// the seed only checks safety.
     fn core(&mut self) {
         let Some(mut expect) = self.get("expect").cloned() else { return };
         if self.world.safety_only {
@@ -276,8 +278,8 @@ impl ScenarioBuilder<'_> {
         self.set("expect", Some(expect));
     }
 
-    /// Extends the liveness time limits, because without a swarm they start at the last fault rather than at the end of
-    /// the chaos phase.
+    /// Extends the liveness time limits so that their deadlines stay the same. With a `swarm` section, they count from
+    /// the end of the random-fault phase. Without one, they count from the last fault, which may be earlier.
     fn deadlines(&mut self) {
         let more = self.world.calm_from().since(self.world.last_fault());
         let goals = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
@@ -335,7 +337,7 @@ impl ScenarioBuilder<'_> {
                 extra_keys
             }
             FaultKind::Upgrade { .. } if !kind.is_kill() => {
-                unreachable!("no swarm draws an upgrade")
+                unreachable!("upgrades are never generated at random")
             }
             _ => Vec::new(),
         };
@@ -377,7 +379,7 @@ impl ScenarioBuilder<'_> {
 }
 
 /// The faults that the seed generated, in order.
-fn drawn<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
+fn generated_faults<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
     let mut planned = base.faults.iter().peekable();
     let is_drawn = |fault: &&Fault| planned.next_if(|planned| planned == fault).is_none();
     world.faults.iter().filter(is_drawn).collect()

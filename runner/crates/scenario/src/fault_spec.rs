@@ -8,16 +8,18 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
 use sim_core::chance::Delay;
 
-use super::compile::{FaultDefinition, KINDS, Operand};
+use super::compile::{FaultDefinition, FaultOperandKind, KINDS};
 use super::de::{OneOrMore, Spanned};
-use super::schema::{AllKeyword, FaultKeys, LinkEndpoints, NodeList, OptionalField, Sides};
+use super::schema::{
+    AllKeyword, FaultOptions, LinkEndpoints, NodeList, OptionalField, PartitionGroups,
+};
 use super::shape::keys_of;
 
 /// An unvalidated fault entry. A valid one has exactly one fault type.
 pub(super) struct FaultSpec {
     /// The fault types in the entry, in source order.
     pub(super) kinds: Vec<FaultClause>,
-    pub(super) keys: FaultKeys,
+    pub(super) keys: FaultOptions,
 }
 
 /// A fault type and its operand, such as `crash: A`, with the operand's source position.
@@ -27,9 +29,10 @@ pub(super) struct FaultClause {
     pub(super) value: OperandValue,
 }
 
-/// The value of an [`Operand`].
+/// The parsed main value of a fault entry, such as the `A` in `crash: A`. There is one variant per
+/// [`FaultOperandKind`].
 pub(super) enum OperandValue {
-    Sides(OptionalField<Sides>),
+    Sides(OptionalField<PartitionGroups>),
     Link(OptionalField<LinkEndpoints>),
     Nodes(OptionalField<NodeList>),
     Sites(OptionalField<OneOrMore<Spanned<String>>>),
@@ -41,7 +44,7 @@ pub(super) enum OperandValue {
 impl<'de> Deserialize<'de> for FaultSpec {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         static KEYS: LazyLock<Vec<&str>> = LazyLock::new(|| {
-            KINDS.iter().map(|kind| kind.key).chain(keys_of::<FaultKeys>()).collect()
+            KINDS.iter().map(|kind| kind.key).chain(keys_of::<FaultOptions>()).collect()
         });
         deserializer.deserialize_struct("FaultSpec", &KEYS, FaultVisitor)
     }
@@ -58,7 +61,7 @@ impl<'de> Visitor<'de> for FaultVisitor {
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FaultSpec, A::Error> {
         let mut map = FaultTypeExtractor { map, kinds: Vec::new() };
-        let keys = FaultKeys::deserialize(MapAccessDeserializer::new(&mut map))?;
+        let keys = FaultOptions::deserialize(MapAccessDeserializer::new(&mut map))?;
         Ok(FaultSpec { kinds: map.kinds, keys })
     }
 }
@@ -94,13 +97,13 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for FaultTypeExtractor<A> {
                 return seed.deserialize(key.into_deserializer()).map(Some);
             };
             match kind.operand {
-                Operand::Sides => self.keep(kind, OperandValue::Sides),
-                Operand::Link => self.keep(kind, OperandValue::Link),
-                Operand::Nodes => self.keep(kind, OperandValue::Nodes),
-                Operand::Sites => self.keep(kind, OperandValue::Sites),
-                Operand::All => self.keep::<AllKeyword>(kind, |_| OperandValue::All),
-                Operand::Truth => self.keep(kind, OperandValue::Truth),
-                Operand::Length => self.keep(kind, OperandValue::Length),
+                FaultOperandKind::Sides => self.keep(kind, OperandValue::Sides),
+                FaultOperandKind::Link => self.keep(kind, OperandValue::Link),
+                FaultOperandKind::Nodes => self.keep(kind, OperandValue::Nodes),
+                FaultOperandKind::Sites => self.keep(kind, OperandValue::Sites),
+                FaultOperandKind::All => self.keep::<AllKeyword>(kind, |_| OperandValue::All),
+                FaultOperandKind::Truth => self.keep(kind, OperandValue::Truth),
+                FaultOperandKind::Length => self.keep(kind, OperandValue::Length),
             }?;
         }
         Ok(None)

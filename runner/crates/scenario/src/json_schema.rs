@@ -1,30 +1,30 @@
 //! The JSON schema of scenarios, for editors.
 //!
-//! Keys and value types are derived from the `Deserialize` implementations, and names from each protocol's vocabulary,
-//! so the schema cannot go stale. The compiler performs further checks that a schema cannot express.
+//! Keys and value types are derived from the `Deserialize` implementations, and valid names from each protocol's
+//! metadata, so the schema cannot go stale. The compiler performs further checks that a schema cannot express.
 
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
 use sim_core::engine::{Facts, PropertyKind, ValueStore};
 
-use super::schema::Document;
-use super::shape::{Shape, shape_of, shape_read_by};
+use super::schema::ScenarioDocument;
+use super::shape::{InferredSchema, shape_of, shape_read_by};
 use super::swarm_all;
 use super::vocabulary::{ALWAYS_CHECKED, COMMON};
 
 /// A name and its description.
-type DescribedName = [&'static str; 2];
+type NameAndDescription = [&'static str; 2];
 
 /// Builds the complete schema from the list of protocols and their protocol-specific parts.
-pub fn of_scenarios(protocols: &[DescribedName], parts: impl Iterator<Item = Value>) -> Value {
-    let mut schema = of_shape(&shape_of::<Document>());
+pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item = Value>) -> Value {
+    let mut schema = of_shape(&shape_of::<ScenarioDocument>());
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();
     schema["properties"]["protocol"] = one_of(protocols);
     let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
     let mut swarm = schema["properties"]["swarm"].take();
     swarm["properties"][swarm_all::EXTENDS] = everything.clone();
-    // Where a swarm extends `all`, `~` removes a part of it.
+    // Allow null everywhere under `swarm`, because `~` removes a default that `extends: all` would add.
     schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
     let (mut all, mut definitions) = (Vec::new(), Map::new());
     for mut part in parts {
@@ -38,7 +38,7 @@ pub fn of_scenarios(protocols: &[DescribedName], parts: impl Iterator<Item = Val
     schema
 }
 
-/// The key for schemas that others refer to by name.
+/// The JSON Schema keyword under which reusable subschemas are stored.
 const NAMED: &str = "definitions";
 
 /// The schema of the parts of a scenario that depend on this protocol.
@@ -48,14 +48,14 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn ValueStore) -> Value {
     });
     let mut config = of_shape(&config);
     let flaws = facts.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
-    let flaws: Vec<DescribedName> = flaws.chain([["none", "the correct protocol"]]).collect();
+    let flaws: Vec<NameAndDescription> = flaws.chain([["none", "the correct protocol"]]).collect();
     config["properties"]["flaw"] = one_of(&flaws);
-    // A swarm has a list or a range of values for each key.
+    // `swarm.config` has the same keys as `config`, but each holds a list or range, so accept any value there.
     let mut turned = config.clone();
     for (_, value) in turned["properties"].as_object_mut().into_iter().flatten() {
         *value = Value::Bool(true);
     }
-    let properties = |are_goals: bool| -> Vec<DescribedName> {
+    let properties = |are_goals: bool| -> Vec<NameAndDescription> {
         let properties = facts.properties.iter();
         let some =
             properties.filter(|property| (property.tense == PropertyKind::Eventually) == are_goals);
@@ -65,10 +65,10 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn ValueStore) -> Value {
     let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
     let always = [&invariants[..], &checked].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
-    let points: Vec<DescribedName> =
+    let points: Vec<NameAndDescription> =
         facts.points.iter().map(|point| [point.name, point.about]).collect();
     let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
-    let quantities: Vec<DescribedName> = quantities.chain(COMMON).collect();
+    let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).collect();
     let measured = [&quantities[..], &points].concat();
     let named = |what: &str| format!("{}.{what}", facts.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
@@ -100,12 +100,12 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn ValueStore) -> Value {
     })
 }
 
-fn one_of(words: &[DescribedName]) -> Value {
+fn one_of(words: &[NameAndDescription]) -> Value {
     let words = words.iter().map(|[name, about]| json!({ "const": name, "description": about }));
     json!({ "anyOf": words.collect::<Vec<_>>() })
 }
 
-/// The schema of a map in which any key, at any depth, may also have the value `~`.
+/// Extends a schema so that every key, at any depth, also accepts null (`~`).
 fn or_null(mut schema: Value) -> Value {
     let keys = schema.get_mut("properties").and_then(Value::as_object_mut);
     for value in keys.into_iter().flat_map(Map::values_mut) {
@@ -117,20 +117,20 @@ fn or_null(mut schema: Value) -> Value {
     schema
 }
 
-/// One of these values, or a list of them.
+/// Builds a schema that accepts one of `values`, or a list of them.
 fn one_or_more(values: &[Value]) -> Value {
     let list = json!({ "type": "array", "items": { "anyOf": values } });
     let either = [values, &[list]].concat();
     json!({ "anyOf": either })
 }
 
-/// A map with these keys.
-fn keys(words: &[DescribedName]) -> Value {
+/// Builds the schema of a map that accepts only these keys.
+fn keys(words: &[NameAndDescription]) -> Value {
     let keys = words.iter().map(|[name, about]| ((*name).into(), json!({ "description": about })));
     json!({ "properties": keys.collect::<Map<_, _>>(), "additionalProperties": false })
 }
 
-fn of_shape(shape: &Shape) -> Value {
+fn of_shape(shape: &InferredSchema) -> Value {
     if shape.is_any {
         return Value::Bool(true);
     }
@@ -143,7 +143,7 @@ fn of_shape(shape: &Shape) -> Value {
         kinds.extend(shape.is_whole_number.then_some("number"));
     } else if shape.is_whole_number || shape.is_number {
         kinds.extend(["number", "string"]);
-        // `1_000` is a text to other readers of YAML.
+        // Also accept numeric strings, because other YAML parsers read `1_000` as a string.
         schema.insert("pattern".into(), "^[0-9][0-9_]*([.][0-9]+)?$".into());
     } else if shape.is_bool {
         kinds.extend(["boolean", "string"]);

@@ -1,19 +1,20 @@
-//! Config values that a swarm varies from seed to seed.
+//! The protocol settings under `swarm.config`, which take a different random value for each seed.
 
 use sim_core::chance::Chance;
 use sim_core::hash::content;
 use sim_core::rng::{Key, Keys};
 use sim_yaml::{Node, Value, scalar};
 
-/// The entries of `swarm: { config: … }`: config keys, and the values that each may take.
+/// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
 pub struct Knobs {
     keep_each: Chance,
-    knobs: Vec<Knob>,
+    knobs: Vec<VariableSetting>,
 }
 
+/// One protocol setting, and the values that it can take.
 #[derive(Clone, Debug)]
-struct Knob {
+struct VariableSetting {
     key: Node,
     values: Vec<Node>,
 }
@@ -24,18 +25,19 @@ impl Knobs {
         let Some(swarm) = tree.get("swarm") else { return Self::default() };
         let keep_each = swarm.get("keep_each").and_then(|keep| keep.text()?.parse().ok());
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
-        let knobs = entries.map(|(key, value)| Knob { key: key.clone(), values: extremes(value) });
+        let knobs = entries
+            .map(|(key, value)| VariableSetting { key: key.clone(), values: extremes(value) });
         Self { keep_each: keep_each.unwrap_or(Chance::ALWAYS), knobs: knobs.collect() }
     }
 
-    /// One config for each value of each knob, with only that knob set.
-    pub(super) fn singly(&self) -> Vec<Node> {
+    /// Returns a partial config for each possible value of each setting, containing only that setting.
+    pub(super) fn single_overrides(&self) -> Vec<Node> {
         let each =
             self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |value| (knob, value)));
         each.map(|(knob, value)| map(vec![(knob.key.clone(), value.clone())])).collect()
     }
 
-    /// The number of combinations, including the one that sets none.
+    /// The number of combinations of values. Each setting can take any of its values, or stay unset.
     pub(super) fn combinations(&self) -> usize {
         let combinations = self.knobs.iter().map(|knob| knob.values.len() + 1);
         combinations.fold(1, usize::saturating_mul)
@@ -45,7 +47,7 @@ impl Knobs {
     pub(super) fn set(&self, combination: usize) -> Node {
         let mut rest = combination;
         let mut entries = Vec::new();
-        for Knob { key, values } in &self.knobs {
+        for VariableSetting { key, values } in &self.knobs {
             let pick_value = rest % (values.len() + 1);
             rest /= values.len() + 1;
             let value = pick_value.checked_sub(1).map(|place| values[place].clone());
@@ -69,12 +71,12 @@ impl Knobs {
         each.collect::<Vec<_>>().join(", ")
     }
 
-    /// The index of the combination that a seed uses. Like any swarm setting, each knob is set with probability
+    /// The index of the combination of values that a seed uses. Each setting is overridden with probability
     /// `keep_each`.
     pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = Keys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
-        for Knob { key, values } in &self.knobs {
+        for VariableSetting { key, values } in &self.knobs {
             combination += place
                 * pick_value(keys.about(content(key.text().unwrap_or_default())), self, values);
             place *= values.len() + 1;
@@ -83,7 +85,7 @@ impl Knobs {
     }
 }
 
-/// Returns 0 to leave the knob unchanged, or the 1-based index of a random value.
+/// Returns 0 to leave the setting unchanged, or the 1-based index of a random value.
 fn pick_value(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
     let mut draw = key.draw();
     let is_set = !values.is_empty() && draw.chance(knobs.keep_each);
@@ -91,7 +93,7 @@ fn pick_value(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
     if is_set { pick(draw.below(values.len() as u64)) } else { 0 }
 }
 
-/// The values of a list, or the two ends of a range.
+/// Returns the values that a setting can take: the items of a list, or the two ends of a range.
 fn extremes(value: &Node) -> Vec<Node> {
     if let Value::List(values) = &value.value {
         return values.clone();
@@ -129,7 +131,7 @@ mod tests {
     fn a_range_is_its_ends_and_a_list_its_values() {
         let knobs = knobs();
         assert_eq!(knobs.combinations(), 9);
-        let singly: Vec<String> = knobs.singly().iter().flat_map(said).collect();
+        let singly: Vec<String> = knobs.single_overrides().iter().flat_map(said).collect();
         assert_eq!(singly, ["batch 1", "batch 64", "pace 5ms..9ms", "pace 1s"]);
         assert_eq!(said(&knobs.set(0)), [""; 0]);
         assert_eq!(said(&knobs.set(5)), ["batch 64", "pace 5ms..9ms"]);
@@ -140,7 +142,8 @@ mod tests {
         let knobs = knobs();
         let mut seen = [0; 9];
         (0..1_600).for_each(|seed| seen[knobs.combination(seed)] += 1);
-        // Expected counts (± one sigma): 400 ± 17 with neither knob set, 200 ± 13 with one, and 100 ± 10 with both.
+        // The expected counts, with one standard deviation, are 400 ± 17 if neither setting is overridden, 200 ± 13 if
+        // one is, and 100 ± 10 if both are.
         for (combination, seeds) in seen.into_iter().enumerate() {
             let expected = 400 >> u32::from(combination % 3 > 0) >> u32::from(combination / 3 > 0);
             assert!((expected * 2 / 3..expected * 4 / 3).contains(&seeds), "{seen:?}");

@@ -49,7 +49,7 @@ use std::ops::Range;
 use serde::de::DeserializeOwned;
 use sim_core::chance::Chance;
 use sim_core::client::Scripted;
-use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, Terms, ValueStoreOf};
+use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, ValueStore, ValueStoreOf};
 use sim_core::explore::Budget;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::Cluster;
@@ -63,23 +63,23 @@ use sim_yaml::{Node, Value};
 
 pub use self::added::{AddedEntry, LISTS};
 pub use self::built_in::BuiltIn;
-pub use self::compile::{FaultDefinition, Operand, Roles};
+pub use self::compile::{FaultDefinition, FaultOperandKind, InitialRoles};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
-pub use self::counterexample::retell;
+pub use self::counterexample::counterexample_scenario;
 pub use self::error::Problem;
 pub use self::error::ScenarioErrors;
-pub use self::explicit::{explicit, place, spelt_faults};
+pub use self::explicit::{explicit, fault_entries, key_order};
 pub use self::knobs::Knobs;
 pub use self::matrix::{Cell as MatrixCell, Matrix};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
-pub use self::remedy::Suggestion;
-use self::remedy::{choose, meant, set_at, write};
+pub use self::remedy::SuggestedFix;
+use self::remedy::{choose, did_you_mean, set_at, write};
 pub use self::seeds::Seeds;
 pub use self::source::Source;
 pub use self::source::files_below;
-use self::tactics::SwarmTactics;
+use self::tactics::RunRandomiser;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_text::words::many;
@@ -88,9 +88,9 @@ use sim_text::words::many;
 pub struct Scenario<S: Subject> {
     /// Everything that does not depend on the protocol's types.
     pub outline: Outline,
-    /// The nodes' configs.
+    /// The protocol configuration of each node.
     pub configs: Configs<ConfigOf<S>>,
-    /// The nodes' configs for each combination of the [knobs](Outline::knobs); empty without knobs.
+    /// The node configs for each combination of the [settings that vary by seed](Outline::knobs). Empty if none vary.
     pub turned: Vec<Configs<ConfigOf<S>>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<Scripted<TaskOf<S>, ResultOf<S>>>,
@@ -98,13 +98,14 @@ pub struct Scenario<S: Subject> {
     pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
 }
 
-/// A type-erased scenario that is ready to run. Protocol-specific values are IDs that refer to its [`Terms`].
+/// A type-erased scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
+/// by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
     pub outline: Outline,
-    /// The nodes' configs, as ids.
+    /// The ID of each node's protocol configuration.
     pub configs: Configs<ConfigId>,
-    /// The configs for each combination of the knobs; empty without knobs.
+    /// The node configs for each combination of the settings that vary by seed. Empty if none vary.
     pub(crate) turned: Vec<Configs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<Scripted<TaskId, ResultId>>,
@@ -124,12 +125,13 @@ pub struct CompiledScenario {
     pub spared: Vec<Seat>,
     /// The properties that are only included through `always: all`.
     pub implied: Vec<&'static str>,
-    /// One sentence for each setting that is not applied as written.
+    /// A warning for each setting that is ignored or replaced with another value.
     pub warnings: Vec<String>,
-    /// Descriptions of the conditions that the swarm never varies.
+    /// Descriptions of the conditions, such as the cluster size, that a randomised scenario keeps the same in every
+    /// run.
     pub unvaried: Vec<String>,
-    /// The additional per-seed variations of `swarm: all`.
-    pub(crate) tactics: Option<SwarmTactics>,
+    /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
+    pub(crate) tactics: Option<RunRandomiser>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -137,11 +139,11 @@ pub struct CompiledScenario {
 pub struct Outline {
     /// The author's description; may be empty.
     pub about: String,
-    /// The node names, covering the largest cluster that the swarm can generate.
+    /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
     pub names: Names,
-    /// The base environment, before the swarm adds any random faults or settings.
+    /// The base environment, before any randomly generated faults or settings are added.
     pub world: World,
-    /// The ranges that each seed draws from, if there are any.
+    /// The ranges from which each seed picks random faults and settings, if the scenario has a `swarm` section.
     pub swarm: Option<Swarm>,
     /// The config values that vary by seed.
     pub knobs: Knobs,
@@ -175,7 +177,7 @@ pub struct Explore {
 pub struct Ask<T> {
     /// The time at which the request is sent.
     pub at: Time,
-    /// The operation.
+    /// The operation that the client performs.
     pub task: T,
 }
 
@@ -270,19 +272,19 @@ impl<C> Configs<C> {
 }
 
 impl<C: Clone> Configs<C> {
-    /// The configs of a cluster of this many nodes.
+    /// Returns the config of every node in a cluster of the given size.
     #[must_use]
     pub fn cluster(&self, nodes: u32) -> Cluster<C> {
         Cluster::new((0..nodes).map(|node| self.of(NodeId(node)).clone()).collect())
     }
 
-    /// One node's config.
+    /// Returns a node's own config, or the cluster's default if it has none.
     #[must_use]
     pub fn of(&self, node: NodeId) -> &C {
         self.own.iter().find(|(whose, _)| *whose == node).map_or(&self.usual, |(_, own)| own)
     }
 
-    /// The configs of the upgrades, indexed by the `to` field of their faults.
+    /// The configs that upgrades install. An upgrade fault refers to one of them by its index.
     #[must_use]
     pub fn upgrades(&self) -> &[C] {
         &self.upgrades
@@ -396,7 +398,7 @@ impl<'s> ParsedScenario<'s> {
             Some(node) => match node.text() {
                 Some(name) if known.contains(&name) => return Ok(name),
                 Some(name) => {
-                    let meant = meant(name, known.iter().copied(), "The protocols are");
+                    let meant = did_you_mean(name, known.iter().copied(), "The protocols are");
                     let mut help = meant.to_string();
                     if built_in.has_protocol(name) {
                         help += ". This program was built without the other protocols, for example \
@@ -432,10 +434,11 @@ fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
     tree.entries().iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
 }
 
-/// Reads a scenario of this protocol.
+/// Parses and compiles a scenario for the protocol `S`.
 ///
 /// # Errors
-/// All errors in the scenario.
+///
+/// Returns all errors in the scenario.
 pub fn load<S>(source: &Source) -> Result<Scenario<S>, ScenarioErrors>
 where
     S: Subject,
@@ -458,12 +461,12 @@ where
 pub fn compile(
     parsed: &ParsedScenario<'_>,
     facts: &Facts,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
     let ParsedScenario { source, tree } = parsed;
     let (mut compiled, found) =
         compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
-            source.errors(common_mistakes::recognized(&source.text, tree, problems))
+            source.errors(common_mistakes::reword_errors(&source.text, tree, problems))
         })?;
     compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
     warnings::print(source, found);
@@ -473,7 +476,8 @@ pub fn compile(
 /// Parses a scenario that is already known to be valid YAML.
 ///
 /// # Panics
-/// Fails if the text is not valid YAML.
+///
+/// Panics if the text is not valid YAML.
 pub fn tree_of(text: &str) -> Node {
     yaml::parse(text).expect("the text has been parsed before")
 }

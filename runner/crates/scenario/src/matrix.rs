@@ -9,7 +9,7 @@ use sim_yaml::{Node, Value, in_brackets};
 
 use super::error::{Problem, ScenarioErrors};
 use super::source::Source;
-use super::splice::{self, Splice};
+use super::splice::{self, TextReplacement};
 use super::{overrides, yaml};
 
 /// One combination of values in a matrix.
@@ -78,7 +78,7 @@ impl Cell {
 fn without_grid(text: &str) -> String {
     let Ok(tree) = yaml::parse(text) else { return text.into() };
     let grid = splice::set(text, &tree, &["matrix"], "~");
-    let Ok(Splice { at, with }) = grid else { return text.into() };
+    let Ok(TextReplacement { at, with }) = grid else { return text.into() };
     let lines = "\n".repeat(text[at.clone()].matches('\n').count());
     format!("{}{with}{lines}{}", &text[..at.start], &text[at.end..])
 }

@@ -16,7 +16,7 @@ pub(super) enum OverrideError {
     Scenario(Problem),
 }
 
-/// The text with one value replaced or added.
+/// Applies an override of the form `path=value` to a scenario's text, replacing or adding that value.
 pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
     let refuse =
         |what: &str, help: &str| Err(OverrideError::Override(Problem::new(what).help(help)));

@@ -33,7 +33,7 @@ mod tests {
         let hash = content(&b"it".to_vec());
         let named = format!("config: {{ program: '{}#{hash:016x}', args: [] }}\n", file.display());
         assert_eq!(pinned(&text), named);
-        assert_eq!(pinned(&named), named, "it has its hash");
+        assert_eq!(pinned(&named), named, "the hash is only added once");
         assert_eq!(pinned("config: { flaw: x }\n"), "config: { flaw: x }\n");
     }
 }

@@ -59,7 +59,7 @@ impl ExpectedRange {
             QuantityKind::Point => chances(text),
             // A ratio, such as messages per comparison, can exceed 100%.
             QuantityKind::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
-            QuantityKind::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
+            QuantityKind::Lengths => ends(text, |length: Duration| length.as_nanos() as f64 / 1e9),
             QuantityKind::Number => numbers(text, ""),
         };
         Ok(Self { name, ends: ends?, text: text.into() })
@@ -83,7 +83,7 @@ where
 }
 
 fn chances(text: &str) -> Result<[f64; 2], String> {
-    ends(text, |it: Chance| f64::from(it.ppm()) / 1e6)
+    ends(text, |chance: Chance| f64::from(chance.ppm()) / 1e6)
 }
 
 fn percentages(text: &str) -> Option<[f64; 2]> {

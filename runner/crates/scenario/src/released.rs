@@ -1,4 +1,4 @@
-//! The global list of built-in scenarios, which released programs can set.
+//! The global list of built-in scenarios, kept for backward compatibility with programs that call [`ship`].
 
 use std::sync::OnceLock;
 
@@ -6,8 +6,8 @@ use crate::BuiltIn;
 
 static SHIPPED: OnceLock<BuiltIn> = OnceLock::new();
 
-/// Makes these scenarios available by name in the whole process, in place of a catalogue's own. Only the first call
-/// has an effect.
+/// Makes these scenarios available by name throughout the process, overriding those of any catalogue. Only the first
+/// call has an effect.
 pub fn ship(scenarios: &'static [(&'static str, &'static str)]) {
     SHIPPED.get_or_init(|| BuiltIn::new(scenarios));
 }

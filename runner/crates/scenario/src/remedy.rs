@@ -10,18 +10,18 @@ use sim_text::suggest;
 
 /// A suggested fix for an error. One created from a plain string has no edits, and must be applied manually.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Suggestion {
+pub struct SuggestedFix {
     /// Alternative changes, any one of which fixes the error.
     changes: Vec<EditSet>,
     words: String,
 }
 
 /// A set of edits that must be applied together.
-pub(super) type EditSet = Vec<Edit>;
+pub(super) type EditSet = Vec<ScenarioEdit>;
 
 /// An edit to a scenario, usually relative to the span of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Edit {
+pub(super) enum ScenarioEdit {
     /// Replace the highlighted text.
     Write(String),
     /// Replace the highlighted text with one of these names, chosen by the user.
@@ -43,31 +43,31 @@ pub(super) enum Edit {
 }
 
 /// Suggests replacing the highlighted text.
-pub(super) fn write(text: impl Into<String>) -> Suggestion {
+pub(super) fn write(text: impl Into<String>) -> SuggestedFix {
     let text = text.into();
-    Suggestion::new(format!("write `{text}`"), Edit::Write(text))
+    SuggestedFix::new(format!("write `{text}`"), ScenarioEdit::Write(text))
 }
 
 /// Suggests using the maximum allowed value.
-pub(super) fn limit(value: impl Into<String>) -> Suggestion {
+pub(super) fn limit(value: impl Into<String>) -> SuggestedFix {
     let value = value.into();
     let words = format!("the limit is `{value}`");
     write(value).in_words(words)
 }
 
 /// Suggests replacing a byte range.
-pub(super) fn replace(bytes: Range<usize>, text: &str) -> Suggestion {
-    Suggestion::new(format!("write `{text}`"), Edit::Splice(bytes, text.into()))
+pub(super) fn replace(bytes: Range<usize>, text: &str) -> SuggestedFix {
+    SuggestedFix::new(format!("write `{text}`"), ScenarioEdit::Splice(bytes, text.into()))
 }
 
 /// Suggests setting a key in the enclosing map.
-pub(super) fn set(key: &str, value: impl Into<String>) -> Suggestion {
+pub(super) fn set(key: &str, value: impl Into<String>) -> SuggestedFix {
     let value = value.into();
-    Suggestion::new(format!("write `{key}: {value}`"), Edit::Set(key.into(), value))
+    SuggestedFix::new(format!("write `{key}: {value}`"), ScenarioEdit::Set(key.into(), value))
 }
 
 /// Suggests setting the value at an absolute path.
-pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> Suggestion {
+pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> SuggestedFix {
     let value = value.into();
     let mut shown = value.clone();
     for (depth, key) in path.iter().enumerate().rev() {
@@ -76,54 +76,60 @@ pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) 
             shown = format!("{{ {shown} }}");
         }
     }
-    Suggestion::new(format!("write `{shown}`"), Edit::SetAt(path.map(String::from).into(), value))
+    SuggestedFix::new(
+        format!("write `{shown}`"),
+        ScenarioEdit::SetAt(path.map(String::from).into(), value),
+    )
 }
 
 /// A final path segment that means "append to this list".
 pub(super) const APPENDED: &str = "-";
 
 /// Suggests removing a key from the nearest enclosing map that has it.
-pub(super) fn remove(key: &str) -> Suggestion {
-    Suggestion::new(format!("remove `{key}`"), Edit::Remove(key.into()))
+pub(super) fn remove(key: &str) -> SuggestedFix {
+    SuggestedFix::new(format!("remove `{key}`"), ScenarioEdit::Remove(key.into()))
 }
 
 /// Suggests removing the value at an absolute path.
-pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> Suggestion {
+pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> SuggestedFix {
     let last = path.last().copied().unwrap_or_default();
-    Suggestion::new(format!("remove `{last}`"), Edit::RemoveAt(path.map(String::from).into()))
+    SuggestedFix::new(
+        format!("remove `{last}`"),
+        ScenarioEdit::RemoveAt(path.map(String::from).into()),
+    )
 }
 
 /// Suggests removing the highlighted text.
-pub(super) fn cut() -> Suggestion {
-    Suggestion::new("remove it", Edit::Cut)
+pub(super) fn cut() -> SuggestedFix {
+    SuggestedFix::new("remove it", ScenarioEdit::Cut)
 }
 
 /// Suggests removing the enclosing list entry.
-pub(super) fn cut_entry() -> Suggestion {
-    Suggestion::new("remove this entry", Edit::CutEntry)
+pub(super) fn cut_entry() -> SuggestedFix {
+    SuggestedFix::new("remove this entry", ScenarioEdit::CutEntry)
 }
 
 /// Suggests choosing one of `names`. `words` is the help text, and should list them.
-pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> Suggestion {
-    Suggestion::new(words, Edit::Choose(names.into_iter().map(String::from).collect()))
+pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> SuggestedFix {
+    SuggestedFix::new(words, ScenarioEdit::Choose(names.into_iter().map(String::from).collect()))
 }
 
 /// Suggests the closest match for a misspelt word, or all known names if none is close.
-pub(super) fn meant<'a>(
+pub(super) fn did_you_mean<'a>(
     word: &str,
     known: impl IntoIterator<Item = &'a str> + Clone,
     what_they_are: &str,
-) -> Suggestion {
+) -> SuggestedFix {
     let words = suggest::did_you_mean(word, known.clone(), what_they_are);
     let edit = match suggest::closest(word, known.clone()) {
-        Some(meant) => Edit::Write(meant.into()),
-        None => Edit::Choose(known.into_iter().map(String::from).collect()),
+        Some(meant) => ScenarioEdit::Write(meant.into()),
+        None => ScenarioEdit::Choose(known.into_iter().map(String::from).collect()),
     };
-    Suggestion::new(words, edit)
+    SuggestedFix::new(words, edit)
 }
 
-impl Suggestion {
-    fn new(words: impl Into<String>, edit: Edit) -> Self {
+impl SuggestedFix {
+    fn new(words: impl Into<String>, edit: ScenarioEdit) -> Self {
         Self { changes: vec![vec![edit]], words: words.into() }
     }
 
@@ -158,8 +164,9 @@ impl Suggestion {
     }
 
     /// Creates a fix for a syntax error from help text and byte-range edits.
-    pub(super) fn of_text(words: String, edits: Vec<sim_yaml::Edit>) -> Self {
-        let change: EditSet = edits.into_iter().map(|(at, with)| Edit::Splice(at, with)).collect();
+    pub(super) fn of_text(words: String, edits: Vec<sim_yaml::TextEdit>) -> Self {
+        let change: EditSet =
+            edits.into_iter().map(|(at, with)| ScenarioEdit::Splice(at, with)).collect();
         let changes = if change.is_empty() { Vec::new() } else { vec![change] };
         Self { changes, words }
     }
@@ -168,7 +175,7 @@ impl Suggestion {
     /// replacement value.
     pub(super) fn from_text(text: &str) -> Self {
         let notations: Vec<String> = text.split('`').skip(1).step_by(2).map(String::from).collect();
-        let choice = (!notations.is_empty()).then(|| vec![Edit::Choose(notations)]);
+        let choice = (!notations.is_empty()).then(|| vec![ScenarioEdit::Choose(notations)]);
         Self { changes: choice.into_iter().collect(), words: text.into() }
     }
 }
@@ -182,19 +189,19 @@ fn joined(one: &str, and: &str, other: &str) -> String {
     }
 }
 
-impl fmt::Display for Suggestion {
+impl fmt::Display for SuggestedFix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.words)
     }
 }
 
-impl From<&str> for Suggestion {
+impl From<&str> for SuggestedFix {
     fn from(advice: &str) -> Self {
         Self { changes: Vec::new(), words: advice.into() }
     }
 }
 
-impl From<String> for Suggestion {
+impl From<String> for SuggestedFix {
     fn from(advice: String) -> Self {
         Self { changes: Vec::new(), words: advice }
     }
@@ -206,7 +213,7 @@ mod tests {
 
     #[test]
     fn help_text_is_generated_from_the_edits() {
-        let said = |remedy: Suggestion| remedy.to_string();
+        let said = |remedy: SuggestedFix| remedy.to_string();
         assert_eq!(
             said(set("count", "3").or(remove("clients"))),
             "write `count: 3`, or remove `clients`"
@@ -219,9 +226,9 @@ mod tests {
 
     #[test]
     fn examples_in_backticks_become_choices() {
-        let remedy = Suggestion::from_text("write `5min` or `5ms`");
+        let remedy = SuggestedFix::from_text("write `5min` or `5ms`");
         let notations = ["5min", "5ms"].map(String::from).into();
-        assert_eq!(remedy.changes(), [vec![Edit::Choose(notations)]]);
-        assert!(Suggestion::from_text("the limit is 2^64 - 1").changes().is_empty());
+        assert_eq!(remedy.changes(), [vec![ScenarioEdit::Choose(notations)]]);
+        assert!(SuggestedFix::from_text("the limit is 2^64 - 1").changes().is_empty());
     }
 }

@@ -10,16 +10,20 @@ use sim_yaml::{Node, map, scalar};
 use sim_text::names::{self, Names};
 
 /// The keys and values of a schedule entry, such as `message: A -> B Vote#3` and `delay: 5ms`.
-pub type Entry = Vec<(&'static str, String)>;
+pub type ScheduleEntryFields = Vec<(&'static str, String)>;
 
 /// The `kept` and `torn` keys, which describe the writes that survived a crash.
-fn left(left: &Left) -> Entry {
+fn left(left: &Left) -> ScheduleEntryFields {
     let torn = left.torn.then(|| ("torn", String::from("true")));
     [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
 }
 
 /// Converts a decision into a schedule entry.
-pub fn entry_of(chosen: &ScheduledDecision, names: &Names, messages: &[&'static str]) -> Entry {
+pub fn entry_of(
+    chosen: &ScheduledDecision,
+    names: &Names,
+    messages: &[&'static str],
+) -> ScheduleEntryFields {
     let node = |seat: &Seat| names.node(NodeId(seat.0));
     let end = |end: Endpoint| match end {
         Endpoint::Seat(seat) => node(&seat),
@@ -83,7 +87,7 @@ pub fn as_node(pairs: &[(&str, String)]) -> Node {
     map(pairs.iter().map(|(key, text)| (*key, scalar(text.as_str()))))
 }
 
-/// The entry that crashes a node in the middle of a step, after this many of its effects.
+/// Builds the schedule entry that crashes a node during a step, once `after` of the step's effects have been applied.
 pub fn mid_step_crash(node: &str, step: &str, after: usize, lasting: Option<Duration>) -> Node {
     let when = map([("step", scalar(step)), ("after_effect", scalar(after.to_string()))]);
     let mut crash = map([("crash", scalar(node))]);

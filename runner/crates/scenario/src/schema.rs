@@ -1,7 +1,7 @@
 //! The scenario language: its keys, and the type of each value.
 //!
 //! Required keys, conflicting keys and names are checked in `compile`, which can give better errors than serde. Every
-//! value that can be invalid is wrapped in an [`Spanned`].
+//! value that can be invalid is wrapped in a [`Spanned`].
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ use sim_core::chance::{Chance, Delay};
 use sim_core::time::Duration;
 use sim_core::units::{Bandwidth, Between, Drift, Ppm, Rate, Shift};
 
-use super::de::{Entries, OneOrMore, Spanned};
+use super::de::{MapEntries, OneOrMore, Spanned};
 use super::fault_spec::FaultSpec;
 use super::seeds::Seeds;
 
@@ -22,11 +22,11 @@ pub(super) type OptionalField<T> = Option<Spanned<T>>;
 /// The top level of a scenario file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Document {
+pub(super) struct ScenarioDocument {
     pub(super) about: OptionalField<String>,
     pub(super) protocol: OptionalField<String>,
-    pub(super) nodes: OptionalField<Nodes>,
-    pub(super) groups: OptionalField<Entries<NodeList>>,
+    pub(super) nodes: OptionalField<NodesSpec>,
+    pub(super) groups: OptionalField<MapEntries<NodeList>>,
     /// Parsed separately by `config::ConfigReader`, using the protocol's config type.
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
@@ -49,13 +49,13 @@ pub(super) struct Document {
     _matrix: Option<IgnoredAny>,
 }
 
-/// The cluster: a number of nodes, or their names.
-pub(super) enum Nodes {
+/// The value of `nodes`: either the number of nodes, or a list of them.
+pub(super) enum NodesSpec {
     Count(u32),
     List(Vec<Spanned<NodeSpec>>),
 }
 
-/// A node: its name, or a map with its settings.
+/// An entry of `nodes`: either just a name, or a map with the node's settings.
 pub(super) enum NodeSpec {
     Name(String),
     Full(Box<NodeSettings>),
@@ -72,13 +72,13 @@ pub(super) struct NodeSettings {
     pub(super) start: OptionalField<String>,
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
-    pub(super) clock: OptionalField<NodeClock>,
+    pub(super) clock: OptionalField<NodeClockSpec>,
     pub(super) spared: OptionalField<bool>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct NodeClock {
+pub(super) struct NodeClockSpec {
     pub(super) skew: OptionalField<Shift>,
     pub(super) drift: OptionalField<Drift>,
 }
@@ -90,9 +90,9 @@ pub(super) struct NetworkSpec {
     pub(super) loss: OptionalField<Chance>,
     pub(super) duplicate: OptionalField<Chance>,
     pub(super) reorder: OptionalField<Chance>,
-    pub(super) links: OptionalField<Entries<LinkSpec>>,
-    pub(super) regions: OptionalField<Entries<Delay>>,
-    pub(super) scheduler: OptionalField<Entries<Duration>>,
+    pub(super) links: OptionalField<MapEntries<LinkSpec>>,
+    pub(super) regions: OptionalField<MapEntries<Delay>>,
+    pub(super) scheduler: OptionalField<MapEntries<Duration>>,
     pub(super) bandwidth: OptionalField<Bandwidth>,
     pub(super) ordered: OptionalField<bool>,
     pub(super) bursts: OptionalField<Duration>,
@@ -132,16 +132,16 @@ pub(super) struct ClientsSpec {
     pub(super) think: OptionalField<Delay>,
     pub(super) timeout: OptionalField<Duration>,
     pub(super) retry: OptionalField<Duration>,
-    pub(super) mix: OptionalField<Entries<Share>>,
+    pub(super) mix: OptionalField<MapEntries<PercentOrWeight>>,
     pub(super) keys: OptionalField<u32>,
     pub(super) from: OptionalField<Duration>,
     pub(super) until: OptionalField<Duration>,
     pub(super) queue: OptionalField<bool>,
 }
 
-/// The share of an operation in the workload.
+/// A percentage or a plain number, as used for the weights in `clients.mix` and the thresholds in `expect.often`.
 #[derive(Clone, Copy)]
-pub(super) enum Share {
+pub(super) enum PercentOrWeight {
     Percent(Chance),
     Weight(u32),
 }
@@ -160,7 +160,7 @@ pub(super) struct ScriptLine {
 /// The keys of a fault entry other than its type. The table of fault types defines which ones each type accepts.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct FaultKeys {
+pub(super) struct FaultOptions {
     pub(super) when: OptionalField<TriggerSpec>,
     pub(super) lasting: OptionalField<Delay>,
     pub(super) at: OptionalField<Duration>,
@@ -181,7 +181,8 @@ pub(super) struct FaultKeys {
     pub(super) reorder: OptionalField<Chance>,
 }
 
-/// The trigger of a fault: exactly one of the first four keys, and when and how often it applies.
+/// The `when` section of a fault. Exactly one of the first four keys selects the triggering event, and the others
+/// control when and how often it causes the fault.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TriggerSpec {
@@ -198,7 +199,8 @@ pub(super) struct TriggerSpec {
     pub(super) until: OptionalField<Duration>,
 }
 
-/// A fixed decision: exactly one of the first five keys, and its outcome.
+/// An entry of `schedule`. Exactly one of the first five keys identifies a random decision, and the others fix its
+/// outcome.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DecisionSpec {
@@ -213,13 +215,14 @@ pub(super) struct DecisionSpec {
     pub(super) is: OptionalField<ChoiceValue>,
     pub(super) kept: OptionalField<u32>,
     pub(super) torn: OptionalField<bool>,
-    pub(super) when: OptionalField<WhenSpec>,
+    pub(super) when: OptionalField<CrashPointSpec>,
     pub(super) lasting: OptionalField<Duration>,
 }
 
+/// The `when` section of a scheduled crash, which identifies a step and a position within it.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct WhenSpec {
+pub(super) struct CrashPointSpec {
     pub(super) step: OptionalField<String>,
     pub(super) after_effect: OptionalField<u32>,
 }
@@ -234,30 +237,31 @@ pub(super) enum ChoiceValue {
 /// A list of node or group names. Each item may contain several names separated by commas.
 pub(super) type NodeList = OneOrMore<Spanned<CommaSeparatedNames>>;
 
+/// The `swarm` section, which gives the ranges from which each seed picks its faults and settings.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {
-    /// Read by `swarm_all`, which fills in the inherited keys.
+    /// The preset to inherit defaults from. The `swarm_all` module fills them in before this struct is parsed.
     pub(super) extends: OptionalField<String>,
-    /// Read by `SwarmTactics`.
+    /// The time that a node needs to start, during which `swarm: all` injects no random faults.
     pub(super) startup: OptionalField<Duration>,
     pub(super) keep_each: OptionalField<Chance>,
-    /// Read by `Knobs`. The values are parsed by `config::ConfigReader`.
+    /// The protocol settings to vary by seed. They are parsed separately, using the protocol's config type.
     pub(super) config: Option<IgnoredAny>,
     pub(super) node_count: OptionalField<OneOrMore<Spanned<u32>>>,
-    pub(super) network: OptionalField<SwarmNetwork>,
-    pub(super) disk: OptionalField<SwarmDisk>,
+    pub(super) network: OptionalField<RandomNetworkSpec>,
+    pub(super) disk: OptionalField<RandomDiskSpec>,
     pub(super) clock: OptionalField<ClockSpec>,
-    pub(super) clients: OptionalField<SwarmClients>,
-    pub(super) priorities: OptionalField<SwarmPriorities>,
-    pub(super) faults: OptionalField<SwarmFaults>,
+    pub(super) clients: OptionalField<RandomWorkloadSpec>,
+    pub(super) priorities: OptionalField<MessagePrioritiesSpec>,
+    pub(super) faults: OptionalField<RandomFaultsSpec>,
     pub(super) majority_remains: OptionalField<Chance>,
     pub(super) beyond_budget: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmNetwork {
+pub(super) struct RandomNetworkSpec {
     pub(super) latency: OptionalField<Between<Duration>>,
     pub(super) loss: OptionalField<Between<Chance>>,
     pub(super) duplicate: OptionalField<Between<Chance>>,
@@ -266,7 +270,7 @@ pub(super) struct SwarmNetwork {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmDisk {
+pub(super) struct RandomDiskSpec {
     pub(super) fsync: OptionalField<Between<Duration>>,
     pub(super) lose_unsynced: OptionalField<Between<Chance>>,
     pub(super) torn_write: OptionalField<Between<Chance>>,
@@ -274,7 +278,7 @@ pub(super) struct SwarmDisk {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmClients {
+pub(super) struct RandomWorkloadSpec {
     pub(super) think: OptionalField<Between<Duration>>,
     pub(super) keys: OptionalField<OneOrMore<Spanned<u32>>>,
     pub(super) mix: OptionalField<String>,
@@ -282,14 +286,14 @@ pub(super) struct SwarmClients {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmPriorities {
+pub(super) struct MessagePrioritiesSpec {
     pub(super) latency: OptionalField<Between<Duration>>,
     pub(super) changes: OptionalField<u32>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmTraps {
+pub(super) struct TriggeredFaultsSpec {
     pub(super) at: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) count: OptionalField<u32>,
     pub(super) after: OptionalField<Between<Duration>>,
@@ -298,25 +302,25 @@ pub(super) struct SwarmTraps {
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmFaults {
-    pub(super) partition: OptionalField<SwarmPartition>,
-    pub(super) crash: OptionalField<SwarmCrash>,
-    pub(super) pause: OptionalField<SwarmPause>,
-    pub(super) clog: OptionalField<SwarmClog>,
-    pub(super) clock_stops: OptionalField<SwarmPause>,
-    pub(super) disk_fails: OptionalField<SwarmPause>,
-    pub(super) disk_full: OptionalField<SwarmPause>,
-    pub(super) disk_slow: OptionalField<SwarmSlowDisk>,
-    pub(super) disk_rots: OptionalField<SwarmDataLoss>,
-    pub(super) disk_forgets: OptionalField<SwarmDataLoss>,
+pub(super) struct RandomFaultsSpec {
+    pub(super) partition: OptionalField<RandomPartitionSpec>,
+    pub(super) crash: OptionalField<RandomCrashSpec>,
+    pub(super) pause: OptionalField<RandomOutageSpec>,
+    pub(super) clog: OptionalField<RandomLinkStallSpec>,
+    pub(super) clock_stops: OptionalField<RandomOutageSpec>,
+    pub(super) disk_fails: OptionalField<RandomOutageSpec>,
+    pub(super) disk_full: OptionalField<RandomOutageSpec>,
+    pub(super) disk_slow: OptionalField<RandomSlowDiskSpec>,
+    pub(super) disk_rots: OptionalField<RandomDataLossSpec>,
+    pub(super) disk_forgets: OptionalField<RandomDataLossSpec>,
     pub(super) buggify: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) corrupt: OptionalField<SwarmCorrupt>,
-    pub(super) traps: OptionalField<SwarmTraps>,
+    pub(super) corrupt: OptionalField<RandomByzantineSpec>,
+    pub(super) traps: OptionalField<TriggeredFaultsSpec>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmSlowDisk {
+pub(super) struct RandomSlowDiskSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) lasting: OptionalField<Between<Duration>>,
     pub(super) at_most: OptionalField<String>,
@@ -325,14 +329,14 @@ pub(super) struct SwarmSlowDisk {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmDataLoss {
+pub(super) struct RandomDataLossSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) at_most: OptionalField<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmCorrupt {
+pub(super) struct RandomByzantineSpec {
     pub(super) at_most: OptionalField<String>,
     pub(super) how: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) late: OptionalField<Between<Duration>>,
@@ -340,7 +344,7 @@ pub(super) struct SwarmCorrupt {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmPartition {
+pub(super) struct RandomPartitionSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) lasting: OptionalField<Between<Duration>>,
     pub(super) shape: OptionalField<OneOrMore<Spanned<String>>>,
@@ -348,7 +352,7 @@ pub(super) struct SwarmPartition {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmCrash {
+pub(super) struct RandomCrashSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) lasting: OptionalField<Between<Duration>>,
     pub(super) at_most: OptionalField<String>,
@@ -357,17 +361,19 @@ pub(super) struct SwarmCrash {
     pub(super) for_ever: OptionalField<Chance>,
 }
 
+/// The settings for random `clog` faults, which hold back all messages on a link for a while.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmClog {
+pub(super) struct RandomLinkStallSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) lasting: OptionalField<Between<Duration>>,
     pub(super) swizzle: OptionalField<Chance>,
 }
 
+/// The settings for a kind of random outage, such as pauses or temporary disk failures.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmPause {
+pub(super) struct RandomOutageSpec {
     pub(super) every: OptionalField<Between<Duration>>,
     pub(super) lasting: OptionalField<Between<Duration>>,
     pub(super) at_most: OptionalField<String>,
@@ -379,7 +385,7 @@ pub(super) struct SwarmPause {
 pub(super) struct ExploreSpec {
     pub(super) crashes: OptionalField<u8>,
     pub(super) copies: OptionalField<u8>,
-    pub(super) timers: OptionalField<Entries<u8>>,
+    pub(super) timers: OptionalField<MapEntries<u8>>,
     pub(super) depth: OptionalField<u32>,
 }
 
@@ -405,17 +411,17 @@ pub(super) struct LimitsSpec {
 #[serde(deny_unknown_fields)]
 pub(super) struct ExpectSpec {
     pub(super) always: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) eventually: OptionalField<Entries<Duration>>,
+    pub(super) eventually: OptionalField<MapEntries<Duration>>,
     pub(super) sometimes: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) often: OptionalField<Entries<Share>>,
+    pub(super) often: OptionalField<MapEntries<PercentOrWeight>>,
     pub(super) violated: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) core: OptionalField<NodeList>,
     pub(super) answered_within: OptionalField<Duration>,
-    pub(super) measured: OptionalField<Entries<ValueRange>>,
+    pub(super) measured: OptionalField<MapEntries<ValueRange>>,
     pub(super) schedule: OptionalField<String>,
 }
 
-/// The expected values of a quantity, in its unit: `30%..45%`, `4..8`.
+/// The unparsed range of expected values for a quantity, such as `30%..45%` or `4..8`.
 pub(super) struct ValueRange(pub(super) String);
 
 /// Comma-separated node or group names, such as `A,B`.
@@ -425,7 +431,7 @@ pub(super) struct CommaSeparatedNames(pub(super) String);
 pub(super) struct LinkEndpoints(pub(super) String);
 
 /// The sides of a partition: `A,B | C`.
-pub(super) struct Sides(pub(super) String);
+pub(super) struct PartitionGroups(pub(super) String);
 
 /// The keyword `all`. An empty value is also accepted.
 pub(super) struct AllKeyword;
@@ -453,7 +459,7 @@ impl<'de> Deserialize<'de> for LinkEndpoints {
     }
 }
 
-impl<'de> Deserialize<'de> for Sides {
+impl<'de> Deserialize<'de> for PartitionGroups {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer
             .deserialize_str(StringVisitor("the sides of a partition, without brackets: `A,B | C`"))
@@ -463,13 +469,13 @@ impl<'de> Deserialize<'de> for Sides {
 
 impl<'de> Deserialize<'de> for AllKeyword {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(AllVisitor)
+        deserializer.deserialize_any(AllKeywordVisitor)
     }
 }
 
-struct AllVisitor;
+struct AllKeywordVisitor;
 
-impl Visitor<'_> for AllVisitor {
+impl Visitor<'_> for AllKeywordVisitor {
     type Value = AllKeyword;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -502,7 +508,7 @@ impl Visitor<'_> for StringVisitor {
     }
 }
 
-impl<'de> Deserialize<'de> for Share {
+impl<'de> Deserialize<'de> for PercentOrWeight {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = deserializer.deserialize_str(StringVisitor(
             "a percentage, such as `50%`, or a weight, such as `3`",
@@ -526,7 +532,7 @@ impl<'de> Deserialize<'de> for ChoiceValue {
     }
 }
 
-impl<'de> Deserialize<'de> for Nodes {
+impl<'de> Deserialize<'de> for NodesSpec {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(NodesVisitor)
     }
@@ -535,22 +541,22 @@ impl<'de> Deserialize<'de> for Nodes {
 struct NodesVisitor;
 
 impl<'de> Visitor<'de> for NodesVisitor {
-    type Value = Nodes;
+    type Value = NodesSpec;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a list of names, such as `[A, B, C]`, or a number of nodes, such as `5`")
     }
 
-    fn visit_u64<E: Error>(self, count: u64) -> Result<Nodes, E> {
-        Ok(Nodes::Count(u32::try_from(count).unwrap_or(u32::MAX)))
+    fn visit_u64<E: Error>(self, count: u64) -> Result<NodesSpec, E> {
+        Ok(NodesSpec::Count(u32::try_from(count).unwrap_or(u32::MAX)))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut names: A) -> Result<Nodes, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut names: A) -> Result<NodesSpec, A::Error> {
         let mut nodes = Vec::new();
         while let Some(node) = names.next_element()? {
             nodes.push(node);
         }
-        Ok(Nodes::List(nodes))
+        Ok(NodesSpec::List(nodes))
     }
 }
 

@@ -12,9 +12,9 @@ use serde::de::{
 
 use super::de::{ONE_OR_MORE, SPANNED};
 
-/// The values that a type accepts.
+/// Describes the YAML values that a type's `Deserialize` implementation accepts.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub(super) struct Shape {
+pub(super) struct InferredSchema {
     /// The type's own description of its values, if it has one.
     pub(super) about: Option<String>,
     /// Whether any value is accepted.
@@ -35,21 +35,26 @@ pub(super) struct Shape {
     pub(super) any_key: Option<Box<Self>>,
 }
 
-/// Probes the shape of `T`.
-pub(super) fn shape_of<T: for<'de> Deserialize<'de>>() -> Shape {
+/// Determines which YAML values `T` accepts.
+pub(super) fn shape_of<T: for<'de> Deserialize<'de>>() -> InferredSchema {
     traced(None, |offer| drop(T::deserialize(offer)))
 }
 
-/// The keys of a struct.
+/// Returns the field names that the struct `T` accepts.
 pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'static str> {
-    let mut shape = Shape::default();
-    drop(T::deserialize(Probe { shape: &mut shape, kinds: &[], text: "?", only: Some(0) }));
+    let mut shape = InferredSchema::default();
+    drop(T::deserialize(ProbingDeserializer {
+        shape: &mut shape,
+        kinds: &[],
+        text: "?",
+        only: Some(0),
+    }));
     shape.keys.into_iter().map(|(key, _)| key)
 }
 
-/// Probes the erased type that `read` deserializes. Unlike the schema types, it stops at its first error, so each key
+/// Determines which YAML values the type-erased deserializer `read` accepts. It stops at its first error, so each key
 /// is probed separately.
-pub(super) fn shape_read_by(mut read: impl FnMut(Probe<'_>)) -> Shape {
+pub(super) fn shape_read_by(mut read: impl FnMut(ProbingDeserializer<'_>)) -> InferredSchema {
     let mut shape = traced(None, &mut read);
     for place in 0..shape.keys.len() {
         let alone = traced(Some(place), &mut read).keys.into_iter().nth(place);
@@ -58,15 +63,15 @@ pub(super) fn shape_read_by(mut read: impl FnMut(Probe<'_>)) -> Shape {
     shape
 }
 
-fn traced(only: Option<usize>, mut read: impl FnMut(Probe<'_>)) -> Shape {
-    let mut shape = Shape::default();
+fn traced(only: Option<usize>, mut read: impl FnMut(ProbingDeserializer<'_>)) -> InferredSchema {
+    let mut shape = InferredSchema::default();
     loop {
         let before = shape.clone();
         for first in KINDS {
             for second in KINDS {
                 for third in KINDS {
                     let kinds = &[first, second, third];
-                    read(Probe { shape: &mut shape, kinds, text: "?", only });
+                    read(ProbingDeserializer { shape: &mut shape, kinds, text: "?", only });
                 }
             }
         }
@@ -77,7 +82,7 @@ fn traced(only: Option<usize>, mut read: impl FnMut(Probe<'_>)) -> Shape {
     }
 }
 
-/// A kind of value, for a type that accepts several.
+/// The kind of sample value to offer to a type that accepts several kinds.
 #[derive(Clone, Copy)]
 enum ValueKind {
     Text,
@@ -89,18 +94,18 @@ enum ValueKind {
 const KINDS: [ValueKind; 4] = [ValueKind::Text, ValueKind::Number, ValueKind::List, ValueKind::Map];
 
 /// A deserializer that offers a sample value and records what the type asks for.
-pub(super) struct Probe<'s> {
+pub(super) struct ProbingDeserializer<'s> {
     /// Receives the results of the probe.
-    shape: &'s mut Shape,
+    shape: &'s mut InferredSchema,
     /// The kind of value to offer at each nesting level, for types that accept several kinds.
     kinds: &'s [ValueKind],
-    /// The text to offer.
+    /// The sample text to supply if the type asks for a string.
     text: &'static str,
     /// If set, only the map key with this index is offered.
     only: Option<usize>,
 }
 
-impl<'s> Probe<'s> {
+impl<'s> ProbingDeserializer<'s> {
     fn describe(&mut self, expected: &dyn Expected) {
         self.shape.about.get_or_insert_with(|| expected.to_string());
     }
@@ -133,7 +138,7 @@ macro_rules! texts {
     };
 }
 
-impl<'de> de::Deserializer<'de> for Probe<'_> {
+impl<'de> de::Deserializer<'de> for ProbingDeserializer<'_> {
     type Error = ProbeError;
 
     whole_numbers!(deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
@@ -152,7 +157,7 @@ impl<'de> de::Deserializer<'de> for Probe<'_> {
             }
             ValueKind::Number => {
                 let read = visitor.visit_u64(1);
-                // A type may visit a number only to report that its unit is missing.
+                // Require success, because some types handle a bare number only to report that its unit is missing.
                 self.shape.is_whole_number |= read.is_ok();
                 read
             }
@@ -263,7 +268,7 @@ impl<'de> de::Deserializer<'de> for Probe<'_> {
     }
 }
 
-impl Shape {
+impl InferredSchema {
     fn learn(&mut self, keys: &[&'static str]) {
         if self.keys.is_empty() {
             self.keys = keys.iter().map(|key| (*key, Self::default())).collect();
@@ -271,9 +276,10 @@ impl Shape {
     }
 }
 
-/// Offers list items. If `left` starts at 2, the first item probes the form without brackets.
+/// Supplies sample list items. For a type that also accepts a single value instead of a list, `left` starts at 2, and
+/// the first item probes that form.
 struct ListAccess<'s> {
-    shape: &'s mut Shape,
+    shape: &'s mut InferredSchema,
     kinds: &'s [ValueKind],
     left: usize,
 }
@@ -291,13 +297,14 @@ impl<'de> SeqAccess<'de> for ListAccess<'_> {
             _ => &mut *self.shape,
         };
         self.left -= 1;
-        seed.deserialize(Probe { shape, kinds: self.kinds, text: "?", only: None }).map(Some)
+        seed.deserialize(ProbingDeserializer { shape, kinds: self.kinds, text: "?", only: None })
+            .map(Some)
     }
 }
 
-/// Offers each known key of a map, or a dummy key if none is known yet.
+/// Supplies each known key of a map to the type being probed, or a dummy key if none is known yet.
 struct KeyAccess<'s> {
-    shape: &'s mut Shape,
+    shape: &'s mut InferredSchema,
     kinds: &'s [ValueKind],
     next: usize,
     only: Option<usize>,
@@ -315,8 +322,9 @@ impl<'de> MapAccess<'de> for KeyAccess<'_> {
             return Ok(None);
         }
         let text = self.shape.keys.get(self.next).map_or("?", |(key, _)| key);
-        let mut key = Shape::default();
-        let read = seed.deserialize(Probe { shape: &mut key, kinds: &[], text, only: None });
+        let mut key = InferredSchema::default();
+        let read =
+            seed.deserialize(ProbingDeserializer { shape: &mut key, kinds: &[], text, only: None });
         if let Err(ProbeError::Key(known)) = read {
             self.shape.learn(known);
         }
@@ -332,13 +340,13 @@ impl<'de> MapAccess<'de> for KeyAccess<'_> {
             None => &mut **self.shape.any_key.get_or_insert_default(),
         };
         self.next += 1;
-        seed.deserialize(Probe { shape, kinds: self.kinds, text: "?", only: None })
+        seed.deserialize(ProbingDeserializer { shape, kinds: self.kinds, text: "?", only: None })
     }
 }
 
-/// Offers the fields of an `Spanned`: the start and end of its span, then the value.
+/// Supplies the fields of a `Spanned`: the start and end of its span, then the value.
 struct SpannedAccess<'s> {
-    offer: Option<Probe<'s>>,
+    offer: Option<ProbingDeserializer<'s>>,
     step: usize,
 }
 

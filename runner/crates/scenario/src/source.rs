@@ -43,7 +43,7 @@ impl Source {
         Self::find(path, released::shipped_or(BuiltIn::NONE))
     }
 
-    /// Like [`read`](Self::read), with these built-in scenarios.
+    /// Like [`read`](Self::read), but takes the built-in scenarios as an argument.
     #[doc(hidden)]
     pub fn find(path: impl AsRef<Path>, built_in: BuiltIn) -> Result<Self, ScenarioErrors> {
         let path = path.as_ref();
@@ -72,7 +72,7 @@ impl Source {
         }
     }
 
-    /// Whether there is such a file or built-in scenario.
+    /// Whether `path` names a file or a built-in scenario.
     #[doc(hidden)]
     pub fn exists(path: &Path, built_in: BuiltIn) -> bool {
         path.is_file() || built_in.find(path).is_some()
@@ -159,7 +159,7 @@ impl Source {
         }
     }
 
-    /// The parsed text, if it is a scenario of this protocol.
+    /// Parses the scenario, and returns its tree only if it uses `protocol`.
     fn tree_for(&self, protocol: &str) -> Option<Node> {
         let tree = yaml::parse(&self.text).ok()?;
         (tree.get("protocol")?.text()? == protocol).then_some(tree)
@@ -221,7 +221,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
         return Err(Problem::new("expected a file, found a named pipe").help(help));
     }
     let mut bytes = Vec::new();
-    // Some files, such as /dev/zero, have no end.
+    // Limit how much is read, because some files, such as /dev/zero, have no end.
     let most = MAX_FILE_SIZE + 1;
     match File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes)) {
         Ok(_) if bytes.len() as u64 == most => {
@@ -229,7 +229,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
             Err(Problem::new("this file is too large").help(help))
         }
         Ok(_) => Ok(bytes),
-        // File access is unsupported in a browser.
+        // A browser has no file system and reports `Unsupported`, so treat that as a missing file too.
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Unsupported) => {
             Err(missing(path, built_in))
         }
@@ -442,7 +442,8 @@ mod tests {
             let source = Source::read(typed).unwrap_or_else(|errors| panic!("{errors}"));
             assert_eq!(source.name, "raft/figure_8");
             assert!(source.text.contains("protocol: raft"));
-            let without = super::super::protocol_of(&source, &["bracha"]).expect_err("no Raft");
+            let without = super::super::protocol_of(&source, &["bracha"])
+                .expect_err("Raft is not a known protocol");
             assert!(without.to_string().contains("built without"), "{without}");
         }
     }
@@ -462,12 +463,16 @@ mod tests {
         write("latin.yaml", b"a: 1\nb: \xe9\n");
         write("wide.yaml", b"\xff\xfea\0\x00");
         write("mac.yaml", b"a: 1\rb: 2\r\n\rc: 3\r");
-        assert_eq!(refused(&at("mac.yaml")), "a: 1\nb: 2\r\n\nc: 3\n", "each where it was");
+        assert_eq!(
+            refused(&at("mac.yaml")),
+            "a: 1\nb: 2\r\n\nc: 3\n",
+            "line numbers are preserved"
+        );
         std::fs::remove_file(at("mac.yaml")).expect("the file exists");
         assert_eq!(
             refused(&at("partition.yaml")),
             "protocol: raft\n",
-            "a byte order mark is no text"
+            "the byte order mark is removed"
         );
         let says = |name: &str, part: &str| {
             let said = refused(&at(name)).split_whitespace().collect::<Vec<_>>().join(" ");

@@ -8,23 +8,28 @@ use super::error::Problem;
 
 /// A byte range and its replacement text.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Splice {
+pub(super) struct TextReplacement {
     pub(super) at: Range<usize>,
     pub(super) with: String,
 }
 
-impl Splice {
-    /// The text with this change.
+impl TextReplacement {
+    /// Returns a copy of `text` with this replacement applied.
     pub(super) fn applied_to(&self, text: &str) -> String {
         [&text[..self.at.start], &self.with, &text[self.at.end..]].concat()
     }
 }
 
-/// Replaces the value with this path, or adds it.
+/// Returns the edit that replaces or adds the value at the key path `keys`.
 ///
 /// # Errors
 /// Fails if the path is invalid.
-pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result<Splice, Problem> {
+pub(super) fn set(
+    text: &str,
+    tree: &Node,
+    keys: &[&str],
+    value: &str,
+) -> Result<TextReplacement, Problem> {
     let mut node = tree;
     let mut edge = extent(text, tree);
     for (depth, key) in keys.iter().enumerate() {
@@ -61,7 +66,7 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
                 }
             },
             Value::Null => {
-                return Ok(Splice { at: edge, with: format!(" {}", nested(rest, value)) });
+                return Ok(TextReplacement { at: edge, with: format!(" {}", nested(rest, value)) });
             }
             Value::Scalar { text, .. } => {
                 let what =
@@ -73,11 +78,11 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
         }
     }
     let space = if text[..edge.start].ends_with(':') { " " } else { "" };
-    Ok(Splice { at: edge, with: format!("{space}{value}") })
+    Ok(TextReplacement { at: edge, with: format!("{space}{value}") })
 }
 
-/// Removes the entry with this path from its list or map.
-pub(super) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<Splice> {
+/// Returns the edit that removes the list item or map entry at the key path `keys`.
+pub(super) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<TextReplacement> {
     let (last, above) = keys.split_last()?;
     let parent = follow(tree, above)?;
     let (place, entries): (usize, Vec<Range<usize>>) = match &parent.value {
@@ -103,10 +108,10 @@ pub(super) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<Splice>
         }
         (None, None) => entry,
     };
-    Some(Splice { at, with: String::new() })
+    Some(TextReplacement { at, with: String::new() })
 }
 
-/// The path of the innermost key or value that contains these bytes, and whether they are in the key.
+/// Returns the path of the innermost entry that contains `span`, and whether the span is in that entry's key.
 pub(super) fn path_to(text: &str, tree: &Node, span: &Range<usize>) -> (Vec<String>, bool) {
     let mut path = Vec::new();
     let mut node = tree;
@@ -136,7 +141,7 @@ pub(super) fn path_to(text: &str, tree: &Node, span: &Range<usize>) -> (Vec<Stri
     (path, false)
 }
 
-/// The value with this path.
+/// Looks up a value by its path of map keys and list indices.
 pub(super) fn follow<'t>(tree: &'t Node, keys: &[impl AsRef<str>]) -> Option<&'t Node> {
     keys.iter().try_fold(tree, |node, key| match &node.value {
         Value::List(items) => items.get(key.as_ref().parse::<usize>().ok()?),
@@ -144,7 +149,7 @@ pub(super) fn follow<'t>(tree: &'t Node, keys: &[impl AsRef<str>]) -> Option<&'t
     })
 }
 
-/// The bytes of an entry's value, beginning after the colon.
+/// The byte range of a map entry's value, starting just after the colon.
 fn value_of(text: &str, key: &Node, value: &Node) -> Range<usize> {
     let from = key.span.end + text[key.span.end..].find(':').map_or(0, |colon| colon + 1);
     from..end(text, value).max(from)
@@ -166,7 +171,8 @@ fn end(text: &str, node: &Node) -> usize {
             return node.span.start + written.trim_end().len();
         }
         Value::List(items) => (items.last().map(|item| end(text, item)), ']'),
-        // Skip merged entries, which are defined elsewhere. The rest may not be in source order.
+        // Skip entries that come from a YAML merge key, since their text is elsewhere. Take the maximum of the rest,
+        // because they may not be in source order.
         Value::Map(entries) => {
             let ends = entries.iter().filter(|(key, _)| !key.borrowed);
             (ends.map(|(key, value)| end(text, value).max(key.span.end)).max(), '}')
@@ -192,19 +198,25 @@ fn is_flow(node: &Node) -> bool {
     !node.span.is_empty()
 }
 
-fn insert(text: &str, map: &Node, entries: &[(Node, Node)], keys: &[&str], value: &str) -> Splice {
+fn insert(
+    text: &str,
+    map: &Node,
+    entries: &[(Node, Node)],
+    keys: &[&str],
+    value: &str,
+) -> TextReplacement {
     let entry = format!("{}: {}", key(keys[0]), nested(&keys[1..], value));
     if is_flow(map) {
         let at = map.span.start + 1;
         let comma = if entries.is_empty() { "" } else { "," };
-        return Splice { at: at..at, with: format!(" {entry}{comma}") };
+        return TextReplacement { at: at..at, with: format!(" {entry}{comma}") };
     }
     let line_end = |from: usize| text[from..].find('\n').map_or(text.len(), |end| from + end);
     let at = line_end(end(text, map));
     let line_start = text[..map.span.start].rfind('\n').map_or(0, |newline| newline + 1);
-    // In `- crash: A` the keys begin after the dash.
+    // Indent to the column of the map's first key, which in a list item such as `- crash: A` comes after the dash.
     let column = text[line_start..map.span.start].chars().count();
-    Splice { at: at..at, with: format!("\n{}{entry}", " ".repeat(column)) }
+    TextReplacement { at: at..at, with: format!("\n{}{entry}", " ".repeat(column)) }
 }
 
 fn nested(keys: &[&str], value: &str) -> String {
@@ -262,7 +274,7 @@ mod tests {
         let text = "a: { b: 1, c: [x, 'y z'] }\nf:\n  - g: 1\n    h:\n";
         let tree = yaml::parse(text).expect("YAML");
         let of = |part: &str| {
-            let at = text.find(part).expect("the file exists");
+            let at = text.find(part).expect("the text contains this substring");
             let (path, is_key) = path_to(text, &tree, &(at..at + part.len()));
             format!("{}{}", path.join("."), if is_key { ":" } else { "" })
         };

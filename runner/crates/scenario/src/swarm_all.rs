@@ -1,7 +1,7 @@
-//! Implements `swarm: all`, which derives a swarm from the protocol's [`FaultModel`].
+//! Implements `swarm: all`, a preset that randomly injects every fault that the protocol's [`FaultModel`] tolerates.
 //!
-//! It is expanded into the keys of an ordinary scenario before that is compiled. Whatever the author writes takes
-//! precedence, so every part can be narrowed with the usual syntax, or removed with `~`.
+//! The preset is expanded into ordinary scenario keys before compilation. Values that the author writes take
+//! precedence, so any default can be overridden with the usual syntax, or removed with `~`.
 
 use std::ops::Range;
 
@@ -13,34 +13,35 @@ use sim_core::swarm::{OutageTarget, Shape};
 use sim_core::time::Duration;
 use sim_yaml::{Node, Value, list, map, scalar};
 
-/// The name of the built-in swarm.
+/// The name of the preset that injects every tolerated fault.
 pub(crate) const ALL: &str = "all";
-/// The key that lets a custom swarm inherit from [`ALL`].
+/// The key with which a `swarm` section inherits the defaults of the [`ALL`] preset.
 pub(crate) const EXTENDS: &str = "extends";
 
-/// The weight of an operation in the default mix. Administrative ones are rare.
+/// The relative frequency of an operation in the default workload. Administrative operations get a lower one.
 pub(crate) const fn weight(facts: &Facts, operation: usize) -> u32 {
     if operation < facts.usual_operations { 8 } else { 1 }
 }
 
-/// The word `all` in `swarm: all` or `swarm: { extends: all }`, if the scenario has it.
+/// If the scenario has `swarm: all` or `swarm: { extends: all }`, returns the YAML node of the word `all`.
 pub(crate) fn requested(tree: &Node) -> Option<&Node> {
     let swarm = tree.get("swarm")?;
     Some(swarm.get(EXTENDS).unwrap_or(swarm)).filter(|word| word.text() == Some(ALL))
 }
 
-/// The scenario with `swarm: all` and its defaults written out; `None` if it has no such swarm.
+/// Returns a copy of the scenario with the defaults of `swarm: all` filled in, or `None` if it does not use that
+/// preset.
 pub(crate) fn expanded(tree: &Node, facts: &Facts) -> Option<Node> {
     let span = &requested(tree)?.span;
-    let defaults = Defaults { written: tree, facts, model: &facts.fault_model };
+    let defaults = ScenarioDefaults { written: tree, facts, model: &facts.fault_model };
     let mut expanded = tree.clone();
     if tree.get("swarm").is_some_and(|swarm| swarm.text().is_some()) {
         expanded.set("swarm", None);
     }
-    overlay(&mut expanded, &placed(defaults.scenario(), span));
+    overlay(&mut expanded, &with_span(defaults.scenario(), span));
     let swarm = expanded.get_mut("swarm")?;
-    // A trap can crash, pause or isolate any number of nodes, so drop the default traps if the swarm restricts those
-    // faults.
+    // Triggered faults can crash, pause or isolate any number of nodes, so leave them out by default if the scenario
+    // restricts those kinds of faults.
     let is_unbounded =
         |kind| at(swarm, &["faults", kind, "at_most"]).and_then(Node::text) == Some("any");
     let allows_traps = is_unbounded("crash")
@@ -72,14 +73,14 @@ fn overlay(written: &mut Node, defaults: &Node) {
     }
 }
 
-/// Gives a generated value the position of the word `all`, where any error in it is reported.
-fn placed(node: Node, span: &Range<usize>) -> Node {
+/// Recursively sets the source position of a generated value to `span`, so that errors in it point at `swarm: all`.
+fn with_span(node: Node, span: &Range<usize>) -> Node {
     let value = match node.value {
         Value::List(items) => {
-            Value::List(items.into_iter().map(|item| placed(item, span)).collect())
+            Value::List(items.into_iter().map(|item| with_span(item, span)).collect())
         }
         Value::Map(entries) => {
-            let entry = |(key, value)| (placed(key, span), placed(value, span));
+            let entry = |(key, value)| (with_span(key, span), with_span(value, span));
             Value::Map(entries.into_iter().map(entry).collect())
         }
         value => value,
@@ -87,7 +88,7 @@ fn placed(node: Node, span: &Range<usize>) -> Node {
     Node { value, span: span.clone(), ..node }
 }
 
-/// A map of the entries that have a value.
+/// Builds a YAML map, skipping the entries whose value is `None`.
 fn map_of<const N: usize>(entries: [(&str, Option<Node>); N]) -> Node {
     map(entries.into_iter().filter_map(|(key, value)| Some((key, value?))))
 }
@@ -101,14 +102,14 @@ pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
     Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
 }
 
-/// The defaults for a scenario and its protocol.
-struct Defaults<'a> {
+/// Computes the default scenario keys that `swarm: all` stands for, based on the protocol's fault model.
+struct ScenarioDefaults<'a> {
     written: &'a Node,
     facts: &'a Facts,
     model: &'a FaultModel,
 }
 
-impl Defaults<'_> {
+impl ScenarioDefaults<'_> {
     fn scenario(&self) -> Node {
         let (chaos, calm) = self.phases();
         let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);
@@ -132,7 +133,8 @@ impl Defaults<'_> {
         at(self.written, path).is_none()
     }
 
-    /// A duration given in hundredths of the model's latency. With the default latency, the unit is one millisecond.
+    /// Returns `hundredths` percent of the latency in the protocol's fault model. With the default latency, that is
+    /// `hundredths` milliseconds.
     const fn time(&self, hundredths: u64) -> Duration {
         percent(self.model.latency, hundredths)
     }
@@ -141,7 +143,7 @@ impl Defaults<'_> {
         scalar(format!("{}..{}", self.time(from), self.time(to)))
     }
 
-    /// Like `time`, but capped, because a slow network does not imply slow disks.
+    /// Like `time`, but never longer than `hundredths` milliseconds, because a slow network does not imply slow disks.
     fn disk_time(&self, hundredths: u64) -> Duration {
         self.time(hundredths).min(Duration::from_millis(hundredths))
     }
@@ -157,7 +159,7 @@ impl Defaults<'_> {
         (written("chaos").unwrap_or_else(|| self.time(10_000)), calm)
     }
 
-    /// Whether there is a random workload. A script replaces it, unless the scenario has `clients` as well.
+    /// Whether clients send random requests. A scenario with a script only has them if it also has a `clients` section.
     fn has_clients(&self) -> bool {
         let is_scripted = || {
             let lines = self.written.get("script").map_or(&[][..], Node::items);
@@ -169,8 +171,10 @@ impl Defaults<'_> {
         }
     }
 
-    /// The default workload. The cluster recovers during the first quarter of the calm phase, so requests sent early in
-    /// the second quarter must be answered. The clients then stop, giving the cluster time to settle.
+    /// Builds the default `clients` section.
+    ///
+    /// `calm` is the fault-free phase at the end of a run. The cluster has its first quarter to recover, and must
+    /// answer the requests sent shortly after that. The clients then stop, giving the cluster time to settle.
     fn clients(&self, chaos: Duration, calm: Duration) -> Node {
         let length = |length: Duration| Some(scalar(length.to_string()));
         let weighted = |(index, name): (usize, &&'static str)| {
@@ -196,7 +200,8 @@ impl Defaults<'_> {
         }
         for property in &self.facts.properties {
             match (property.tense == PropertyKind::Eventually, is_guaranteed(property.name)) {
-                // The time limit of the workloads' `converges` counts from the last request, and must end within the run.
+                // `converges` gets a shorter limit, because it counts from the last request and must still expire
+                // within the run.
                 (true, true) if property.name == "converges" => {
                     goals.push((property.name, scalar(percent(calm, 55).to_string())));
                 }
@@ -213,27 +218,28 @@ impl Defaults<'_> {
     }
 
     /// Returns `value` if the protocol tolerates this kind of fault.
-    fn under(&self, hazard: Hazard, value: Node) -> Option<Node> {
+    fn if_tolerated(&self, hazard: Hazard, value: Node) -> Option<Node> {
         self.model.tolerates(hazard).then_some(value)
     }
 
     fn swarm(&self) -> Node {
         let network = map_of([
             ("latency", Some(self.range(1, 100))),
-            ("loss", self.under(Hazard::MessageLoss, scalar("0%..20%"))),
-            ("duplicate", self.under(Hazard::Duplication, scalar("0%..20%"))),
-            ("reorder", self.under(Hazard::Reordering, scalar("0%..30%"))),
+            ("loss", self.if_tolerated(Hazard::MessageLoss, scalar("0%..20%"))),
+            ("duplicate", self.if_tolerated(Hazard::Duplication, scalar("0%..20%"))),
+            ("reorder", self.if_tolerated(Hazard::Reordering, scalar("0%..30%"))),
         ]);
         let disk = map_of([
             ("fsync", Some(scalar(format!("0s..{}", self.disk_time(20))))),
-            ("lose_unsynced", self.under(Hazard::Restarts, scalar("0%..100%"))),
-            ("torn_write", self.under(Hazard::Restarts, scalar("0%..50%"))),
+            ("lose_unsynced", self.if_tolerated(Hazard::Restarts, scalar("0%..100%"))),
+            ("torn_write", self.if_tolerated(Hazard::Restarts, scalar("0%..50%"))),
         ]);
         let clock = map_of([
-            ("skew", self.under(Hazard::ClockSkew, self.range(0, 2_000))),
-            ("drift", self.under(Hazard::ClockDrift, scalar("0ppm..200ppm"))),
+            ("skew", self.if_tolerated(Hazard::ClockSkew, self.range(0, 2_000))),
+            ("drift", self.if_tolerated(Hazard::ClockDrift, scalar("0ppm..200ppm"))),
         ]);
-        // The nodes outside the remaining majority are paused or cut off, as well as crashed.
+        // `majority_remains` disables a minority of nodes by crashing, pausing or isolating them, so it requires all
+        // three kinds of faults.
         let remains = self.model.deaths == PermanentFailures::Minority
             && [Hazard::Partitions, Hazard::Pauses]
                 .iter()
@@ -252,7 +258,7 @@ impl Defaults<'_> {
         ])
     }
 
-    /// Whether the scenario leaves this kind of fault in the swarm.
+    /// Whether this kind of fault is still enabled, meaning that the scenario has not removed it with `~`.
     fn keeps_fault(&self, kind: &str) -> bool {
         let is_removed =
             |path| at(self.written, path).is_some_and(|node| node.value == Value::Null);
@@ -275,18 +281,19 @@ impl Defaults<'_> {
         std::iter::once(least).chain(larger).collect()
     }
 
-    /// The variations of the workload, except for the settings that the scenario fixes.
+    /// Builds `swarm.clients`, which varies the workload settings that the scenario does not set itself.
     fn workloads(&self) -> Node {
         let is_free = |key| self.lacks(&["clients", key]);
         map_of([
             ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
             ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
-            // Where nodes are slow to start, a run is too expensive to spend on writes that nobody reads.
+            // Only use a random subset of the operations if nodes start quickly. Otherwise runs are too expensive to
+            // waste on a subset that has writes but no reads.
             ("mix", self.model.startup.is_zero().then(|| scalar("some"))),
         ])
     }
 
-    /// The protocol's settings, except for those that the scenario fixes.
+    /// Builds `swarm.config`, which varies the protocol settings that the scenario does not set itself.
     fn settings(&self) -> Node {
         let free = self.model.settings.iter().filter(|(key, _)| self.lacks(&["config", key]));
         map(free.map(|(key, values)| (*key, words(*values))))
@@ -310,22 +317,37 @@ impl Defaults<'_> {
             ("lasting", self.range(10, 400)),
         ]);
         map_of([
-            ("partition", self.under(Hazard::Partitions, fault(often, (50, 3_000), vec![shapes]))),
+            (
+                "partition",
+                self.if_tolerated(Hazard::Partitions, fault(often, (50, 3_000), vec![shapes])),
+            ),
             ("crash", self.crashes()),
-            ("pause", self.under(Hazard::Pauses, fault(often, (10, 1_500), vec![any()]))),
-            ("clog", self.under(Hazard::LongDelays, fault(seldom, (50, 2_000), vec![swizzle]))),
+            ("pause", self.if_tolerated(Hazard::Pauses, fault(often, (10, 1_500), vec![any()]))),
+            (
+                "clog",
+                self.if_tolerated(Hazard::LongDelays, fault(seldom, (50, 2_000), vec![swizzle])),
+            ),
             (
                 "clock_stops",
-                self.under(Hazard::StoppedClocks, fault(seldom, (10, 1_000), vec![any()])),
+                self.if_tolerated(Hazard::StoppedClocks, fault(seldom, (10, 1_000), vec![any()])),
             ),
-            ("disk_fails", self.under(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()]))),
-            ("disk_full", self.under(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()]))),
+            (
+                "disk_fails",
+                self.if_tolerated(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+            ),
+            (
+                "disk_full",
+                self.if_tolerated(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+            ),
             (
                 "disk_slow",
-                self.under(Hazard::SlowDisks, fault(seldom, (100, 1_000), vec![any(), slow])),
+                self.if_tolerated(
+                    Hazard::SlowDisks,
+                    fault(seldom, (100, 1_000), vec![any(), slow]),
+                ),
             ),
-            ("disk_rots", self.under(Hazard::DiskCorruption, rots)),
-            ("corrupt", self.under(Hazard::Byzantine, self.byzantine())),
+            ("disk_rots", self.if_tolerated(Hazard::DiskCorruption, rots)),
+            ("corrupt", self.if_tolerated(Hazard::Byzantine, self.byzantine())),
             ("buggify", (!self.facts.sites.is_empty()).then(|| scalar(ALL))),
             ("traps", (!self.facts.messages.is_empty()).then_some(traps)),
         ])

@@ -1,4 +1,4 @@
-//! How `swarm: all` differs from seed to seed, beyond the ranges of an ordinary [`Swarm`].
+//! The additional per-seed randomisation that `swarm: all` applies on top of the ranges in a [`Swarm`].
 //!
 //! Uniform ranges give every run about the same density of faults, at times unrelated to what the protocol is doing.
 //! Bugs that need several coinciding events are found sooner if some runs have very dense faults, and if faults are
@@ -22,44 +22,45 @@ use sim_yaml::Node;
 use crate::Expect;
 use crate::swarm_all::{at, percent, weight};
 
-/// The length of the chaos phase in safety-only runs, as a percentage of the configured length.
+/// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
+/// length.
 const LENGTHS: [u64; 4] = [100, 50, 50, 25];
-/// The intervals between faults, in percent of the swarm's ranges.
+/// The percentages from which a run picks one to scale the configured intervals between faults.
 const INTERVALS: [u64; 4] = [100, 100, 30, 10];
-/// The durations of faults, in percent of the swarm's ranges.
+/// The percentages from which a run picks one to scale the configured durations of faults.
 const DURATIONS: [u64; 4] = [100, 100, 20, 2];
-/// The think time of clients, in percent of the swarm's range.
+/// The percentages from which a run picks one to scale the clients' pauses between requests.
 const THINK_TIMES: [u64; 3] = [100, 100, 20];
 
-/// The choices that each seed of a `swarm: all` makes.
+/// Generates a different mix of fault density, triggered faults and workload for each seed of a `swarm: all` scenario.
 #[derive(Clone, Debug)]
-pub(crate) struct SwarmTactics {
-    /// The model's longest usual latency, of which all durations here are multiples.
+pub(crate) struct RunRandomiser {
+    /// The longest normal message latency in the protocol's fault model. Generated durations are scaled by it.
     latency: Duration,
     /// The time that a node needs to start.
     startup: Duration,
     deaths: PermanentFailures,
     /// The number of message types.
     messages: usize,
-    /// The number of message types, including those of embedded protocols. A trap can trigger when an embedded message
-    /// is sent, but not when it is handled.
+    /// The number of message types, including those of any protocols that this one is built on. Their messages can
+    /// trigger a fault when they are sent, but not when they are handled.
     all_messages: usize,
-    /// The roles and coverage points: events that are rare, compared with messages.
+    /// Triggers for role changes and coverage points, which occur much less often than messages.
     milestones: Vec<Trigger>,
-    /// The operations that are only sent in runs without liveness checks, with their weights.
+    /// The index and weight of each operation that may never get a reply. Only runs without liveness checks send them.
     unanswered: Vec<(usize, u32)>,
     /// Whether a run has something to check besides liveness.
     checks_safety: bool,
-    /// Whether the scenario plans nothing for a particular time, so that a run may end early.
+    /// Whether a run may be shortened, which is only safe if the scenario schedules nothing for a fixed time.
     may_end_early: bool,
-    /// Whether triggered faults may hit any node.
+    /// Whether triggered faults are allowed. They can affect any node, so they are disabled if some nodes are exempt.
     may_trap_nodes: bool,
     /// Whether the clients may stop before the faults do.
     may_silence_clients: bool,
 }
 
-impl SwarmTactics {
-    /// The tactics for a scenario as it is written, before its defaults are added.
+impl RunRandomiser {
+    /// Derives the settings from the scenario as its author wrote it, before the defaults of `swarm: all` were added.
     pub(crate) fn new(written: &Node, facts: &Facts, expect: &Expect, spares_nodes: bool) -> Self {
         let model = &facts.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
@@ -90,7 +91,7 @@ impl SwarmTactics {
         }
     }
 
-    /// Whether some runs add this operation to the scenario's mix.
+    /// Whether some runs send this operation even though it is not in the scenario's `clients.mix`.
     pub(crate) fn sends(&self, operation: usize) -> bool {
         self.checks_safety && self.unanswered.iter().any(|(index, _)| *index == operation)
     }
@@ -104,7 +105,8 @@ impl SwarmTactics {
         if safety_only {
             self.drop_liveness(&mut swarm, &mut base, &mut about("length"));
         }
-        // Most bugs need both reads and writes, and so does the progress that a liveness property looks for.
+        // Restrict the workload to a subset of the operations in only a few runs, and never when checking liveness.
+        // Most bugs, and most liveness properties, need both reads and writes.
         swarm.some_operations &= safety_only && about("operations").below(3) == 0;
         set_pace(&mut swarm, &mut about("pace"));
         if let Some(Outages { every, .. }) = &mut swarm.crash {
@@ -115,10 +117,11 @@ impl SwarmTactics {
             swarm.traps = None;
         }
         let mut world = swarm.draw(&base, keys);
-        // Set only now, because `Swarm::draw` takes it as permission to exceed the fault model.
+        // Set this flag only after generating the faults, because `Swarm::draw` would take it as permission to inject
+        // more faults than the protocol tolerates.
         world.safety_only |= safety_only;
         if swarm.traps.is_some() {
-            self.trap_steps(&mut world, &mut about("steps"));
+            self.add_triggered_faults(&mut world, &mut about("steps"));
         }
         self.tamper(&swarm, &mut world, &mut about("tampering"));
         self.kill_a_node(&swarm, &mut world, &mut about("death"));
@@ -135,7 +138,7 @@ impl SwarmTactics {
             let startup = self.startup.min(whole);
             let chaos = (startup + percent(whole - startup, pick(&LENGTHS, draw))).max(INSTANT);
             swarm.chaos = Time::ZERO + chaos;
-            // A short recovery shows what the last faults have destroyed.
+            // Keep a short fault-free period at the end, so that damage from the last faults can be observed.
             base.end = base.end.min(swarm.chaos + self.startup + percent(chaos, 15).max(INSTANT));
         }
         if base.clients.count > 0 && draw.below(3) > 0 {
@@ -145,8 +148,8 @@ impl SwarmTactics {
         }
     }
 
-    /// Delays random faults until the cluster has started, and spaces out traps so that restarts can finish. A node
-    /// that never serves a request has no data to lose.
+    /// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
+    /// Otherwise a slow node might never serve a request, and so would have no data to lose.
     fn leave_time_to_start(&self, written: &World, world: &mut World) {
         if self.startup.is_zero() {
             return;
@@ -171,8 +174,8 @@ impl SwarmTactics {
         }
     }
 
-    /// In two thirds of the runs, adds up to six traps that hit a node right after an event.
-    fn trap_steps(&self, world: &mut World, draw: &mut Draw) {
+    /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
+    fn add_triggered_faults(&self, world: &mut World, draw: &mut Draw) {
         if draw.below(3) == 0 {
             return;
         }
@@ -180,9 +183,10 @@ impl SwarmTactics {
             let (when, chance) = self.trigger(draw);
             let longest = percent(self.latency, pick(&[5, 50, 400, 1_500], draw));
             let lasting = Some(Delay::Uniform { from: percent(longest, 10), to: longest });
-            // The pause leaves the protocol time to make progress that the next fault can destroy.
+            // Wait between repetitions of the fault, so that the protocol can make progress for the next one to
+            // disrupt.
             let rest = longest.saturating_add(percent(self.latency, pick(&[0, 300], draw)));
-            let trap = Trap::set(when, blow(world.nodes, draw), world.chaos);
+            let trap = Trap::set(when, random_action(world.nodes, draw), world.chaos);
             world.traps.push(Trap { chance, rest, lasting, ..trap });
         }
     }
@@ -214,7 +218,7 @@ impl SwarmTactics {
                 1 => (Tampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
                 _ => (Tampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
             };
-            // Make sure that the last delayed message arrives before the calm phase.
+            // Stop early enough that the last delayed message arrives before the fault-free phase begins.
             let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
             let trap = Trap::set(
                 Trigger::Message(kind(self.all_messages, draw)),
@@ -253,15 +257,18 @@ impl SwarmTactics {
 /// The smallest non-zero duration.
 const INSTANT: Duration = Duration::from_nanos(1);
 
-/// Only seeds that are multiples of this number check liveness. It is normally 8, and up to 32 if the calm phase is
-/// very long, because that phase dominates the cost of a run and finds few safety bugs. A fixed period ensures that a
-/// short sweep cannot miss the liveness checks by chance.
+/// Returns `n` such that every `n`th seed checks liveness.
+///
+/// Checking liveness needs a long fault-free phase, which is expensive and finds few safety bugs, so `n` grows from 8
+/// to 32 with the length of that phase. Using a fixed period ensures that a short sweep cannot miss these checks by
+/// chance.
 fn liveness_period(world: &World) -> u64 {
     let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
 }
 
-/// In half of the runs, leaves out the larger half of the cluster sizes. Few bugs need them, and they take longer.
+/// In half of the runs, considers only the smaller half of the cluster sizes. Large clusters are slower to simulate,
+/// and few bugs need them.
 fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut Draw) {
     if draw.below(2) == 0 {
         swarm.node_count.sort_unstable();
@@ -269,14 +276,15 @@ fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut Draw) {
     }
 }
 
-/// Makes the faults of a run more frequent or shorter, and its clients busier, than the swarm's ranges say.
+/// Randomly scales down the configured ranges, so that some runs have more frequent or shorter faults, or busier
+/// clients.
 fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
     let scale = |span: &mut Span<Duration>, by: u64| {
         if by < 100 {
             *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
         }
     };
-    // Faults end with the chaos phase, so a short run needs short faults.
+    // When faults become more frequent, shorten them too, so that they fit in the random-fault phase.
     let mut pace = |every: &mut Span<Duration>, lasting: &mut Span<Duration>| {
         let interval = pick(&INTERVALS, draw);
         scale(every, interval);
@@ -293,12 +301,12 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
     swarm.think.iter_mut().for_each(|span| scale(span, think));
 }
 
-/// Picks the fault to inject when a trap fires.
-fn blow(nodes: u32, draw: &mut Draw) -> TrapAction {
+/// Picks a random action for a triggered fault.
+fn random_action(nodes: u32, draw: &mut Draw) -> TrapAction {
     let ends = |seats: &[Seat]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
     let apart = |seats: &[Seat]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
     let crash = |seats: &[Seat]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
-    // The later kinds need more nodes.
+    // Small clusters only use the first few cases below, because the later ones need two or three nodes.
     let kinds = match nodes {
         1 => 4,
         2 => 9,

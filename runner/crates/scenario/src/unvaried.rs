@@ -1,4 +1,4 @@
-//! Finds the conditions that are the same in every run of a swarm.
+//! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
 
 use sim_core::engine::Facts;
 use sim_core::fault::{Family, Fault};
@@ -6,18 +6,18 @@ use sim_text::words::many;
 use sim_yaml::Node;
 
 use crate::Outline;
-use crate::tactics::SwarmTactics;
+use crate::tactics::RunRandomiser;
 
-/// The maximum number of unused request types to list by name. Programs have dozens, most of which belong to other
-/// workloads.
+/// The maximum number of unused request types to list by name. The protocol for external programs defines dozens, most
+/// of which are irrelevant to any one workload.
 const MAX_LISTED: usize = 15;
 
-/// Describes the conditions that a swarm never varies. Returns nothing if the scenario has no swarm.
+/// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.
 pub(crate) fn unvaried(
     tree: &Node,
     facts: &Facts,
     outline: &Outline,
-    tactics: Option<&SwarmTactics>,
+    tactics: Option<&RunRandomiser>,
 ) -> Vec<String> {
     let Outline { swarm: Some(swarm), world, knobs, .. } = outline else { return Vec::new() };
     let mut fixed = Vec::new();

@@ -28,22 +28,23 @@ pub const ANSWERED: &str = "answered";
 /// The built-in quantity for how long ago a read's value was overwritten.
 pub const STALENESS: &str = "staleness";
 
-/// The names that a protocol defines, together with the built-in ones.
+/// The names that a scenario can use with a protocol: its roles, messages, properties and so on, including built-in
+/// ones.
 #[derive(Clone, Default, Debug)]
 pub struct Vocabulary {
     /// The name of the protocol.
     pub protocol: &'static str,
-    /// The roles of a node.
+    /// The roles that a node can have, such as `leader`.
     pub roles: &'static [&'static str],
     /// The message type names, indexed by message kind.
     pub messages: &'static [&'static str],
     /// The names of timers; empty if the protocol does not list them.
     pub timers: &'static [&'static str],
-    /// The operations of clients, beginning with those of the default workload.
+    /// The names of the client operations. Those of the default workload come first.
     pub operations: &'static [&'static str],
     /// The number of operations in the default workload.
     pub usual_operations: usize,
-    /// The coverage points.
+    /// The names of the coverage points, which mark interesting branches in the protocol's code.
     pub points: Vec<&'static str>,
     /// The measurable quantities, not including coverage points.
     pub quantities: Vec<&'static str>,
@@ -53,11 +54,11 @@ pub struct Vocabulary {
     pub forgeries: Vec<&'static str>,
     /// The adversarial message schedulers.
     pub schedulers: Vec<&'static str>,
-    /// The flaws that can be enabled in the config.
+    /// The names of the known bugs that a scenario can switch on with `config.flaw`.
     pub flaws: Vec<&'static str>,
-    /// The invariants.
+    /// The names of the safety properties, which can be listed under `expect.always`.
     pub always: Vec<&'static str>,
-    /// The liveness properties.
+    /// The names of the liveness properties, which can be listed under `expect.eventually`.
     pub eventually: Vec<&'static str>,
 }
 

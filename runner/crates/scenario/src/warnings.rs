@@ -21,17 +21,17 @@ pub(super) fn mark_as_read(path: &Path) {
     READ.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
 }
 
-/// Prints the warnings about a scenario to standard error, unless that was done since its file was read.
+/// Prints a scenario's warnings to standard error, at most once each time that its file is read.
 pub(super) fn print(source: &Source, warnings: Vec<Problem>) {
     let is_first_time = READ.lock().unwrap_or_else(PoisonError::into_inner).remove(&source.path);
     if is_first_time && !warnings.is_empty() {
-        // If standard error cannot be written to, the warning is lost.
+        // Ignore write errors, since there is nowhere else to print the warning.
         let _ = writeln!(io::stderr(), "{}\n", source.errors(warnings));
     }
 }
 
-/// The overrides that have no effect, because a later one or a value that the swarm draws replaces them. The values of a
-/// `matrix` are overrides too, and come after those of the command line.
+/// Returns a warning for each override that has no effect, because a later override or a random value from
+/// `swarm.config` replaces it. The values of a `matrix` count as overrides that follow those on the command line.
 pub(super) fn of_overrides(overrides: &[String], tree: &Node) -> Vec<String> {
     let key =
         |given: &'_ str| given.split_once('=').map_or(given, |(key, _)| key).trim().to_owned();

@@ -4,7 +4,7 @@ use sim_yaml::Node;
 
 use super::error::Problem;
 use super::quantities;
-use super::remedy::Suggestion;
+use super::remedy::SuggestedFix;
 
 /// Parses one document and normalises the quantities in it.
 pub(super) fn parse(text: &str) -> Result<Node, Problem> {
@@ -14,8 +14,8 @@ pub(super) fn parse(text: &str) -> Result<Node, Problem> {
             Ok(tree)
         }
         Err(wrong) => {
-            let remedy = Suggestion::of_text(wrong.help, wrong.correction);
-            Err(Problem::at(wrong.span, wrong.error).help(remedy))
+            let suggestion = SuggestedFix::of_text(wrong.help, wrong.correction);
+            Err(Problem::at(wrong.span, wrong.error).help(suggestion))
         }
     }
 }

@@ -45,7 +45,8 @@ impl Budget {
         self.left().is_some_and(Duration::is_zero)
     }
 
-    /// Whether a sweep that has finished this many seeds must end.
+    /// Whether a sweep must stop, given how many seeds it has finished. If it has finished none, it gets a grace
+    /// period.
     pub(crate) fn ends_after(self, seeds: u64) -> bool {
         let grace = if seeds == 0 { Self::GRACE } else { Duration::ZERO };
         Self { until: self.until.map(|until| until.saturating_add(grace)), ..self }.is_over()

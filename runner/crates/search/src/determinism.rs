@@ -31,7 +31,7 @@ pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergen
         run.get(event).map(|entry| entry.1.lines().map(String::from).collect())
     };
     let (first, second) = (lines(&first), lines(&second));
-    // Usually the event itself is the same, and one of its effects differs.
+    // Find the first line that differs. Usually both runs have the same input, and differ in one of its effects.
     let of = |run: &Option<Vec<String>>, line: usize| {
         run.as_ref().and_then(|run| run.get(line).cloned())
     };

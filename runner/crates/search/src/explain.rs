@@ -26,8 +26,8 @@ use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::variation::{Decision, Variation};
 
-use self::evidence::Evidence;
-pub use self::evidence::{PeerView, Step};
+use self::evidence::EvidenceSelector;
+pub use self::evidence::{StateAboutPeer, Step};
 pub use self::link::EventSummary;
 use self::passing::PassingRuns;
 use self::recorded::RecordedRun;
@@ -71,7 +71,8 @@ pub struct Explanation {
     pub broken_ns: u64,
     /// The steps most relevant to the violation, in chronological order.
     pub evidence: Vec<Step>,
-    /// The first step that behaves differently with the bug switched off, if there is a control.
+    /// The first step that behaves differently with the bug switched off, if such a version is available for
+    /// comparison.
     pub first_difference: Option<EventSummary>,
     /// The causal chains: one for each node or operation that the violation names, and one for the node at which it was
     /// detected.
@@ -98,16 +99,16 @@ pub struct CausalChain {
 /// The same run with one decision changed, which prevents or at least delays the violation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Counterfactual {
-    /// The changed decision, as an entry of a schedule.
+    /// The changed decision, as the keys and values of an entry for the scenario's `schedule`.
     pub entry: Vec<(&'static str, String)>,
-    /// The original decision.
+    /// The decision as it was made in the failing run, in the same form as `entry`.
     pub was: Vec<(&'static str, String)>,
     /// The time of the decision.
     pub at_ns: u64,
     pub(crate) event: usize,
-    /// Whether a slightly smaller change does not prevent the violation.
+    /// Whether the change is minimal, meaning that a slightly smaller one would not prevent the violation.
     pub is_threshold: bool,
-    /// When this run violates the same property; `None` if it passes.
+    /// The time at which the changed run violates the same property, or `None` if it passes.
     pub breaks_ns: Option<u64>,
     /// The first difference between the two runs.
     pub parting: Option<Divergence>,
@@ -126,26 +127,26 @@ pub struct Divergence {
 /// counts the continuations that still fail.
 #[derive(Clone, Debug, Serialize)]
 pub struct FailureCurve {
-    /// The number of continuations per point.
+    /// The number of reruns with fresh random choices that were made for each point.
     pub of_each: u64,
-    /// A continuation counts as failing if it violates the property by this time.
+    /// A rerun counts as failing if it violates the property by this time.
     pub until_ns: u64,
     /// The measured points, in chronological order.
-    pub points: Vec<CurvePoint>,
+    pub points: Vec<FailureRateSample>,
     /// The interval in which the failure rate rises most, if it rises significantly.
-    pub lost: Option<DecisiveInterval>,
+    pub lost: Option<SteepestRiseInterval>,
 }
 
 impl FailureCurve {
-    /// Whether every continuation fails, which means that the violation does not depend on random choices.
+    /// Whether every rerun fails, which means that the violation does not depend on random choices.
     pub fn all_fail(&self) -> bool {
         self.points.iter().all(|point| point.failing == self.of_each)
     }
 }
 
-/// The number of failing continuations from one point in time.
+/// The number of reruns that still fail when all random choices after a given time are made afresh.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct CurvePoint {
+pub struct FailureRateSample {
     /// The time from which the random choices differ.
     pub at_ns: u64,
     /// The number of runs that still fail.
@@ -154,12 +155,12 @@ pub struct CurvePoint {
 
 /// The interval between two adjacent points in which the failure rate rises most.
 #[derive(Clone, Debug, Serialize)]
-pub struct DecisiveInterval {
-    /// The index of the later point.
+pub struct SteepestRiseInterval {
+    /// The index in [`FailureCurve::points`] of the point at which the interval ends.
     pub point: usize,
-    /// The events between the two points.
+    /// The events in this interval that may have caused the violation.
     pub events: Vec<EventSummary>,
-    /// The decisions made between the two points, formatted as schedule entries.
+    /// The random decisions made in this interval, formatted as schedule entries.
     pub decisions: Vec<Vec<(&'static str, String)>>,
 }
 
@@ -213,7 +214,7 @@ pub fn explain(
     publish(&explanation, None);
     let RecordedRun { run, lines, has_states } = RecordedRun::of(&workers, outcome);
     let past = run.past_of_violation();
-    let evidence = Evidence::of(&run, &lines, &past);
+    let evidence = EvidenceSelector::of(&run, &lines, &past);
     let difference = options.control.and_then(|control| {
         let until_violation = Variation {
             until: Some(seen.saturating_add(Duration::from_nanos(1))),
@@ -224,7 +225,7 @@ pub fn explain(
     });
     explanation.first_difference = difference.map(|id| EventSummary::of(&run, id));
     let steps = |passing: &PassingRuns| {
-        evidence.iter().flat_map(|it| it.steps(passing, difference)).collect()
+        evidence.iter().flat_map(|selector| selector.steps(passing, difference)).collect()
     };
     let mut passing = PassingRuns::default();
     explanation.evidence = steps(&passing);
@@ -240,7 +241,7 @@ pub fn explain(
     explanation.faults = faults(&run, violated_at);
     let decisions = scenario.decisions(seed, &Variation::default());
     let case = FailingRun { workers, run: &run, past, decisions, violated_at };
-    // These few runs come first, because the search for a counterfactual may use up the budget.
+    // Record a few passing seeds first, because the search for a preventing change may use up the remaining time.
     if has_states {
         passing.add_other_seeds(&case.workers);
     }

@@ -1,4 +1,4 @@
-//! Analyses that combine many runs: sweeping seeds, shrinking and explaining failures, and searching for known flaws.
+//! Analyses that combine many runs: sweeping seeds, shrinking and explaining failures, and searching for known bugs.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 

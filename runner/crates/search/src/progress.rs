@@ -36,7 +36,7 @@ impl StatusLine {
         Self { bar, is_quiet, clock: Stopwatch::start(), shown_at: Duration::ZERO }
     }
 
-    /// The elapsed time, if an update is due: often on a terminal, rarely elsewhere.
+    /// Returns the elapsed time if the status is due for an update. Updates are more frequent on a terminal.
     fn due(&mut self) -> Option<Duration> {
         if self.is_quiet {
             return None;
@@ -57,12 +57,12 @@ impl StatusLine {
                 bar.set_prefix(text);
                 bar.tick();
             }
-            // If standard error is closed, there is no progress to show.
+            // Ignore write errors, because progress output is optional.
             None => drop(writeln!(io::stderr(), "{text}")),
         }
     }
 
-    /// Removes the line; returns the elapsed time.
+    /// Clears the status line, and returns the elapsed time.
     pub fn over(&self) -> Duration {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
@@ -84,7 +84,7 @@ impl Progress {
         Self { line: StatusLine::drawn_as(|| bar(seeds), is_quiet), what: what.into(), budget }
     }
 
-    /// Handles an event of the sweep.
+    /// Updates the display after a seed has finished, or while the sweep waits for slow seeds.
     pub fn update(&mut self, summary: &Summary, event: &SweepEvent<'_>) {
         match event {
             SweepEvent::Counted(_) => self.seen(summary, &[]),
@@ -100,7 +100,7 @@ impl Progress {
         let failed = failed(summary);
         let long = taking_long(under_way);
         let speed = grouped(speed_up(summary.simulated_ns, now));
-        // Without a finished seed there is no estimate.
+        // The remaining time can only be estimated once a seed has finished.
         let estimate = all.filter(|_| summary.ran > 0).map(|all| left(now, summary.ran, all));
         let left = estimate.into_iter().chain(self.budget.left()).min();
         let left = left.map(|left| format!("{} left", in_seconds(left)));
@@ -120,12 +120,12 @@ impl Progress {
             let pace = format!("{}, {speed}x real time", pace(summary.ran, " seeds", now));
             let parts = [Some(failed), Some(pace), left, long];
             let parts = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-            // If standard error is closed, there is no progress to show.
+            // Ignore write errors, because progress output is optional.
             let _ = writeln!(io::stderr(), "{ran} {what}, {parts}");
         }
     }
 
-    /// Removes the bar; returns the elapsed time.
+    /// Clears the progress bar, and returns the elapsed time.
     pub fn over(&self) -> Duration {
         self.line.over()
     }
@@ -176,7 +176,7 @@ impl TaskProgress {
         }
     }
 
-    /// Removes the bar.
+    /// Clears the progress bar.
     pub fn over(&self) {
         self.line.over();
     }
@@ -207,14 +207,14 @@ impl Spinner {
         Self { bar: (!is_quiet && is_drawable()).then(bar) }
     }
 
-    /// Shows the best result so far, or the current step.
+    /// Sets the spinner's message, such as the best result so far or the current phase.
     pub fn is_at(&self, what: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_prefix(what());
         }
     }
 
-    /// Shows the number of runs.
+    /// Shows the number of runs tried so far, and the elapsed time.
     pub fn tried(&self, runs: u64, elapsed: Duration) {
         if let Some(bar) = &self.bar {
             bar.set_message(format!("{}, {}", many(runs, "run"), spent(elapsed)));
@@ -230,7 +230,7 @@ impl Spinner {
         }
     }
 
-    /// Removes the line.
+    /// Clears the spinner from the terminal.
     pub fn over(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();

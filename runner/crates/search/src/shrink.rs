@@ -2,12 +2,14 @@
 //!
 //! Each candidate is written as scenario text, read by the ordinary loader, and run. The shrinker is therefore
 //! independent of any protocol, and every result can be saved to a file. A candidate is accepted if it violates the
-//! same property and a correct system would still pass it: the `control` passes it, and it keeps the `preconditions` of
-//! the original.
+//! same property and a correct system would still pass it, which the `control` and `preconditions` modules ensure.
 //!
-//! The first phase makes the largest cuts, in few runs (`coarse`). The second removes everything else. It tries a few
-//! seeds besides the failing one, because removing something may change the remaining random choices. The third replaces
-//! random choices by a schedule of decisions (`pins`). The run then fails on every seed, and everything is tried again.
+//! Shrinking has three phases:
+//! 1. Remove large parts of the scenario, using few runs.
+//! 2. Remove everything else that is not needed. A removal may change the remaining random choices, so each candidate
+//!    is also tried with a few other seeds.
+//! 3. Replace the random choices with a fixed schedule, so that the run fails on every seed, and try all removals
+//!    again.
 
 mod budget;
 mod coarse;
@@ -42,17 +44,17 @@ use crate::progress::Spinner;
 use sim_record::outcome::Outcome;
 use sim_record::run::catalogue::Catalogue;
 
-use self::budget::Budget;
-use self::draft::Draft;
+use self::budget::ShrinkBudget;
+use self::draft::CandidateScenario;
 use self::nodes::RemovalMode;
-use self::oracle::{Oracle, SeedPolicy};
+use self::oracle::{CandidateTester, SeedPolicy};
 use self::preconditions::Preconditions;
-use self::search::Search;
-use self::signature::{FailureSignature, Strictness};
+use self::search::Shrinker;
+use self::signature::{FailureMatcher, MatchStrictness};
 
 pub use self::control::{Control, ControlResult};
 pub use self::header::{Origin, ScenarioHeader};
-pub use self::size::Size;
+pub use self::size::CounterexampleSize;
 
 /// The run to shrink, and the resources that the search may use.
 pub struct ShrinkOptions<'a> {
@@ -101,7 +103,7 @@ impl BestSoFar {
 pub struct ShrinkResult {
     found: Counterexample,
     /// The size of the original run.
-    pub before: Size,
+    pub before: CounterexampleSize,
     /// The number of runs that the search took.
     pub runs: u64,
     /// The wall-clock time that the search took.
@@ -120,21 +122,21 @@ pub struct ShrinkResult {
 /// The number of seeds sampled to estimate how often a shrunk scenario fails.
 pub const SAMPLE: u64 = 40;
 
-/// The number of seeds on which the control is run at the end.
+/// The number of seeds on which the final scenario is tested against a correct implementation.
 const CONTROL_SEEDS: u64 = 20;
 
-/// The deadlines for the search and for rounding its result, as percentages of the time limit. The remaining time is
-/// for the final checks.
+/// The search stops at `SEARCH_ENDS` percent of the time limit, and rounding the numbers in its result stops at
+/// `ROUNDING_ENDS` percent. The remaining time is for the final checks.
 const SEARCH_ENDS: u64 = 85;
 const ROUNDING_ENDS: u64 = 95;
 
 /// A failing scenario that the search has produced.
 #[derive(Clone)]
 struct Counterexample {
-    draft: Draft,
+    draft: CandidateScenario,
     /// The outcome of the scenario's failing run.
     outcome: Outcome,
-    size: Size,
+    size: CounterexampleSize,
     /// Whether the scenario failed on every seed that was tried.
     needs_no_chance: bool,
 }
@@ -150,9 +152,9 @@ pub enum StopReason {
     Interrupted,
 }
 
-/// An order in which to apply the passes. No strategy is always best, so several are tried.
-struct Strategy {
-    /// Whether to begin with the largest cuts. That saves runs, but may lead away from the smallest scenario.
+/// An order in which to apply the shrinking passes. No order is always best, so several are tried.
+struct ShrinkStrategy {
+    /// Whether to start by removing large parts of the scenario. That saves runs, but may miss the smallest result.
     is_coarse_first: bool,
     /// Whether random ranges are replaced with constants before anything else is removed.
     fixes_first: bool,
@@ -160,12 +162,12 @@ struct Strategy {
     others_from: u64,
 }
 
-const STRATEGIES: [Strategy; 5] = [
-    Strategy { is_coarse_first: true, fixes_first: true, others_from: 0 },
-    Strategy { is_coarse_first: false, fixes_first: true, others_from: 0 },
-    Strategy { is_coarse_first: false, fixes_first: false, others_from: 0 },
-    Strategy { is_coarse_first: false, fixes_first: true, others_from: 1_000 },
-    Strategy { is_coarse_first: false, fixes_first: false, others_from: 1_000 },
+const STRATEGIES: [ShrinkStrategy; 5] = [
+    ShrinkStrategy { is_coarse_first: true, fixes_first: true, others_from: 0 },
+    ShrinkStrategy { is_coarse_first: false, fixes_first: true, others_from: 0 },
+    ShrinkStrategy { is_coarse_first: false, fixes_first: false, others_from: 0 },
+    ShrinkStrategy { is_coarse_first: false, fixes_first: true, others_from: 1_000 },
+    ShrinkStrategy { is_coarse_first: false, fixes_first: false, others_from: 1_000 },
 ];
 
 /// The number of alternative seeds to try for each candidate while it still has random choices.
@@ -173,7 +175,7 @@ const ALTERNATIVE_SEEDS: u64 = 24;
 
 /// Shrinks a run. Tries the strategies until one leads to a small scenario, and returns the smallest.
 pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
-    let mut search = Search::of(options);
+    let mut search = Shrinker::of(options);
     prepare(&mut search);
     if servers::are_used_by(&search.best) {
         servers::shrink(&mut search);
@@ -204,7 +206,7 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
 /// Simplifies a run that is already as short as possible. Removes the settings and decisions that the failure does not
 /// need, but keeps all requests and faults.
 pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
-    let mut search = Search::of(options);
+    let mut search = Shrinker::of(options);
     let whole = search.best.clone();
     if search.first_of(pins::EVERY, &[whole]).is_some() {
         search.seeds = pins::EVERY;
@@ -221,11 +223,12 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
     search.end(found)
 }
 
-impl<'a> Search<'a> {
+impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
-        let mut first = Draft::new(&options.text, options.seed);
+        let mut first = CandidateScenario::new(&options.text, options.seed);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
-        // A server's config is never simplified, whatever the control.
+        // The preconditions are unnecessary if candidates can be tested against the same code without the bug. They
+        // always apply to real servers, whose config must not be simplified.
         let preconditions = match options.control.is_same_code() && !servers::are_used_by(&first) {
             true => Preconditions::waived(property),
             false => {
@@ -235,18 +238,18 @@ impl<'a> Search<'a> {
         let is_liveness =
             first.has_liveness_property(options.property) && options.property != builtin::REPLY;
         let strictness = if preconditions.are_enforced && is_liveness {
-            Strictness::Wording
+            MatchStrictness::Wording
         } else {
-            Strictness::Kind
+            MatchStrictness::Kind
         };
         let deadline = Deadline::new(options.time, options.stop);
-        let oracle = Oracle {
+        let oracle = CandidateTester {
             catalogue: options.catalogue,
             property: options.property,
-            signature: FailureSignature::of(&options.outcome, strictness),
+            signature: FailureMatcher::of(&options.outcome, strictness),
             control: options.control,
             preconditions,
-            control_seeds: 0,
+            fault_free_attempts: 0,
             needs_faults: false,
             needs_a_reply: false,
             original_length: first.duration(),
@@ -255,11 +258,11 @@ impl<'a> Search<'a> {
         };
         let mut search = Self {
             oracle,
-            budget: Budget::new(oracle.deadline, options.runs),
+            budget: ShrinkBudget::new(oracle.deadline, options.runs),
             deadline,
             progress: options.progress,
             known: options.known,
-            before: Size::of(&first, &options.outcome),
+            before: CounterexampleSize::of(&first, &options.outcome),
             smallest: None,
             no_larger: Counterexample::new(&first, &options.outcome, SeedPolicy::Own),
             jobs: options.jobs,
@@ -270,7 +273,8 @@ impl<'a> Search<'a> {
             cannot_write_requests: false,
             is_control_unsuitable: false,
         };
-        // Publish a first result now, because running the control may take a long time.
+        // Publish an initial result now, because running the correct implementation for comparison may take a long
+        // time.
         search.publish();
         if let Some((correct, outcome)) = oracle.without_irrelevant_flaw(&search.best) {
             (search.best, search.outcome) = (correct, outcome);
@@ -282,12 +286,12 @@ impl<'a> Search<'a> {
             (search.oracle.control, search.is_control_unsuitable) = (&Control::None, true);
         }
         let oracle = search.oracle;
-        search.oracle.control_seeds = oracle.control_seeds(&search.best);
+        search.oracle.fault_free_attempts = oracle.fault_free_attempts(&search.best);
         search.oracle.needs_a_reply = preconditions.are_enforced
             && !preconditions.needs_progress()
             && oracle.gets_a_reply(&search.best, &search.outcome, &mut 0);
         search.oracle.needs_faults = options.needs_faults && oracle.needs_faults(&search.best);
-        search.oracle = search.oracle.without_control(&search.best, &search.outcome);
+        search.oracle = search.oracle.with_stricter_matching(&search.best, &search.outcome);
         search
     }
 
@@ -339,7 +343,7 @@ impl<'a> Search<'a> {
             true => ControlResult::Unsuitable,
             false => self.oracle.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
         };
-        // With real servers, the sample would take as long as the search.
+        // Skip sampling other seeds for real servers, where it would take as long as the search itself.
         let failing_seeds = match found.needs_no_chance || servers::are_used_by(&found.draft) {
             true => None,
             false => self.oracle.failing_seeds(&found.draft, SAMPLE, &self.deadline),
@@ -359,9 +363,10 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Marks the scenario's schedule as optional, unless the fixed code is known to apply all of it. A fix may remove
-    /// the very message that a decision delays, or that triggers a trap.
-    fn as_regression_test(&self, draft: Draft) -> Draft {
+    /// Marks the scenario's schedule as optional, so that the scenario can pass once the bug is fixed. A fix may remove
+    /// the very message that a scheduled decision delays, or that triggers a fault. This is skipped if the fixed code
+    /// is available and is known to use the whole schedule.
+    fn as_regression_test(&self, draft: CandidateScenario) -> CandidateScenario {
         let is_applied = || {
             let result = self.oracle.try_control(&draft, 1, &self.deadline);
             self.oracle.control.is_same_code() && result == ControlResult::Passed(1)
@@ -372,7 +377,8 @@ impl<'a> Search<'a> {
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)
     }
 
-    /// Rounds the numbers of an unfinished result, using the part of the budget reserved for this.
+    /// Rounds the times and quantities in the result of a search that ran out of budget, using runs reserved for this
+    /// purpose.
     fn rounded(&mut self, found: Counterexample) -> Counterexample {
         self.oracle.deadline = self.deadline.after_percent(ROUNDING_ENDS);
         self.budget.release_reserve(self.oracle.deadline);
@@ -389,27 +395,27 @@ impl<'a> Search<'a> {
 }
 
 impl Counterexample {
-    fn of(search: &Search<'_>) -> Self {
+    fn of(search: &Shrinker<'_>) -> Self {
         Self::new(&search.best, &search.outcome, search.seeds)
     }
 
-    fn new(draft: &Draft, outcome: &Outcome, seeds: SeedPolicy) -> Self {
+    fn new(draft: &CandidateScenario, outcome: &Outcome, seeds: SeedPolicy) -> Self {
         Self {
             draft: draft.clone(),
             outcome: outcome.clone(),
-            size: Size::of(draft, outcome),
+            size: CounterexampleSize::of(draft, outcome),
             needs_no_chance: matches!(seeds, SeedPolicy::Every(_)),
         }
     }
 
-    /// A scenario that fails on every seed is better than any that does not.
+    /// A sort key in which lower is better. Scenarios that fail on every seed come first, and ties are ordered by size.
     const fn weight(&self) -> (bool, u64) {
         (!self.needs_no_chance, self.size.weight())
     }
 }
 
 impl ShrinkResult {
-    /// The seed to run.
+    /// The seed on which the shrunk scenario fails.
     pub const fn seed(&self) -> u64 {
         self.found.draft.seed
     }
@@ -420,7 +426,7 @@ impl ShrinkResult {
     }
 
     /// The size of the shrunk run.
-    pub const fn after(&self) -> &Size {
+    pub const fn after(&self) -> &CounterexampleSize {
         &self.found.size
     }
 
@@ -436,7 +442,7 @@ impl ShrinkResult {
             || 2 * after.events <= before.events
     }
 
-    /// Whether the shrunk scenario enables a flaw.
+    /// Whether the shrunk scenario switches on a known bug with `config.flaw`.
     pub fn has_flaw(&self) -> bool {
         self.found.draft.flaw().is_some()
     }
@@ -445,17 +451,17 @@ impl ShrinkResult {
     pub fn text(&self, about: &str, is_lesson: bool) -> String {
         let mut draft = self.found.draft.with("about", Some(scalar(about)));
         if is_lesson && let Some(expect) = draft.get("expect").cloned() {
-            draft = draft.with("expect", Some(as_lesson(&expect)));
+            draft = draft.with("expect", Some(expecting_violation(&expect)));
         }
         draft.tidied().text()
     }
 }
 
-/// Makes the changes from which all strategies start.
-fn prepare(search: &mut Search<'_>) {
+/// Applies the initial simplifications that all strategies share.
+fn prepare(search: &mut Shrinker<'_>) {
     expect_only_the_property(search);
     if search.oracle.preconditions.are_enforced
-        && let Some(patient) = preconditions::with_patient_clients(&search.best)
+        && let Some(patient) = preconditions::with_longer_client_timeout(&search.best)
     {
         search.try_candidate(patient);
     }
@@ -463,7 +469,7 @@ fn prepare(search: &mut Search<'_>) {
 }
 
 /// Removes everything that the run does not need in order to fail, on this seed or on others.
-fn remove_parts(search: &mut Search<'_>, strategy: &Strategy) {
+fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
     times::end_sooner(search);
     search.seeds = SeedPolicy::Any { from: strategy.others_from, others: ALTERNATIVE_SEEDS };
     loop {
@@ -475,9 +481,9 @@ fn remove_parts(search: &mut Search<'_>, strategy: &Strategy) {
         changed |= times::end_sooner(search);
         changed |= settings::drop_settings(search);
         changed |= nodes::drop_nodes(search, RemovalMode::AlsoInPairs);
-        changed |= requests::spell_out(search);
+        changed |= requests::convert_to_script(search);
         changed |= requests::drop_requests(search);
-        changed |= requests::move_beside_nodes(search);
+        changed |= requests::move_to_local_clients(search);
         changed |= settings::fix_ranges(search);
         changed |= times::close_gaps(search);
         changed |= search.shortest_of(SHORTEST_OF);
@@ -491,11 +497,11 @@ fn remove_parts(search: &mut Search<'_>, strategy: &Strategy) {
 const SHORTEST_OF: u64 = 200;
 
 /// Replaces random choices with scheduled decisions, and then repeats all the removal passes.
-fn pin_random_choices(search: &mut Search<'_>) {
+fn pin_random_choices(search: &mut Shrinker<'_>) {
     pins::pin_crashes(search);
     if !search.oracle.must_recover() && !search.oracle.preconditions.needs_progress() {
-        // Skipped for liveness properties: a pinned delay may be longer than any random one, and could make a correct
-        // system miss its deadline.
+        // Do not fix the delays if the property has a deadline. A scheduled delay may be longer than any random one,
+        // and could make a correct system miss that deadline.
         pins::pin_decisions(search);
     }
     loop {
@@ -504,7 +510,7 @@ fn pin_random_choices(search: &mut Search<'_>) {
         changed |= requests::drop_workload(search);
         changed |= lists::drop_entries(search, "faults");
         changed |= requests::drop_requests(search);
-        changed |= requests::move_beside_nodes(search);
+        changed |= requests::move_to_local_clients(search);
         changed |= nodes::drop_nodes(search, RemovalMode::AlsoInPairs);
         changed |= settings::drop_settings(search);
         changed |= settings::fix_ranges(search);
@@ -524,7 +530,7 @@ fn pin_random_choices(search: &mut Search<'_>) {
 }
 
 /// Removes all expectations except the violated property, because a smaller scenario may violate others first.
-fn expect_only_the_property(search: &mut Search<'_>) {
+fn expect_only_the_property(search: &mut Shrinker<'_>) {
     let property = search.oracle.property;
     let Some(expect) = search.best.get("expect").cloned() else { return };
     let goal = expect.get("eventually").and_then(|goals| goals.get(property)).cloned();
@@ -538,8 +544,8 @@ fn expect_only_the_property(search: &mut Search<'_>) {
     };
     alone.set("schedule", expect.get("schedule").cloned());
     let mut alone = search.best.with("expect", Some(alone));
-    // Drop expected results, which may depend on a request that is removed. They stay if the script is what failed, and
-    // for `reply` and `answered_within`, where `expect` exempts a request from the deadline.
+    // Remove the script's expected results, because they may depend on a request that is later removed. Keep them if
+    // they are what failed, and for `reply` and `answered_within`, where they exempt a request from the deadline.
     if ![builtin::SCRIPT, builtin::REPLY, builtin::ANSWERED_WITHIN].contains(&property) {
         let mut script = alone.list("script").to_vec();
         script.iter_mut().for_each(|line| line.set("expect", None));
@@ -549,7 +555,7 @@ fn expect_only_the_property(search: &mut Search<'_>) {
 }
 
 /// Rewrites an `expect` section to expect a violation of the property.
-fn as_lesson(expect: &Node) -> Node {
+fn expecting_violation(expect: &Node) -> Node {
     let mut lesson = expect.clone();
     let always = lesson.get("always").cloned();
     let goal = lesson.get("eventually").and_then(|goals| goals.entries().first()).cloned();

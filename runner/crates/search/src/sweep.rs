@@ -1,8 +1,8 @@
-//! A sweep: one scenario on many seeds, on all cores.
+//! Runs a sweep, which simulates one scenario with many seeds in parallel.
 //!
-//! Threads take blocks of seeds, and one thread puts the outcomes back in order. So the result does not depend on the
-//! number of threads, or on which seed ends first. Counted outcomes are dropped, and no thread runs far ahead of the
-//! slowest, so memory does not grow with the number of seeds.
+//! Worker threads claim blocks of seeds, and the calling thread adds their outcomes to the summary in seed order. The
+//! result therefore does not depend on the number of threads or on their timing. Memory use is bounded, because
+//! outcomes are dropped once they are added, and no thread may run far ahead of the slowest.
 
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
@@ -19,7 +19,7 @@ use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
-use sim_record::run::watch::{self, RunProgress, WatchInterval};
+use sim_record::run::watch::{self, ProgressInterval, RunProgress};
 use sim_record::summary::Summary;
 use sim_record::summary::over_time::RunTimeSeries;
 use sim_text::durations::rough;
@@ -45,9 +45,9 @@ pub struct Plan<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub enum SummaryDetail {
-    /// Only totals over whole runs.
+    /// Record only totals for whole runs.
     Totals,
-    /// Also the requests and faults in each time interval, which costs a second pass over each history.
+    /// Also record the requests and faults in each time interval, which costs a second pass over each history.
     OverTime,
 }
 
@@ -55,7 +55,7 @@ pub enum SummaryDetail {
 /// the synchronisation cost is negligible.
 const BLOCK: u64 = 8;
 
-/// The maximum number of blocks per thread that may be running or waiting to be counted.
+/// The maximum number of blocks of seeds, per thread, that may be running or waiting to be added to the summary.
 const AHEAD: usize = 32;
 
 /// The longest time for which a thread buffers outcomes, and the interval between progress events when no seed
@@ -80,19 +80,19 @@ pub fn sweep(
     })
 }
 
-/// An event of a sweep.
+/// A progress notification from a running sweep.
 #[doc(hidden)]
 pub enum SweepEvent<'a> {
     /// A seed's outcome was added to the summary.
     Counted(&'a Outcome),
-    /// No seed has been counted for a while, and these seeds are still running.
+    /// No outcome has been added to the summary for a while. Holds the seeds that are still running.
     Waits(&'a [RunningSeed]),
-    /// The sweep was interrupted some seconds ago, and these seeds are still running. If the caller returns, the sweep
-    /// waits for them.
+    /// These seeds are still running several seconds after an interrupt. Unless the callback exits the process, the
+    /// sweep keeps waiting for them.
     Overdue(&'a [RunningSeed]),
 }
 
-/// A seed that is running.
+/// The progress of a seed that is still running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub struct RunningSeed {
@@ -109,9 +109,11 @@ pub struct RunningSeed {
 #[doc(hidden)]
 pub fn taking_long(under_way: &[RunningSeed]) -> String {
     const NAMED: usize = 8;
-    let long: Vec<&RunningSeed> = under_way.iter().filter(|it| it.elapsed >= LONG).collect();
+    let long: Vec<&RunningSeed> =
+        under_way.iter().filter(|running| running.elapsed >= LONG).collect();
     let Some(longest) = long.first() else { return String::new() };
-    let mut seeds: Vec<String> = long.iter().map(|it| it.seed.to_string()).take(NAMED).collect();
+    let mut seeds: Vec<String> =
+        long.iter().map(|running| running.seed.to_string()).take(NAMED).collect();
     if long.len() > NAMED {
         seeds.push(format!("{} more", long.len() - NAMED));
     }
@@ -137,7 +139,7 @@ pub fn watched(
     detail: SummaryDetail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
-    collect_outcomes(scenario, &SharedState::new(plan, detail, false), on_event)
+    collect_outcomes(scenario, &SharedSweepState::new(plan, detail, false), on_event)
 }
 
 /// Runs a sweep until its budget runs out, and then stops the seeds that are still running. The first seed gets an
@@ -150,7 +152,7 @@ pub fn within(
     detail: SummaryDetail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
 ) -> (Summary, UnfinishedSeeds) {
-    let work = SharedState::new(plan, detail, budget.left().is_some());
+    let work = SharedSweepState::new(plan, detail, budget.left().is_some());
     let mut summary = collect_outcomes(scenario, &work, |summary, event| {
         on_event(summary, event);
         if budget.ends_after(summary.ran) {
@@ -171,7 +173,7 @@ pub fn within(
 /// Starts the threads, and adds their outcomes to the summary in seed order.
 fn collect_outcomes(
     scenario: &dyn PreparedScenario,
-    work: &SharedState<'_>,
+    work: &SharedSweepState<'_>,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
     let plan = work.plan;
@@ -224,7 +226,7 @@ fn collect_outcomes(
             }
             reported = now;
             let under_way = work.under_way();
-            signals::waits_for(taking_long(&under_way));
+            signals::set_slow_seeds(taking_long(&under_way));
             if plan.stop.load(Ordering::Relaxed) {
                 let since = *interrupted_at.get_or_insert(now);
                 if now >= since.saturating_add(signals::GRACE) {
@@ -235,28 +237,28 @@ fn collect_outcomes(
             }
         }
     });
-    signals::waits_for(String::new());
+    signals::set_slow_seeds(String::new());
     summary
 }
 
 /// The data that the threads of a sweep share.
-struct SharedState<'a> {
+struct SharedSweepState<'a> {
     plan: &'a Plan<'a>,
     detail: SummaryDetail,
     clock: Stopwatch,
-    /// The seed that each thread runs.
+    /// The current seed and progress of each thread.
     running: Vec<ThreadStatus>,
-    /// The next block that no thread has taken.
+    /// The index of the next block of seeds for a thread to claim.
     next: AtomicU64,
-    /// The number of blocks.
+    /// The total number of blocks of seeds.
     blocks: u64,
-    /// Whether the threads must end.
+    /// Set to tell the threads to stop.
     over: AtomicBool,
     /// Whether the sweep has a budget. If it does, `is_out_of_time` also stops the seeds that are running.
     has_budget: bool,
     is_out_of_time: Arc<AtomicBool>,
     unfinished: Mutex<UnfinishedSeeds>,
-    /// The number of seeds that were counted.
+    /// The number of outcomes that have been added to the summary.
     counted: Mutex<u64>,
     moved: Condvar,
 }
@@ -266,17 +268,17 @@ struct ThreadStatus {
     /// The current seed, or [`NONE`](Self::NONE) between runs.
     seed: AtomicU64,
     since: AtomicU64,
-    position: Arc<AtomicPosition>,
+    position: Arc<AtomicRunProgress>,
 }
 
 /// The latest simulated time and event count that a thread has reported for its run.
 #[derive(Default)]
-struct AtomicPosition {
+struct AtomicRunProgress {
     nanos: AtomicU64,
     events: AtomicU64,
 }
 
-impl AtomicPosition {
+impl AtomicRunProgress {
     fn store(&self, RunProgress { now, events, .. }: RunProgress) {
         self.nanos.store(now.as_nanos(), Ordering::Relaxed);
         self.events.store(events, Ordering::Relaxed);
@@ -288,7 +290,7 @@ impl ThreadStatus {
     const NONE: u64 = u64::MAX;
 }
 
-/// The outcomes of a block, or of a part of it.
+/// The outcomes of consecutive seeds, which a thread sends to the collector together.
 struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
@@ -297,7 +299,7 @@ struct OutcomeBatch {
     complete: bool,
 }
 
-impl<'a> SharedState<'a> {
+impl<'a> SharedSweepState<'a> {
     fn new(plan: &'a Plan<'a>, detail: SummaryDetail, has_budget: bool) -> Self {
         let idle = |_| ThreadStatus {
             seed: AtomicU64::new(ThreadStatus::NONE),
@@ -327,10 +329,11 @@ impl<'a> SharedState<'a> {
         running: &ThreadStatus,
         send: &mpsc::Sender<OutcomeBatch>,
     ) {
-        // If this thread panics, its blocks never arrive, so the guard stops the other threads.
+        // If this thread panics, the guard stops the other threads, which would otherwise wait forever for its
+        // outcomes.
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
-        let mut pace = WatchInterval::SLOWEST;
+        let mut pace = ProgressInterval::SLOWEST;
         'blocks: loop {
             let block = self.next.fetch_add(1, Ordering::Relaxed);
             if block >= self.blocks {
@@ -371,12 +374,12 @@ impl<'a> SharedState<'a> {
         std::mem::forget(stops_others);
     }
 
-    /// Runs a seed; `None` if the sweep has ended, or the budget stops the seed.
+    /// Runs a seed. Returns `None` if the sweep has ended, or if its time runs out during the run.
     fn run_seed(
         &self,
         worker: &mut dyn Worker,
         seed: u64,
-        pace: &mut WatchInterval,
+        pace: &mut ProgressInterval,
     ) -> Option<Outcome> {
         if !self.should_continue() {
             return None;
@@ -389,7 +392,7 @@ impl<'a> SharedState<'a> {
             true => ControlFlow::Break(()),
             false => ControlFlow::Continue(()),
         };
-        let outcome = watch::closely(pace, watch, || worker.run(seed));
+        let outcome = watch::watched_adaptively(pace, watch, || worker.run(seed));
         let unfinished = || self.unfinished.lock().unwrap_or_else(PoisonError::into_inner);
         match outcome.as_ref().map(|outcome| &outcome.verdict) {
             None => unfinished().stop(seed),
@@ -416,7 +419,7 @@ impl<'a> SharedState<'a> {
             (seed != ThreadStatus::NONE).then_some(RunningSeed { seed, elapsed, at, events })
         };
         let mut seeds: Vec<RunningSeed> = self.running.iter().filter_map(under_way).collect();
-        seeds.sort_by_key(|it| (std::cmp::Reverse(it.elapsed), it.seed));
+        seeds.sort_by_key(|running| (std::cmp::Reverse(running.elapsed), running.seed));
         seeds
     }
 
@@ -430,7 +433,7 @@ impl<'a> SharedState<'a> {
         let ahead = (self.plan.jobs * AHEAD) as u64;
         let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
         while block >= *counted / BLOCK + ahead && self.should_continue() {
-            // Setting a flag does not wake this thread, so it checks the flags regularly.
+            // Wait with a timeout, because setting a stop flag does not notify the condition variable.
             let woken = self.moved.wait_timeout(counted, real(Duration::from_millis(50)));
             counted = woken.unwrap_or_else(PoisonError::into_inner).0;
         }

@@ -1,4 +1,4 @@
-//! Tracks the seeds that a sweep could not count because its budget ran out.
+//! Tracks the seeds that are missing from a sweep's summary because its time ran out.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use sim_text::words::listed;
 /// The seeds that a sweep started, and that its summary does not cover.
 #[derive(Clone, Default, Debug)]
 pub struct UnfinishedSeeds {
-    /// The seeds that were stopped.
+    /// The seeds that were aborted while they were running.
     stopped: BTreeSet<u64>,
     /// The lowest seed that violated each property.
     violated: BTreeMap<&'static str, u64>,
@@ -46,8 +46,8 @@ impl UnfinishedSeeds {
         }
     }
 
-    /// The violations that were found but not counted, each as its seed and its property. Seeds are counted in order, so
-    /// a seed that was stopped hides all later ones.
+    /// Returns the seed and property of each violation that was found but is missing from the summary. The summary is
+    /// built in seed order, so it omits all seeds after one that was aborted.
     pub fn uncounted(&self) -> impl Iterator<Item = (u64, &'static str)> {
         self.violated.iter().map(|(property, seed)| (*seed, *property))
     }

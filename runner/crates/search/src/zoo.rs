@@ -1,5 +1,5 @@
-//! `sim zoo` searches for each known flaw several times from different seeds, and runs the correct protocol on the same
-//! seeds. This measures how reliably a sweep finds bugs.
+//! Implements `sim zoo`, which measures how reliably sweeps find bugs. It searches for each flaw (a known bug that can
+//! be switched on) several times from different seeds, and runs the correct protocol on the same seeds.
 //!
 //! A search runs on one thread and does not depend on any other, so the results do not depend on the number of threads.
 
@@ -22,19 +22,19 @@ use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_text::{paths, suggest};
 
-pub use replies::{SwapResult, SwapTarget, swap, swaps};
+pub use replies::{ReplySwapTarget, SwapResult, swap, swaps};
 pub use search::{Detection, SearchResult};
 pub use strategy::Strategy;
 
-/// The number of searches, and their limits.
+/// The options of `sim zoo`: how many times to search for each known bug, and how many seeds to try.
 pub struct ZooOptions<'a> {
-    /// The number of searches per flaw that use the flaw's own scenario.
+    /// The number of searches per bug with the scenario that was written to expose it.
     pub searches: u64,
-    /// The number of swarm searches per flaw and strategy.
+    /// The number of searches per bug and strategy with a generic random-fault scenario.
     pub swarm_searches: u64,
-    /// The maximum number of seeds per search with the flaw's own scenario.
+    /// The maximum number of seeds in a search with the bug's dedicated scenario.
     pub most: u64,
-    /// The maximum number of seeds per swarm search.
+    /// The maximum number of seeds in a search with a generic random-fault scenario.
     pub swarm_most: u64,
     /// The number of threads.
     pub jobs: usize,
@@ -44,22 +44,22 @@ pub struct ZooOptions<'a> {
     pub is_quiet: bool,
 }
 
-/// A flaw, and the scenarios that search for it.
-pub struct FlawTarget {
+/// A known bug to search for, with the compiled scenarios that can expose it.
+pub struct FlawSearchTarget {
     pub(crate) flaw: &'static Flaw,
     flawed: Box<dyn PreparedScenario>,
     correct: Box<dyn PreparedScenario>,
-    /// The flaw's swarm scenario for each strategy. Empty if no swarm can trigger the flaw.
+    /// The generic random-fault scenario for each strategy. Empty if no such scenario can trigger the bug.
     swarms: Vec<(Strategy, Box<dyn PreparedScenario>)>,
 }
 
-/// The results of all searches for a flaw.
+/// The results of all searches for one known bug.
 pub struct FlawResult {
-    /// The flaw that was searched for.
+    /// The bug that was searched for.
     pub flaw: &'static Flaw,
-    /// The searches that used the flaw's own scenario.
+    /// The results of the searches with the bug's dedicated scenario.
     pub hunts: Vec<SearchResult>,
-    /// The searches that used the flaw's swarm, if it has one and they were requested.
+    /// The results of the searches with a generic random-fault scenario, if any were run.
     pub swarms: Vec<(Strategy, SearchResult)>,
 }
 
@@ -68,7 +68,7 @@ pub fn targets(
     catalogue: &Catalogue,
     names: &[String],
     folder: &Path,
-) -> anyhow::Result<Vec<FlawTarget>> {
+) -> anyhow::Result<Vec<FlawSearchTarget>> {
     let all = catalogue.entries();
     let all = all.flat_map(|entry| entry.flaws().iter().map(move |flaw| (entry.name(), flaw)));
     let all: Vec<(&'static str, &'static Flaw)> = all.collect();
@@ -84,10 +84,10 @@ pub fn targets(
         names.is_empty() || names.iter().any(|name| name == flaw.name || name == protocol)
     };
     let wanted = all.into_iter().filter(is_wanted);
-    wanted.map(|(_, flaw)| FlawTarget::new(catalogue, flaw, folder)).collect()
+    wanted.map(|(_, flaw)| FlawSearchTarget::new(catalogue, flaw, folder)).collect()
 }
 
-impl FlawTarget {
+impl FlawSearchTarget {
     fn new(catalogue: &Catalogue, flaw: &'static Flaw, folder: &Path) -> anyhow::Result<Self> {
         let prepare = |path: &Path, overrides: &[String]| -> Result<_, ScenarioErrors> {
             let source = catalogue.read(path)?.with_overrides(overrides)?;
@@ -134,26 +134,27 @@ impl FlawTarget {
     }
 }
 
-/// The path of a scenario in this folder.
+/// Returns the path of the named scenario's file in `folder`.
 fn path_of(folder: &Path, name: &str) -> PathBuf {
     folder.join(format!("{name}.yaml"))
 }
 
-/// A search: the index of its flaw, its strategy (`None` for the flaw's own scenario), and its number.
-type Task = (usize, Option<Strategy>, u64);
+/// Identifies one search by the index of its bug, its strategy (`None` for the bug's dedicated scenario) and its
+/// repetition number.
+type SearchTask = (usize, Option<Strategy>, u64);
 
-/// The searches for all flaws, and their results so far.
+/// Runs the searches for known bugs in parallel, and collects their results.
 pub struct FlawSearcher<'a> {
-    targets: &'a [FlawTarget],
+    targets: &'a [FlawSearchTarget],
     options: &'a ZooOptions<'a>,
-    tasks: Vec<Task>,
-    done: Mutex<Vec<(Task, SearchResult)>>,
+    tasks: Vec<SearchTask>,
+    done: Mutex<Vec<(SearchTask, SearchResult)>>,
     progress: Mutex<TaskProgress>,
 }
 
 impl<'a> FlawSearcher<'a> {
     /// Plans all searches for these flaws.
-    pub fn new(targets: &'a [FlawTarget], options: &'a ZooOptions<'a>) -> Self {
+    pub fn new(targets: &'a [FlawSearchTarget], options: &'a ZooOptions<'a>) -> Self {
         let tasks = targets.iter().enumerate().flat_map(|(place, target)| {
             let own = (0..options.searches).map(move |nth| (place, None, nth));
             let swarms = target.swarms.iter().flat_map(move |(strategy, _)| {
@@ -161,12 +162,12 @@ impl<'a> FlawSearcher<'a> {
             });
             own.chain(swarms)
         });
-        let tasks: Vec<Task> = tasks.collect();
+        let tasks: Vec<SearchTask> = tasks.collect();
         let progress = TaskProgress::new("attempt", tasks.len() as u64, options.is_quiet);
         Self { targets, options, tasks, done: Mutex::default(), progress: Mutex::new(progress) }
     }
 
-    /// Searches for every flaw. A search that was stopped has no result.
+    /// Runs all planned searches. One that is interrupted produces no result.
     pub fn run(&self) {
         let search = |number: usize| {
             let task @ (place, strategy, nth) = self.tasks[number];
@@ -201,7 +202,7 @@ fn locked<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
     value.lock().expect("no thread panics with the lock")
 }
 
-impl FlawTarget {
+impl FlawSearchTarget {
     /// Runs the `nth` search, which has its own range of seeds. Returns `None` if it was interrupted.
     fn search(
         &self,
@@ -219,29 +220,29 @@ impl FlawTarget {
     }
 }
 
-/// The distance between the first seeds of two searches.
+/// The offset between the first seeds of consecutive searches, which keeps their seed ranges apart.
 const SEED_STRIDE: u64 = 1_000_000;
 
 impl FlawResult {
-    fn nothing(target: &FlawTarget) -> Self {
+    fn nothing(target: &FlawSearchTarget) -> Self {
         Self { flaw: target.flaw, hunts: Vec::new(), swarms: Vec::new() }
     }
 
-    /// The violations found with the flaw's own scenario.
+    /// The violations found with the bug's dedicated scenario.
     pub fn finds(&self) -> impl Iterator<Item = &Detection> {
         self.hunts.iter().filter_map(|search| search.found.as_ref())
     }
 
-    /// The number of searches whose first violation is the property that the flaw names.
+    /// The number of searches that found a violation of the property that the bug is declared to violate.
     pub fn as_named(&self) -> usize {
-        // An early warning counts too, because it ends the run before the named property can be violated.
+        // Also count the early-warning invariants, which end a run before the declared property can be violated.
         let is_named =
             |property| property == self.flaw.breaks || EARLY_WARNINGS.contains(&property);
         self.finds().filter(|found| is_named(found.property)).count()
     }
 
-    /// Returns the number of seeds on which the correct protocol reached the flaw's trigger, and the total number of
-    /// seeds.
+    /// Returns the number of seeds on which the correct protocol reached the situation that triggers the bug, and the
+    /// total number of seeds.
     pub fn triggered(&self) -> (u64, u64) {
         let sum = |of: fn(&SearchResult) -> u64| self.hunts.iter().map(of).sum();
         (sum(|search| search.triggered), sum(|search| search.seeds))

@@ -16,8 +16,8 @@ impl RunTrace {
         past
     }
 
-    /// The causal history of the violation, which covers each of its [suspects](Self::suspects) and the events that
-    /// left an offending operation unanswered.
+    /// Returns all events that may have caused the violation. This is the combined causal history of the events
+    /// [directly involved](Self::suspects) in it, and of those that kept an offending operation from getting a reply.
     #[must_use]
     pub fn past_of_violation(&self) -> BTreeSet<EventId> {
         let blamed = self.operations.iter().filter(|operation| operation.is_blamed);

@@ -5,7 +5,7 @@ use super::{EventId, EventKind, RunTrace};
 /// A chain of causes that led to an event.
 #[derive(Clone, Debug)]
 pub struct Chain {
-    /// The node or operation that the chain leads to, or the end of the run.
+    /// A label for what the chain explains: the name of a node, the ID of an operation, or "the end" of the run.
     pub to: String,
     /// The events, oldest first, ending with the one that the chain explains.
     pub links: Vec<EventId>,
@@ -17,7 +17,7 @@ const MAX_LINKS: usize = 16;
 const MAX_STATES: usize = 6;
 
 impl RunTrace {
-    /// The chain that led to each of the [suspects](Self::suspects).
+    /// Returns a chain of causes for each event that is [directly involved](Self::suspects) in the violation.
     #[must_use]
     pub fn chains(&self) -> Vec<Chain> {
         let mut chains: Vec<Chain> = self.restarts().into_iter().collect();
@@ -30,7 +30,7 @@ impl RunTrace {
         };
         let suspects = self.suspects().into_iter();
         chains.extend(suspects.map(|(to, last)| {
-            let links = unanswered(&to).unwrap_or_else(|| self.led_to(last));
+            let links = unanswered(&to).unwrap_or_else(|| self.causes_leading_to(last));
             Chain { to, links }
         }));
         chains
@@ -55,13 +55,14 @@ impl RunTrace {
         links.iter().any(is_crash).then(|| Chain { to: format!("the state of {name}"), links })
     }
 
-    /// The chain from an event back to its origin: a timer, a client, a start or a fault.
-    fn led_to(&self, last: EventId) -> Vec<EventId> {
+    /// Follows the causes of `last` back to a timer, client action, node start or fault, and returns them oldest first.
+    fn causes_leading_to(&self, last: EventId) -> Vec<EventId> {
         let mut links = Vec::new();
         let mut at = Some(last);
         while let Some(id) = at.filter(|_| links.len() < MAX_LINKS) {
             let event = self.event(id);
-            // Only include a step's resumption after a flush if it changes the node's role.
+            // A step that resumes after a disk flush adds little information, so omit it unless it changes the node's
+            // role.
             let goes_on = matches!(event.what, EventKind::Durable);
             if !goes_on || id == last || self.becomes(id).is_some() {
                 links.push(id);

@@ -16,17 +16,17 @@ impl HonestMessages {
 
     /// Returns `None` if the message is honest. Otherwise returns the honest message with the same type and receiver,
     /// or an empty string if there is none.
-    pub(super) fn instead_of(&self, to: NodeId, kind: &str, text: &str) -> Option<Rc<str>> {
-        let is_for = |whom: &Destination| match whom {
+    pub(super) fn replaced_message(&self, to: NodeId, kind: &str, text: &str) -> Option<Rc<str>> {
+        let is_for = |destination: &Destination| match destination {
             Destination::One(node) => *node == to,
             Destination::Many(nodes) => nodes.contains(to),
             Destination::Others => true,
         };
-        let mut told = self.0.iter().filter(|(whom, ..)| is_for(whom));
-        if told.clone().any(|(.., said)| **said == *text) {
+        let mut to_receiver = self.0.iter().filter(|(destination, ..)| is_for(destination));
+        if to_receiver.clone().any(|(.., honest)| **honest == *text) {
             return None;
         }
-        let same = told.find(|(_, of, _)| *of == kind);
-        Some(same.map_or_else(|| Rc::from(""), |(.., said)| Rc::clone(said)))
+        let same = to_receiver.find(|(_, of, _)| *of == kind);
+        Some(same.map_or_else(|| Rc::from(""), |(.., honest)| Rc::clone(honest)))
     }
 }

@@ -60,7 +60,8 @@ impl RunTrace {
         self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
     }
 
-    /// Converts the result of [`Self::whose`] into a display label.
+    /// Converts the name of an event's location into a display label, replacing the placeholder `(world)` with
+    /// `global`.
     #[doc(hidden)]
     #[must_use]
     pub fn place_label(whose: &str) -> &str {
@@ -84,7 +85,7 @@ impl RunTrace {
     }
 }
 
-/// The location of global events such as faults. This is not a valid node name.
+/// The placeholder shown instead of a node name for global events such as faults. No real node can have this name.
 pub const WORLD: &str = "(world)";
 
 const fn arrow(message: &Message) -> &'static str {

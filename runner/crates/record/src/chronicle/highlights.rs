@@ -1,4 +1,5 @@
-//! Records the fields and log that a protocol highlights as extra entries in a node's state.
+//! Records a node's highlights, which are the fields and log entries that its protocol selects for display. They are
+//! stored as extra entries of the node's state:
 //!
 //! | path | value |
 //! |---|---|
@@ -6,7 +7,7 @@
 //! | `@log first`, `@log last`, `@log committed` | an index |
 //! | `@log INDEX` | the term of an entry, a space, and its content |
 //!
-//! No path of a printed state contains a space, so these cannot be mistaken for one.
+//! These paths cannot collide with those of ordinary state fields, which never contain a space.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -21,54 +22,54 @@ use super::Part;
 use crate::named_environment::NamedEnvironment;
 use crate::state::on_one_line;
 
-/// A protocol's function that highlights the state of a process.
-pub(super) type HighlightFn = fn(&dyn Any, &mut dyn Highlights);
+/// A function, supplied by the protocol, that reports which fields and log entries of a node's state to display.
+pub(super) type DisplayedStateFn = fn(&dyn Any, &mut dyn Highlights);
 
-/// The highlights of one process after its last step.
+/// The displayed fields and log entries of one process, as of its most recent step.
 #[derive(Default)]
-pub(super) struct HighlightState {
+pub(super) struct DisplayedState {
     values: BTreeMap<Rc<str>, Rc<str>>,
     /// The term and the hash of each log entry.
     entries: BTreeMap<u64, (u64, u64)>,
     committed: Option<u64>,
 }
 
-impl HighlightState {
-    /// Highlights the state after a step, and returns the parts that have changed.
+impl DisplayedState {
+    /// Reads the displayed fields and log entries after a step, and returns those that have changed.
     pub(super) fn update(
         &mut self,
-        highlight: HighlightFn,
+        highlight: DisplayedStateFn,
         process: &Process<'_>,
-        named: &NamedEnvironment,
+        environment: &NamedEnvironment,
     ) -> Vec<Part> {
-        let mut update = HighlightDiff::of(self, named);
+        let mut update = StateChangeCollector::of(self, environment);
         highlight(process.state, &mut update);
         update.finish()
     }
 }
 
-/// Compares the highlights of a state with the earlier ones.
-struct HighlightDiff<'a> {
-    known: &'a mut HighlightState,
-    named: &'a NamedEnvironment,
+/// Receives a node's displayed fields and log entries, and collects those that differ from the previous step.
+struct StateChangeCollector<'a> {
+    known: &'a mut DisplayedState,
+    environment: &'a NamedEnvironment,
     /// The previous values that this update has not reported yet. Any that remain at the end have been removed.
-    unnamed: BTreeMap<Rc<str>, Rc<str>>,
+    unreported: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<Part>,
 }
 
-impl<'a> HighlightDiff<'a> {
-    fn of(known: &'a mut HighlightState, named: &'a NamedEnvironment) -> Self {
-        let unnamed = std::mem::take(&mut known.values);
-        Self { known, named, unnamed, changed: Vec::new() }
+impl<'a> StateChangeCollector<'a> {
+    fn of(known: &'a mut DisplayedState, environment: &'a NamedEnvironment) -> Self {
+        let unreported = std::mem::take(&mut known.values);
+        Self { known, environment, unreported, changed: Vec::new() }
     }
 
     fn finish(mut self) -> Vec<Part> {
-        self.changed.extend(self.unnamed.into_keys().map(|path| Part { path, is: None }));
+        self.changed.extend(self.unreported.into_keys().map(|path| Part { path, is: None }));
         self.changed
     }
 
     fn set(&mut self, path: &str, value: &str) {
-        let same = self.unnamed.remove_entry(path).filter(|(_, was)| **was == *value);
+        let same = self.unreported.remove_entry(path).filter(|(_, was)| **was == *value);
         let (path, value) = same.unwrap_or_else(|| {
             let (path, value) = (Rc::from(path), Rc::from(value));
             self.changed.push(Part { path: Rc::clone(&path), is: Some(Rc::clone(&value)) });
@@ -83,9 +84,9 @@ impl<'a> HighlightDiff<'a> {
     }
 }
 
-impl Highlights for HighlightDiff<'_> {
+impl Highlights for StateChangeCollector<'_> {
     fn field(&mut self, name: &str, value: &dyn Debug) {
-        let printed = self.named.names.format(format_args!("{value:#?}"));
+        let printed = self.environment.names.format(format_args!("{value:#?}"));
         self.set(&format!("@field {name}"), &on_one_line(&printed));
     }
 
@@ -114,11 +115,13 @@ impl Highlights for HighlightDiff<'_> {
                 None => self.known.entries.remove(&index),
             };
             if before != identity {
-                let text = now.map(|(term, it)| format!("{term} {}", self.named.print(it)));
+                let text = now
+                    .map(|(term, content)| format!("{term} {}", self.environment.print(content)));
                 self.set_entry(index, text);
             } else if Some(index) <= self.known.committed {
-                // Comparing the whole log after each step would take quadratic time. A flaw that overwrites committed
-                // entries replaces the end of the log too, so the loop still reaches them.
+                // Stop at the first unchanged committed entry, because comparing the whole log after every step would
+                // take quadratic time. If a bug overwrites committed entries, it also replaces all later ones, so this
+                // loop still reaches them.
                 break;
             }
         }
@@ -134,9 +137,9 @@ mod tests {
     use super::*;
 
     /// Sets the log to entries with these terms, and returns the resulting changes.
-    fn step(known: &mut HighlightState, terms: &[u64], committed: u64) -> Vec<String> {
-        let named = NamedEnvironment::anonymous();
-        let mut update = HighlightDiff::of(known, &named);
+    fn step(known: &mut DisplayedState, terms: &[u64], committed: u64) -> Vec<String> {
+        let environment = NamedEnvironment::anonymous();
+        let mut update = StateChangeCollector::of(known, &environment);
         update.field("vote", &Some(7));
         update.log(1..=terms.len() as u64, Some(committed), &|index| {
             Some((terms[index as usize - 1], &'x'))
@@ -147,7 +150,7 @@ mod tests {
 
     #[test]
     fn only_changes_are_recorded() {
-        let mut known = HighlightState::default();
+        let mut known = DisplayedState::default();
         let all = ["@field vote: 7", "@log first: 1", "@log last: 1", "@log committed: 0"];
         assert_eq!(step(&mut known, &[1], 0), [&all[..], &["@log 1: 1 'x'"]].concat());
         assert_eq!(step(&mut known, &[1], 0), [""; 0]);
@@ -157,7 +160,7 @@ mod tests {
 
     #[test]
     fn overwritten_entries_are_recorded_even_if_they_were_committed() {
-        let mut known = HighlightState::default();
+        let mut known = DisplayedState::default();
         step(&mut known, &[1, 2, 2, 2], 3);
         let overwritten = ["@log last: 3", "@log 4: gone", "@log 3: 3 'x'", "@log 2: 3 'x'"];
         assert_eq!(step(&mut known, &[1, 3, 3], 3), overwritten);

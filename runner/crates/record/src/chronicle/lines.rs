@@ -9,13 +9,16 @@ use sim_core::world::Endpoint;
 use super::EventId;
 
 /// A location in the source code.
-pub type Line = &'static Location<'static>;
+pub type SourceLocation = &'static Location<'static>;
 
 /// The source location of each effect in a trace, where known.
 #[derive(Clone, Default, Debug)]
-pub struct Lines(BTreeMap<(EventId, usize), Line>);
+pub struct EffectSourceLocations(BTreeMap<(EventId, usize), SourceLocation>);
 
-impl Lines {
+/// The former name of [`EffectSourceLocations`], kept for backward compatibility.
+pub use self::EffectSourceLocations as Lines;
+
+impl EffectSourceLocations {
     /// The location that caused an effect, given the effect's index in [`Event::effects`](super::Event::effects).
     #[must_use]
     pub fn of(&self, event: EventId, effect: usize) -> Option<&'static Location<'static>> {
@@ -24,13 +27,13 @@ impl Lines {
 
     /// Iterates over all locations, with the events that they belong to.
     #[doc(hidden)]
-    pub fn iter(&self) -> impl Iterator<Item = (EventId, Line)> + '_ {
+    pub fn iter(&self) -> impl Iterator<Item = (EventId, SourceLocation)> + '_ {
         self.0.iter().map(|((event, _), line)| (*event, *line))
     }
 }
 
 /// Formats a location briefly, as in `election.rs:211`. Common file names include their folder: `raft/mod.rs:80`.
-pub fn short(line: Line) -> String {
+pub fn short(line: SourceLocation) -> String {
     let parts: Vec<&str> = line.file().split(['/', '\\']).collect();
     let name = parts.last().copied().unwrap_or_default();
     let is_common = matches!(name, "mod.rs" | "lib.rs" | "main.rs");
@@ -45,7 +48,7 @@ pub fn short(line: Line) -> String {
 
 /// Whether a location is in the code under test. Cargo uses relative paths for workspace members and absolute paths for
 /// dependencies. The engine and the program host are excluded even within their own workspace.
-pub fn is_own(line: Line) -> bool {
+pub fn is_under_test(line: SourceLocation) -> bool {
     let is_library =
         ["sim-core", "runner/crates/programs"].iter().any(|prefix| line.file().starts_with(prefix));
     !std::path::Path::new(line.file()).is_absolute() && !is_library
@@ -53,16 +56,16 @@ pub fn is_own(line: Line) -> bool {
 
 /// Matches effects with their source locations.
 #[derive(Default)]
-pub(super) struct LineRecorder {
+pub(super) struct SourceLocationRecorder {
     /// The locations of each endpoint's pending effects.
-    due: BTreeMap<Endpoint, VecDeque<Line>>,
+    due: BTreeMap<Endpoint, VecDeque<SourceLocation>>,
     /// The location of the current effect.
-    now: Option<Line>,
-    known: Lines,
+    now: Option<SourceLocation>,
+    known: EffectSourceLocations,
 }
 
-impl LineRecorder {
-    pub(super) fn are_due(&mut self, place: Endpoint, lines: &[Line]) {
+impl SourceLocationRecorder {
+    pub(super) fn set_pending(&mut self, place: Endpoint, lines: &[SourceLocation]) {
         let due = self.due.entry(place).or_default();
         due.clear();
         due.extend(lines);
@@ -74,7 +77,7 @@ impl LineRecorder {
             EngineEvent::Invoked { id, .. }
             | EngineEvent::Asked { id, .. }
             | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
-            // These events belong to the message that was just sent.
+            // These events describe the message that was just sent, so they keep its source location.
             EngineEvent::Fate { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => return,
             EngineEvent::Lied { seat, .. } => {
                 self.due.remove(&Endpoint::Seat(*seat));
@@ -94,7 +97,7 @@ impl LineRecorder {
         self.known.0.extend(self.now.map(|line| ((event, effect), line)));
     }
 
-    pub(super) fn finish(self) -> Lines {
+    pub(super) fn finish(self) -> EffectSourceLocations {
         self.known
     }
 }

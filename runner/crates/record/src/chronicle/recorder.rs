@@ -24,14 +24,14 @@ use tracing::Level;
 
 use self::clients::OpenOperation;
 use super::forged::HonestMessages;
-use super::highlights::{HighlightFn, HighlightState};
+use super::highlights::{DisplayedState, DisplayedStateFn};
 use super::in_flight::{DeliveryTracker, OutgoingMessage};
-use super::lines::{self, LineRecorder, Lines};
+use super::lines::{self, EffectSourceLocations, SourceLocationRecorder};
 use super::numbered::IndexedList;
 use super::state_changes::StateTracker;
 use super::{Effect, Event, EventId, EventKind, Excerpt, Message, Operation, RunTrace};
 use crate::blamed::operations_blamed;
-use crate::line::{Line, LineKind, LineStyle};
+use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::named_environment::NamedEnvironment;
 use crate::notes;
 use crate::outcome::{Outcome, Verdict};
@@ -39,8 +39,8 @@ use crate::story_options::StoryOptions;
 use crate::trace_buffer::TraceBuffer;
 
 /// Builds a trace from the engine's events.
-pub(crate) struct Recorder {
-    named: NamedEnvironment,
+pub(crate) struct RunRecorder {
+    environment: NamedEnvironment,
     kinds: &'static [&'static str],
     events: IndexedList<Event>,
     messages: IndexedList<Message>,
@@ -48,7 +48,7 @@ pub(crate) struct Recorder {
     violation: Option<EventId>,
     trace_buffer: TraceBuffer,
     in_flight: DeliveryTracker,
-    seats: Vec<ProcessRecord>,
+    seats: Vec<ProcessTraceState>,
     /// The most recent event of each client.
     clients: Vec<Option<EventId>>,
     /// The number of the last completed engine event.
@@ -58,11 +58,11 @@ pub(crate) struct Recorder {
     /// The message that was just sent, kept until the network decides whether to deliver it.
     sent: Option<OutgoingMessage>,
     open: BTreeMap<RequestId, OpenOperation>,
-    lines: LineRecorder,
+    lines: SourceLocationRecorder,
     excerpt: Excerpt,
-    /// The protocol's function that highlights a state, if the excerpt has highlights.
-    highlight: Option<HighlightFn>,
-    /// Set when the number of events exceeds the excerpt's limit.
+    /// The protocol's function that selects fields and log entries for display, if those are being recorded.
+    highlight: Option<DisplayedStateFn>,
+    /// Set when the number of recorded events exceeds the limit in `excerpt`.
     is_full: Rc<Cell<bool>>,
     /// The total size of the states formatted so far, in bytes.
     printed: usize,
@@ -70,7 +70,7 @@ pub(crate) struct Recorder {
 
 /// The recorder's state for one process.
 #[derive(Default)]
-struct ProcessRecord {
+struct ProcessTraceState {
     last: Option<EventId>,
     role: &'static str,
     /// Whether the disk is currently rejecting writes.
@@ -78,7 +78,7 @@ struct ProcessRecord {
     /// The start time of the most recent step.
     since: Time,
     state: StateTracker,
-    highlighted: HighlightState,
+    highlighted: DisplayedState,
     /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
     /// The event that began each sync.
@@ -89,22 +89,22 @@ struct ProcessRecord {
     honest: Option<HonestMessages>,
 }
 
-impl Recorder {
+impl RunRecorder {
     /// Creates a recorder for a structured trace.
     pub(crate) fn for_causal_trace(
-        named: NamedEnvironment,
+        environment: NamedEnvironment,
         facts: &Facts,
         excerpt: &Excerpt,
     ) -> Self {
         let highlight = excerpt.has_highlights.then_some(facts.highlight);
-        Self { highlight, ..Self::new(named, facts.messages, excerpt.clone(), None) }
+        Self { highlight, ..Self::new(environment, facts.messages, excerpt.clone(), None) }
     }
 
     /// Creates a recorder for a text trace.
-    pub(crate) fn for_text_trace(named: NamedEnvironment, options: &StoryOptions) -> Self {
-        let trace_buffer = TraceBuffer::new(&named, options);
+    pub(crate) fn for_text_trace(environment: NamedEnvironment, options: &StoryOptions) -> Self {
+        let trace_buffer = TraceBuffer::new(&environment, options);
         Self::new(
-            named,
+            environment,
             &[],
             Excerpt { has_states: false, ..Excerpt::default() },
             Some(trace_buffer),
@@ -112,7 +112,7 @@ impl Recorder {
     }
 
     fn new(
-        named: NamedEnvironment,
+        environment: NamedEnvironment,
         kinds: &'static [&'static str],
         excerpt: Excerpt,
         trace_buffer: Option<TraceBuffer>,
@@ -125,14 +125,14 @@ impl Recorder {
             violation: None,
             trace_buffer: trace_buffer.unwrap_or_default(),
             in_flight: DeliveryTracker::default(),
-            seats: (0..named.world.seats()).map(|_| ProcessRecord::default()).collect(),
-            named,
+            seats: (0..environment.world.seats()).map(|_| ProcessTraceState::default()).collect(),
+            environment,
             clients: Vec::new(),
             number: 0,
             now: None,
             sent: None,
             open: BTreeMap::new(),
-            lines: LineRecorder::default(),
+            lines: SourceLocationRecorder::default(),
             excerpt,
             highlight: None,
             is_full: Rc::default(),
@@ -147,11 +147,11 @@ impl Recorder {
 
     /// The text trace, and the environment needed to format it.
     pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &NamedEnvironment) {
-        (&self.trace_buffer, &self.named)
+        (&self.trace_buffer, &self.environment)
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
-    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (RunTrace, Lines) {
+    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (RunTrace, EffectSourceLocations) {
         let mut operations =
             std::mem::replace(&mut self.operations, IndexedList::new(false)).into_vec();
         if let Verdict::Violated(violation) = &outcome.verdict {
@@ -168,12 +168,12 @@ impl Recorder {
                 self.violated(violation.time, violation);
             }
         }
-        let seats = (0..self.named.world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
+        let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
         let chronicle = RunTrace {
             places: seats.chain(clients).collect(),
-            names: self.named.names,
-            world: self.named.world,
+            names: self.environment.names,
+            world: self.environment.world,
             kinds: self.kinds,
             events: self.events.into_vec(),
             messages: self.messages.into_vec(),
@@ -208,12 +208,12 @@ impl Recorder {
             EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
             EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
             EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),
-            EngineEvent::Sprung { seat, fault } => self.sprung(time, *seat, fault),
+            EngineEvent::Sprung { seat, fault } => self.fault_triggered(time, *seat, fault),
             EngineEvent::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
             EngineEvent::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
             EngineEvent::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
             EngineEvent::Invoked { id, asked } => self.invoked(time, *id, *asked),
-            EngineEvent::Asked { id, request, to } => self.asked(time, *id, *request, *to),
+            EngineEvent::Asked { id, request, to } => self.request_sent(time, *id, *request, *to),
             EngineEvent::Answered { from, id, answer, .. } => {
                 self.answered(time, *from, *id, answer)
             }
@@ -221,7 +221,8 @@ impl Recorder {
                 self.completed(time, *id, *asked, outcome);
             }
             EngineEvent::Violated { violation } => self.violated(time, violation),
-            // Tampering needs no entry, because the `Fate` event that follows shows its result.
+            // Other events are not recorded. If a fault drops or delays a message, the delivery event that follows
+            // shows it.
             _ => {}
         }
     }
@@ -258,7 +259,7 @@ impl Recorder {
     fn add(&mut self, effect: Effect) {
         let Some(now) = self.now else { return };
         let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
-        // The current source location belongs to the effect after a log message, not to the message itself.
+        // Log messages have no source location here: the current location belongs to the next real effect.
         if !matches!(effect, Effect::Note(_)) {
             self.lines.causes(now, effects.len());
         }
@@ -266,12 +267,12 @@ impl Recorder {
     }
 
     /// Starts a new block in the text trace.
-    fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
-        self.trace_buffer.begin(time, place, own_name(self.role(place)), line);
+    fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
+        self.trace_buffer.begin(time, place, displayed_role(self.role(place)), line);
     }
 
     /// Adds a line to the current engine event's block, starting a new block if there is none.
-    fn write(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
+    fn write(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
         match self.trace_buffer.open() {
             Some(_) => self.trace_buffer.add(line),
             None => self.write_cause(time, place, line),
@@ -304,38 +305,43 @@ impl Recorder {
         self.write(
             time,
             place,
-            Line::new("VIOLATED", property, LineKind::Violation, LineStyle::Violation),
+            TraceLine::new("VIOLATED", property, LineKind::Violation, LineStyle::Violation),
         );
-        let what =
-            EventKind::Violation { property, message: self.named.names.rename(&violation.message) };
+        let what = EventKind::Violation {
+            property,
+            message: self.environment.names.rename(&violation.message),
+        };
         self.violation = Some(self.record_event(time, place, what, self.now));
     }
 
     /// Attaches pending log messages to the current event. If there is none, they are left for the next one.
-    fn take_notes(&mut self) {
+    fn attach_log_messages(&mut self) {
         if self.now.is_none() {
             return;
         }
         for note in notes::take() {
-            let (op, tone) = match note.level {
+            let (op, line_style) = match note.level {
                 Level::ERROR => ("error", LineStyle::Warning),
                 Level::WARN => ("warning", LineStyle::Warning),
                 _ => ("note", LineStyle::Milestone),
             };
-            let text = note.text(&self.named.names);
+            let text = note.text(&self.environment.names);
             let is_detail = note.level > Level::INFO;
-            self.trace_buffer.add(Line { is_detail, ..Line::new(op, &text, LineKind::Note, tone) });
+            self.trace_buffer.add(TraceLine {
+                is_detail,
+                ..TraceLine::new(op, &text, LineKind::Note, line_style)
+            });
             self.add(Effect::Note(text));
         }
     }
 }
 
 /// Maps the default role, `node`, to an empty string.
-fn own_name(role: &'static str) -> &'static str {
+fn displayed_role(role: &'static str) -> &'static str {
     if role == "node" { "" } else { role }
 }
 
-impl Observer for Recorder {
+impl Observer for RunRecorder {
     fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
         self.lines.record_event(what);
         if !self.is_wanted(time, what) {
@@ -344,17 +350,17 @@ impl Observer for Recorder {
             {
                 self.seats[seat.index()].role = process.role;
             }
-        } else if notes::come_before(what) {
+        } else if notes::logs_precede(what) {
             self.record(time, what);
-            self.take_notes();
+            self.attach_log_messages();
         } else {
-            self.take_notes();
+            self.attach_log_messages();
             self.record(time, what);
         }
     }
 
-    fn caused_by(&mut self, place: Endpoint, lines: &[lines::Line]) {
-        self.lines.are_due(place, lines);
+    fn caused_by(&mut self, place: Endpoint, lines: &[lines::SourceLocation]) {
+        self.lines.set_pending(place, lines);
     }
 
     fn event_over(&mut self, number: u64, time: Time, _: u64) {

@@ -14,7 +14,7 @@ pub struct Part {
     pub is: Option<Rc<str>>,
 }
 
-/// The state of one process.
+/// Remembers the last state of one process, in order to report which fields each step changes.
 #[derive(Default)]
 pub(super) struct StateTracker {
     printed: String,

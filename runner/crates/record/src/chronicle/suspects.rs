@@ -8,9 +8,10 @@ use sim_core::world::Endpoint;
 use super::{Effect, EventId, EventKind, RunTrace};
 
 impl RunTrace {
-    /// The events that are directly involved in the violation, with labels. These are the completions of the operations
-    /// that it names (or otherwise the last role change of each node that it names), and the event where it was
-    /// detected.
+    /// Returns the events that are directly involved in the violation, each with a label.
+    ///
+    /// These are the event in which the violation was detected, and the completion of each operation that its message
+    /// mentions. If it mentions no operation, the last role change of each node that it mentions is used instead.
     #[must_use]
     pub fn suspects(&self) -> Vec<(String, EventId)> {
         let Some(violation) = self.violation else { return Vec::new() };
@@ -23,7 +24,7 @@ impl RunTrace {
         ends.sort_by_key(|(_, id)| *id);
         let seen = self.event(violation);
         if !ends.is_empty() {
-            // History violations are found after the run and have no location. All others are found at a node.
+            // Add the node that detected the violation, if any. A violation in the history is only found after the run.
             ends.extend(seen.place.map(|place| (self.name(place), violation)));
             return ends;
         }
@@ -48,7 +49,7 @@ impl RunTrace {
 
     /// The nodes named in a violation message, with their last role changes. Excludes the node where it was detected.
     fn nodes_named(&self, message: &str, violation: EventId) -> Vec<(String, EventId)> {
-        // `D/1` is an item that belongs to D, and not D itself.
+        // Treat `/` as part of a word, so that a value such as `D/1` is not taken as a mention of node D.
         let is_word = |letter: char| letter.is_alphanumeric() || letter == '_' || letter == '/';
         let words: BTreeSet<&str> = message.split(|letter| !is_word(letter)).collect();
         let seen = self.event(violation);

@@ -19,7 +19,7 @@ fn prepared(source: &Source) -> Box<dyn PreparedScenario> {
         .unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
-/// A three-second swarm with every kind of fault.
+/// Returns a short scenario that randomly injects every kind of fault.
 fn short_swarm() -> Box<dyn PreparedScenario> {
     let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
@@ -30,7 +30,7 @@ fn chronicle(scenario: &str, seed: u64) -> RunTrace {
     prepared(&source(scenario)).chronicle(seed, None)
 }
 
-/// Runs with faults of every kind: loss, duplicates, clogs, slow disks, crashes within a step, pauses.
+/// Returns traces that together cover message loss, duplicates, held messages, slow disks, mid-step crashes and pauses.
 fn faulty_runs() -> Vec<RunTrace> {
     let flaws = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/raft/flaws");
     let files = std::fs::read_dir(flaws).expect("the folder exists");
@@ -75,12 +75,12 @@ fn delivery_statuses_match_the_counters() {
                     - clients.filter(|message| message.end == DeliveryStatus::Lost).count() as u64
             }
         );
-        // Delivered messages include those that wait for a busy process and may be lost with it.
+        // The engine counts a message as delivered even while it is queued at a busy process, which may crash first.
         let received = count(&|message| matches!(message.end, DeliveryStatus::Received(_)));
         let lost_waiting = count(&|message| matches!(message.end, DeliveryStatus::Forgotten(_)));
-        let waits = |it: &Message| {
-            let due = it.latency.map(|it_takes| chronicle.event(it.sent).time + it_takes);
-            it.end == DeliveryStatus::UnderWay
+        let waits = |message: &Message| {
+            let due = message.latency.map(|latency| chronicle.event(message.sent).time + latency);
+            message.end == DeliveryStatus::UnderWay
                 && due.is_some_and(|due| due <= chronicle.outcome.ended)
         };
         let waiting = count(&waits);
@@ -115,7 +115,7 @@ fn messages_arrive_at_their_receivers_after_their_latency() {
     }
 }
 
-/// Messages must stay in a clog even when an unrelated fault ends.
+/// A message that a `clog` fault holds back must stay held when an unrelated fault ends.
 #[test]
 fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
     let scenario = "\

@@ -26,12 +26,15 @@ impl RunTrace {
             .filter(|event| *event < end)
             .collect();
         let is_node = |id: &EventId| matches!(self.event(*id).place, Some(Endpoint::Seat(_)));
-        // The node that got the request last may have waited for others.
+        // The last node to receive the request may have been waiting for other nodes, so look for messages that it sent
+        // but that never arrived.
         let got = deliveries.iter().rev().copied().find(is_node);
         let since = (operation.invoked.0..end.0).map(EventId).rev();
         let waited = got.and_then(|got| {
             let place = self.event(got).place;
-            since.filter(|id| self.event(*id).place == place).find(|id| self.lacks(*id))
+            since
+                .filter(|id| self.event(*id).place == place)
+                .find(|id| self.has_undelivered_message(*id))
         });
         let mut links = deliveries.split_off(deliveries.len().saturating_sub(MAX_DELIVERIES));
         links.extend(got.into_iter().chain(waited).chain([operation.invoked, end]));
@@ -41,7 +44,7 @@ impl RunTrace {
     }
 
     /// Whether any message sent by this event went undelivered.
-    fn lacks(&self, id: EventId) -> bool {
+    fn has_undelivered_message(&self, id: EventId) -> bool {
         !self.undelivered(id).is_empty()
     }
 

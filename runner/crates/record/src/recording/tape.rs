@@ -15,46 +15,50 @@ use sim_core::schedule::ScheduledDecision;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Fate};
 
-use super::token::{self, Token};
+use super::token::{self, TokenCodec};
 use crate::variation::chosen_fate;
-use sim_scenario::schedule_entry::{Entry, entry_of};
+use sim_scenario::schedule_entry::{ScheduleEntryFields, entry_of};
 use sim_text::names::{self, Names};
 
-/// Recorded decisions, keyed by category (`messages`) and then by lane (`A -> B AppendEntries`). Each lane is a
-/// space-separated list. Durations are in nanoseconds, and `x*3` means `x` repeated three times.
+/// The recorded outcomes of a run's random decisions.
+///
+/// They are keyed by category (`messages`) and then by what they decide (`A -> B AppendEntries`). Each value is a
+/// space-separated list of outcomes. Durations are in nanoseconds, and `x*3` means `x` repeated three times.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
 
-/// Records or replays decisions during a run. It is consulted after the scenario's schedule. Scheduled crashes are part
-/// of the scenario, so they are not recorded.
-pub(crate) struct DecisionTape {
+/// Records the random decisions of a run, or replays recorded ones.
+///
+/// It sees each decision after the scenario's schedule has been applied. Scheduled crashes are already part of the
+/// scenario, so they are not recorded.
+pub(crate) struct DecisionLog {
     names: Names,
     messages: &'static [&'static str],
     is_replaying: bool,
     /// Whether recording has stopped because the run is too long.
     is_full: bool,
-    lanes: BTreeMap<DecisionLane, LaneCursor>,
-    /// The recorded decisions of lanes that this run has not used yet.
+    lanes: BTreeMap<DecisionStreamId, DecisionStream>,
+    /// The recorded sequences of decisions that the replay has not started to use yet.
     wanted: BTreeMap<String, BTreeMap<String, Vec<String>>>,
-    /// The number of replayed decisions that this build would have made differently.
+    /// The number of recorded decisions that differ from what this build would have chosen at random.
     changed: u64,
-    /// The differing decisions that a schedule can express.
-    entries: Vec<Entry>,
-    /// The replayed task delays that match what this build would have chosen.
-    task_delays: Vec<Entry>,
+    /// Schedule entries that would force the differing decisions, for those that a scenario can express.
+    entries: Vec<ScheduleEntryFields>,
+    /// Schedule entries for the replayed delays of async tasks that this build would have chosen anyway.
+    task_delays: Vec<ScheduleEntryFields>,
 }
 
 /// The outcome of a decision.
 struct DecisionOutcome<T> {
     is: T,
-    /// The decision's 1-based index in its lane, if the replayed value differs from this build's own choice.
+    /// The decision's position in its sequence, counted from 1, if the recorded value replaced a different random one.
     instead: Option<usize>,
 }
 
-/// An independent sequence of decisions.
+/// Identifies one independent sequence of decisions, such as the delays of one message type on one link.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum DecisionLane {
+enum DecisionStreamId {
     Message(Sent),
     Timer(Seat, String),
     Sync(Seat),
@@ -67,21 +71,21 @@ enum DecisionLane {
     Stream(ClientId),
 }
 
-impl DecisionLane {
+impl DecisionStreamId {
     fn is_task_delay(&self) -> bool {
         matches!(self, Self::Timer(_, timer) if timer == TASK_DELAY)
     }
 }
 
-/// The decisions of one lane, and how many of them this run has made.
+/// One sequence of encoded decisions, and the position that the replay has reached in it.
 #[derive(Default)]
-struct LaneCursor {
+struct DecisionStream {
     tokens: Vec<String>,
     next: usize,
 }
 
-impl DecisionTape {
-    /// Creates an empty tape that records both random and scheduled decisions.
+impl DecisionLog {
+    /// Creates an empty log that will record both random and scheduled decisions.
     pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
@@ -96,17 +100,19 @@ impl DecisionTape {
         }
     }
 
-    /// Switches to replaying `decisions`. When a lane runs out, its decisions become random again.
+    /// Switches to replaying `decisions`. Once a recorded sequence is used up, further decisions of that kind are
+    /// random.
     pub(crate) fn replaying(self, decisions: &Decisions) -> Self {
-        let strips = |lanes: &BTreeMap<String, String>| {
+        let decode_sequences = |lanes: &BTreeMap<String, String>| {
             lanes.iter().map(|(lane, text)| (lane.clone(), token::decode(text))).collect()
         };
-        let wanted = decisions.0.iter().map(|(sort, lanes)| (sort.clone(), strips(lanes)));
+        let wanted =
+            decisions.0.iter().map(|(sort, lanes)| (sort.clone(), decode_sequences(lanes)));
         Self { is_replaying: true, wanted: wanted.collect(), ..self }
     }
 
     /// Stops recording.
-    pub(crate) const fn fill(&mut self) {
+    pub(crate) const fn stop_recording(&mut self) {
         self.is_full = true;
     }
 
@@ -115,31 +121,31 @@ impl DecisionTape {
         self.changed
     }
 
-    /// The differing decisions that can be expressed as schedule entries.
-    pub(crate) fn entries(&self) -> &[Entry] {
+    /// Schedule entries for the recorded decisions that differ from what this build would have chosen.
+    pub(crate) fn entries(&self) -> &[ScheduleEntryFields] {
         &self.entries
     }
 
-    /// The replayed delays of tasks that are not among the [`entries`](Self::entries).
-    pub(crate) fn task_delays(&self) -> &[Entry] {
+    /// Schedule entries for the replayed delays of async tasks that [`entries`](Self::entries) does not include.
+    pub(crate) fn task_delays(&self) -> &[ScheduleEntryFields] {
         &self.task_delays
     }
 
     /// The recorded decisions.
     pub(crate) fn decisions(&self) -> Decisions {
         let mut decisions = Decisions::default();
-        for (lane, strip) in &self.lanes {
+        for (lane, cursor) in &self.lanes {
             let (sort, name) = self.name(lane);
             let lanes = decisions.0.entry(sort.into()).or_default();
-            lanes.insert(name, token::encode(&strip.tokens));
+            lanes.insert(name, token::encode(&cursor.tokens));
         }
         decisions
     }
 
     /// Records a decision, or replaces it with the recorded one.
-    fn decide<T: Token + PartialEq + Copy>(
+    fn decide<T: TokenCodec + PartialEq + Copy>(
         &mut self,
-        lane: &DecisionLane,
+        lane: &DecisionStreamId,
         drawn: T,
     ) -> DecisionOutcome<T> {
         if !self.is_replaying {
@@ -151,25 +157,26 @@ impl DecisionTape {
         if !self.lanes.contains_key(lane) {
             let (sort, name) = self.name(lane);
             let tokens = self.wanted.get_mut(sort).and_then(|lanes| lanes.remove(&name));
-            let strip = LaneCursor { tokens: tokens.unwrap_or_default(), next: 0 };
-            self.lanes.insert(lane.clone(), strip);
+            let cursor = DecisionStream { tokens: tokens.unwrap_or_default(), next: 0 };
+            self.lanes.insert(lane.clone(), cursor);
         }
-        let strip = self.lanes.get_mut(lane).expect("the lane was just inserted");
-        let noted = strip.tokens.get(strip.next).and_then(|token| T::parse(token));
-        // Earlier releases did not delay tasks, so their recordings lack that lane.
+        let cursor = self.lanes.get_mut(lane).expect("the lane was just inserted");
+        let noted = cursor.tokens.get(cursor.next).and_then(|token| T::parse(token));
+        // Recordings from earlier releases have no task delays, because tasks were never delayed, so replay them as
+        // zero.
         let noted =
-            if lane.is_task_delay() && strip.tokens.is_empty() { T::parse("0") } else { noted };
-        strip.next += 1;
+            if lane.is_task_delay() && cursor.tokens.is_empty() { T::parse("0") } else { noted };
+        cursor.next += 1;
         let is = noted.unwrap_or(drawn);
         self.changed += u64::from(is != drawn);
-        DecisionOutcome { is, instead: (is != drawn).then_some(strip.next) }
+        DecisionOutcome { is, instead: (is != drawn).then_some(cursor.next) }
     }
 
-    /// Like `decide`, but also saves a differing decision as a schedule entry, which `chosen` builds from its index and
-    /// value.
-    fn decide_as<T: Token + PartialEq + Copy>(
+    /// Like `decide`, but if the recorded value differs from the random one, also saves it as a schedule entry.
+    /// `chosen` builds that entry from the decision's position and value.
+    fn decide_as<T: TokenCodec + PartialEq + Copy>(
         &mut self,
-        lane: &DecisionLane,
+        lane: &DecisionStreamId,
         drawn: T,
         chosen: impl FnOnce(u64, T) -> Option<ScheduledDecision>,
     ) -> T {
@@ -179,15 +186,15 @@ impl DecisionTape {
         is
     }
 
-    /// The category of a lane, and its name in schedule syntax.
-    fn name(&self, lane: &DecisionLane) -> (&'static str, String) {
+    /// Returns the category and the name under which a sequence of decisions is stored.
+    fn name(&self, lane: &DecisionStreamId) -> (&'static str, String) {
         let node = |seat: &Seat| self.names.node(NodeId(seat.0));
         let end = |end: Endpoint| match end {
             Endpoint::Seat(seat) => node(&seat),
             Endpoint::Client(client) => client.to_string(),
         };
         match lane {
-            DecisionLane::Message(Sent { from, to, what }) => {
+            DecisionStreamId::Message(Sent { from, to, what }) => {
                 let what = match what {
                     TrafficKind::Message(kind) => names::message(self.messages, *kind),
                     TrafficKind::Request => "request",
@@ -195,36 +202,36 @@ impl DecisionTape {
                 };
                 ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
             }
-            DecisionLane::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
-            DecisionLane::Sync(seat) => ("syncs", node(seat)),
-            DecisionLane::Choice(seat) => ("choices", node(seat)),
-            DecisionLane::Entropy(seat) => ("entropy", node(seat)),
-            DecisionLane::CrashPoint(seat) => ("crash_points", node(seat)),
-            DecisionLane::Trap(number) => ("traps", number.to_string()),
-            DecisionLane::Left(seat) => ("left_by_crashes", node(seat)),
-            DecisionLane::Gap(client) => ("client_gaps", client.to_string()),
-            DecisionLane::Stream(client) => ("client_streams", client.to_string()),
+            DecisionStreamId::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
+            DecisionStreamId::Sync(seat) => ("syncs", node(seat)),
+            DecisionStreamId::Choice(seat) => ("choices", node(seat)),
+            DecisionStreamId::Entropy(seat) => ("entropy", node(seat)),
+            DecisionStreamId::CrashPoint(seat) => ("crash_points", node(seat)),
+            DecisionStreamId::Trap(number) => ("traps", number.to_string()),
+            DecisionStreamId::Left(seat) => ("left_by_crashes", node(seat)),
+            DecisionStreamId::Gap(client) => ("client_gaps", client.to_string()),
+            DecisionStreamId::Stream(client) => ("client_streams", client.to_string()),
         }
     }
 }
 
-impl Decider for DecisionTape {
+impl Decider for DecisionLog {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
         let is =
-            self.decide_as(&DecisionLane::Message(*sent), drawn, |nth, is| match (is, drawn) {
-                // A schedule cannot remove a cut or a duplicate.
+            self.decide_as(&DecisionStreamId::Message(*sent), drawn, |nth, is| match (is, drawn) {
+                // No schedule entry can deliver a message over a cut link, or suppress a duplicate.
                 (_, Fate::Cut)
                 | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
                 _ => chosen_fate(sent, nth, is),
             });
-        // A cut is determined by the faults rather than by chance, so it is never replayed.
+        // Whether a link is cut depends on the faults rather than on chance, so never override that with the recording.
         if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
     }
 
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
         let chosen = |nth, is| Some(ScheduledDecision::Timer { seat, timer: timer(), nth, is });
-        let lane = DecisionLane::Timer(seat, timer());
+        let lane = DecisionStreamId::Timer(seat, timer());
         let is = self.decide_as(&lane, drawn, chosen);
         if self.is_replaying && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
             let delay = chosen(self.lanes[&lane].next as u64, is);
@@ -235,40 +242,40 @@ impl Decider for DecisionTape {
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        self.decide_as(&DecisionLane::Sync(seat), drawn, |nth, is| {
+        self.decide_as(&DecisionStreamId::Sync(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Sync { seat, nth, is })
         })
     }
 
     fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
-        self.decide_as(&DecisionLane::Choice(seat), drawn, |nth, is| {
+        self.decide_as(&DecisionStreamId::Choice(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Choice { seat, nth, is })
         })
     }
 
     fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
-        self.decide(&DecisionLane::Entropy(seat), drawn).is
+        self.decide(&DecisionStreamId::Entropy(seat), drawn).is
     }
 
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
-        self.decide(&DecisionLane::Trap(trap), drawn).is
+        self.decide(&DecisionStreamId::Trap(trap), drawn).is
     }
 
     fn crash_point(&mut self, seat: Seat, _: usize, drawn: usize) -> usize {
-        self.decide(&DecisionLane::CrashPoint(seat), drawn).is
+        self.decide(&DecisionStreamId::CrashPoint(seat), drawn).is
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        self.decide_as(&DecisionLane::Left(seat), drawn, |nth, is| {
+        self.decide_as(&DecisionStreamId::Left(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Left { seat, nth, is })
         })
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.decide(&DecisionLane::Gap(client), drawn).is
+        self.decide(&DecisionStreamId::Gap(client), drawn).is
     }
 
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
-        self.decide(&DecisionLane::Stream(client), drawn).is
+        self.decide(&DecisionStreamId::Stream(client), drawn).is
     }
 }

@@ -5,12 +5,12 @@ use sim_core::rng::Key;
 use sim_core::{Duration, Fate};
 
 /// A decision that can be encoded as a single token.
-pub(super) trait Token: Sized {
+pub(super) trait TokenCodec: Sized {
     fn print(&self) -> String;
     fn parse(text: &str) -> Option<Self>;
 }
 
-impl Token for u64 {
+impl TokenCodec for u64 {
     fn print(&self) -> String {
         self.to_string()
     }
@@ -20,7 +20,7 @@ impl Token for u64 {
     }
 }
 
-impl Token for usize {
+impl TokenCodec for usize {
     fn print(&self) -> String {
         self.to_string()
     }
@@ -31,7 +31,7 @@ impl Token for usize {
 }
 
 /// Encoded as a number of nanoseconds.
-impl Token for Duration {
+impl TokenCodec for Duration {
     fn print(&self) -> String {
         self.as_nanos().to_string()
     }
@@ -42,7 +42,7 @@ impl Token for Duration {
 }
 
 /// Encoded as `cut`, `lost`, a delay (`2341234`), or two delays for a duplicated message (`2341234+4545454`).
-impl Token for Fate {
+impl TokenCodec for Fate {
     fn print(&self) -> String {
         match self {
             Self::Cut => "cut".into(),
@@ -70,7 +70,7 @@ impl Token for Fate {
 }
 
 /// Encoded as the number of surviving writes, followed by `torn` if the next one is torn: `2`, `0torn`.
-impl Token for Left {
+impl TokenCodec for Left {
     fn print(&self) -> String {
         format!("{}{}", self.kept, if self.torn { "torn" } else { "" })
     }
@@ -83,7 +83,7 @@ impl Token for Left {
 }
 
 /// Encoded in hexadecimal.
-impl Token for Key {
+impl TokenCodec for Key {
     fn print(&self) -> String {
         format!("{:x}", self.word())
     }
@@ -126,7 +126,7 @@ pub(super) fn decode(text: &str) -> Vec<String> {
     tokens
 }
 
-/// An upper bound that no real recording reaches.
+/// The maximum number of tokens to decode, which is far more than any real recording contains.
 const MAX_TOKENS: usize = 10_000_000;
 
 #[cfg(test)]

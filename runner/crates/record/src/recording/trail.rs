@@ -1,7 +1,8 @@
 //! A compact event log that is saved with a failure and compared with later replays.
 //!
-//! Each entry holds an event's time, participants and effect types, none of which depend on a build's random number
-//! generator or hashing. Message contents are not recorded, but their consequences are.
+//! Each entry holds an event's time, participants and kinds of effects, none of which depend on a build's random number
+//! generator or hash function. Message contents are not recorded, so a change in them is only noticed when it changes
+//! later events.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,13 +18,13 @@ use sim_core::protocol::DiskDone;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
-use super::tape::DecisionTape;
+use super::tape::DecisionLog;
 use sim_text::names::{self, Names};
 
 /// A compact log of a run's events.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Trail {
-    /// The table of distinct labels.
+    /// The distinct event descriptions, to which `events` refers by index.
     labels: Vec<String>,
     /// The events, a hundred per line. Each is encoded as the nanoseconds since the previous event and a label index:
     /// `1500000:3`.
@@ -35,7 +36,8 @@ pub struct Trail {
 pub struct Event {
     /// The simulated time of the event.
     pub time: Time,
-    /// The participants, input and effects. Saved failures contain these labels, so their wording must not change.
+    /// A description of the event's participants, input and effects. Saved failures contain these labels, so their
+    /// wording must not change.
     pub label: String,
 }
 
@@ -66,7 +68,8 @@ impl Trail {
     /// Decodes the events.
     ///
     /// # Errors
-    /// If an entry is not an event.
+    ///
+    /// Fails if an entry of the log is malformed.
     pub(crate) fn read(&self) -> Result<Vec<Event>, String> {
         let mut time = Time::ZERO;
         let words = self.events.iter().flat_map(|line| line.split_ascii_whitespace());
@@ -87,11 +90,11 @@ pub(crate) struct EventLogRecorder {
     names: Names,
     messages: &'static [&'static str],
     events: Vec<Event>,
-    /// The number of events, recorded or not.
+    /// The total number of events so far, including those beyond the recording limit.
     seen: usize,
     label: String,
-    /// The decision tape, which must stop recording at the same time as the event log.
-    tape: Option<Rc<RefCell<DecisionTape>>>,
+    /// The log of random decisions, which must stop recording at the same time as the event log.
+    tape: Option<Rc<RefCell<DecisionLog>>>,
 }
 
 /// The maximum number of events to record, which gives a file of about two megabytes.
@@ -103,8 +106,8 @@ impl EventLogRecorder {
         Self { names: names.clone(), messages, events, seen: 0, label, tape: None }
     }
 
-    /// Links the recorder to the run's decision tape.
-    pub(crate) fn with(self, tape: Rc<RefCell<DecisionTape>>) -> Self {
+    /// Attaches the run's decision log, so that both stop recording at the same event.
+    pub(crate) fn with(self, tape: Rc<RefCell<DecisionLog>>) -> Self {
         Self { tape: Some(tape), ..self }
     }
 
@@ -118,7 +121,7 @@ impl EventLogRecorder {
         self.seen == self.events.len()
     }
 
-    /// Appends a cause to the current event's label.
+    /// Appends an input, such as a received message, to the description of the current event.
     fn cause(&mut self, text: &str) {
         if !self.label.is_empty() {
             self.label.push_str("; ");
@@ -126,7 +129,7 @@ impl EventLogRecorder {
         self.label.push_str(text);
     }
 
-    /// Adds an effect of the last cause.
+    /// Appends an effect to the description of the current event.
     fn effect(&mut self, text: &str) {
         self.label.push_str(", ");
         self.label.push_str(text);
@@ -163,7 +166,7 @@ impl EventLogRecorder {
     }
 
     /// Describes an effect for a label. Coverage points are omitted, because a newer build may add more.
-    fn done(&self, effect: &Effect<'_>) -> Option<String> {
+    fn describe_effect(&self, effect: &Effect<'_>) -> Option<String> {
         Some(match effect {
             Effect::Send { to, message } => {
                 let to = match to {
@@ -198,7 +201,7 @@ impl Observer for EventLogRecorder {
                 self.cause(&text);
             }
             EngineEvent::Effect { effect, .. } => {
-                if let Some(text) = self.done(effect) {
+                if let Some(text) = self.describe_effect(effect) {
                     self.effect(&text);
                 }
             }
@@ -264,7 +267,7 @@ impl Observer for EventLogRecorder {
         }
         self.events.push(Event { time, label });
         if let Some(tape) = self.tape.as_ref().filter(|_| self.seen == MAX_EVENTS) {
-            tape.borrow_mut().fill();
+            tape.borrow_mut().stop_recording();
         }
     }
 }

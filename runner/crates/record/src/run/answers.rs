@@ -10,7 +10,7 @@ use sim_text::durations::length;
 
 /// Checks the operations of a finished run. An operation may still be pending if its deadline has not passed, and
 /// scripted operations with an expected result are exempt. Returns `None` if there is nothing to check.
-pub(super) fn judge(
+pub(super) fn check(
     runs: &RunnableScenario,
     simulation: &dyn Simulator,
     within: Duration,
@@ -21,8 +21,8 @@ pub(super) fn judge(
         has_checked =
             has_checked || operation.ended.is_some() && !runs.expects_result_of(operation.id);
         if overdue.is_none() {
-            overdue =
-                complaint(operation, within, end).filter(|_| !runs.expects_result_of(operation.id));
+            overdue = deadline_violation(operation, within, end)
+                .filter(|_| !runs.expects_result_of(operation.id));
         }
     });
     let waits = simulation.waiting().into_iter().map(|arrived| end.since(arrived));
@@ -36,7 +36,7 @@ pub(super) fn judge(
     overdue.map(Judgement::Violated).or_else(|| has_checked.then_some(Judgement::Holds))
 }
 
-fn complaint(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {
+fn deadline_violation(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {
     let Operation { id, asked, arrived, ended, outcome, .. } = operation;
     let took = ended.map_or(end, |ended| ended.time).since(*arrived);
     let is_given_up = ended.is_some() && !matches!(outcome, Outcome::Ok(_));

@@ -19,7 +19,7 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// A catalogue without protocols.
+    /// Creates a catalogue that contains no protocols.
     #[must_use]
     pub const fn empty() -> Self {
         Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltIn::NONE }
@@ -64,7 +64,7 @@ impl Catalogue {
         Source::find(path, self.scenarios())
     }
 
-    /// The models that were added.
+    /// The custom models that were added with [`with_model`](Self::with_model).
     #[doc(hidden)]
     pub fn models(&self) -> &[Model] {
         &self.models
@@ -75,13 +75,13 @@ impl Catalogue {
         self.entries.iter().map(|entry| entry as &dyn Entry)
     }
 
-    /// The protocol of a scenario.
+    /// Looks up the protocol that a scenario uses.
     #[doc(hidden)]
     pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn Entry> {
         self.entries().find(|entry| entry.name() == scenario.protocol())
     }
 
-    /// The flaw that is enabled in the scenario's source text, if any.
+    /// The flaw (a known bug that can be switched on) that the scenario's source text enables, if any.
     #[doc(hidden)]
     pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
@@ -89,7 +89,7 @@ impl Catalogue {
         self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
     }
 
-    /// The JSON schema of scenarios of these protocols.
+    /// Builds the JSON schema for scenario files that use any of the registered protocols.
     #[doc(hidden)]
     pub fn json_schema(&self) -> Value {
         let protocols = self.entries().map(|entry| [entry.name(), entry.promise()]);
@@ -100,7 +100,8 @@ impl Catalogue {
     /// Reads a scenario, and prepares it to run.
     ///
     /// # Errors
-    /// All errors in the scenario, each with its position.
+    ///
+    /// Returns all errors in the scenario, each with its source position.
     pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let parsed = ParsedScenario::new(source)?;
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
@@ -116,7 +117,7 @@ impl FromIterator<Box<dyn Engine>> for Catalogue {
     }
 }
 
-/// One protocol of the catalogue.
+/// A protocol in the catalogue, which can describe its features and compile scenarios.
 pub trait Entry: Send + Sync {
     /// The name that scenarios use for the protocol.
     fn name(&self) -> &'static str;
@@ -128,13 +129,13 @@ pub trait Entry: Send + Sync {
     fn points(&self) -> &'static [Point];
     /// The name and description of each measurable quantity.
     fn quantities(&self) -> Vec<[&'static str; 2]>;
-    /// The `buggify` sites, where the protocol can take a legal but unlikely path.
+    /// The protocol's `buggify` sites: places in its code where the simulator can force a legal but unlikely path.
     fn sites(&self) -> &'static [Point];
-    /// The name and description of each way to forge a message.
+    /// The name and description of each way in which a Byzantine node can forge a message.
     fn forgeries(&self) -> Vec<[&'static str; 2]>;
     /// The name and description of each adversarial scheduler.
     fn schedulers(&self) -> Vec<[&'static str; 2]>;
-    /// The flaws that can be enabled in the config.
+    /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
     /// The request types whose replies no property can check, each with the reason.
     fn unjudged(&self) -> &'static [Point] {
@@ -153,11 +154,12 @@ pub trait Entry: Send + Sync {
     /// Reads a scenario, and prepares it to run.
     ///
     /// # Errors
-    /// All errors in the scenario, each with its position.
+    ///
+    /// Returns all errors in the scenario, each with its source position.
     fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
 }
 
-/// A protocol, with its engine.
+/// A protocol's simulation engine, together with its metadata.
 struct RegisteredProtocol {
     engine: Box<dyn Engine>,
     facts: Facts,

@@ -1,4 +1,4 @@
-//! How the calls that a service makes outside the simulation affect the verdict.
+//! Adjusts the verdict when a simulated service makes calls that bypass the simulator, such as starting a real thread.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -9,10 +9,10 @@ use sim_core::process::host::Caveat;
 use crate::outcome::Verdict;
 
 /// The message prefix for runs that are inconclusive because a service made an unsimulated call.
-pub(crate) const ESCAPED: &str = "sim cannot simulate this service, because ";
+pub(crate) const UNSIMULATED_CALL_PREFIX: &str = "sim cannot simulate this service, because ";
 
-/// The part of a caveat's text that is the same for similar calls.
-pub(crate) fn subject(text: &str) -> &str {
+/// Returns the text of a warning up to its first colon. Warnings about similar calls share this prefix.
+pub(crate) fn warning_topic(text: &str) -> &str {
     text.split_once(": ").map_or(text, |(subject, _)| subject)
 }
 
@@ -24,20 +24,20 @@ pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict>
             // The engine reports this when a real thread wakes a task.
             let is_stray = violation.message.contains("was woken while that node was not running");
             caveat.can_cause_violation
-                || is_stray && subject(&caveat.text).ends_with("starts a thread")
+                || is_stray && warning_topic(&caveat.text).ends_with("starts a thread")
         }
         Verdict::Inconclusive { .. } => false,
     })?;
-    let why = format!("{ESCAPED}{}", caveat.text);
+    let why = format!("{UNSIMULATED_CALL_PREFIX}{}", caveat.text);
     Some(Verdict::Inconclusive { property: builtin::NO_PANIC, why })
 }
 
-/// Holds each seed's warnings until they are added to the summary, because the released `Outcome` type cannot gain a
-/// field.
+/// Holds each seed's warnings until they are added to the summary. They cannot be stored in `Outcome`, because adding a
+/// field to that public struct would be a breaking change.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct Warnings(Arc<Mutex<BTreeMap<u64, Vec<String>>>>);
+pub(crate) struct WarningsBySeed(Arc<Mutex<BTreeMap<u64, Vec<String>>>>);
 
-impl Warnings {
+impl WarningsBySeed {
     pub(super) fn put(&self, seed: u64, caveats: Vec<Caveat>) {
         if !caveats.is_empty() {
             let texts = caveats.into_iter().map(|caveat| caveat.text).collect();

@@ -1,9 +1,11 @@
 //! Saved failures, which contain everything needed to replay a run in this build or a later one. The format is
 //! described in `docs/reference/file-formats.md`.
 //!
-//! Schema 1 stored a seed and a fingerprint, and only worked with the same build. Schema 2 added the generated scenario
-//! and every decision and event. Since schema 3, open-loop requests no longer queue for their client. Schema 4 changed
-//! the behaviour of two Maelstrom operations. Older files are migrated so that they replay as recorded.
+//! Older files are migrated so that they replay as recorded. The versions of the format are:
+//! 1. Stores only a seed and a fingerprint, and so works only with the same build.
+//! 2. Adds the generated scenario, and every decision and event.
+//! 3. Requests that are sent at a fixed rate no longer wait for a busy client.
+//! 4. Changes the behaviour of two Maelstrom operations.
 
 use std::fs;
 use std::path::Path;
@@ -49,7 +51,7 @@ pub struct SavedFailureFile {
     pub recording: Recording,
 }
 
-/// The on-disk format of schema 1.
+/// A saved failure in version 1 of the file format.
 #[derive(Deserialize)]
 struct SavedFailureV1 {
     build: BuildInfo,
@@ -72,7 +74,7 @@ pub struct SavedFailure {
     pub fingerprint: String,
     /// The name and version of the build that saved the failure.
     pub build: String,
-    /// The standalone scenario and the recording. Schema 1 has neither.
+    /// The standalone scenario and the recording of the run. `None` for files in version 1 of the format.
     pub run: Option<(Source, Recording)>,
     /// The hashes of the host files that the run read, if recorded.
     pub image: FileHashes,

@@ -3,20 +3,20 @@
 use sim_core::engine::{Facts, QuantityFacts, QuantityValue, Simulator};
 
 use crate::measure::Reading;
-use crate::outcome::Operations;
+use crate::outcome::OperationStats;
 use crate::staleness::staleness;
 use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
-/// Data about a finished run that the engine does not have.
+/// The measurements of a finished run that are collected outside the engine.
 pub(crate) struct RunMeasurements<'a> {
     /// The results of the clients' operations.
-    pub(crate) asked: &'a Operations,
+    pub(crate) asked: &'a OperationStats,
     /// The numerator and denominator of the mean number of round trips, if measured.
     pub(crate) round_trips: (u64, u64),
 }
 
 /// Specifies how a quantity is measured.
-pub(crate) enum Meter {
+pub(crate) enum QuantityReader {
     Point(&'static str),
     Latency,
     Messages,
@@ -26,8 +26,8 @@ pub(crate) enum Meter {
     Own(QuantityFacts),
 }
 
-impl Meter {
-    /// Returns the meter for a coverage point or quantity.
+impl QuantityReader {
+    /// Determines how to measure the coverage point or quantity with this name.
     pub(crate) fn of(name: &'static str, facts: &Facts) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(quantity), _) => Self::Own(*quantity),
@@ -56,7 +56,7 @@ impl Meter {
             Self::Own(quantity) => match run.quantity(quantity.name) {
                 Some(QuantityValue::Share(part, whole)) => Reading::Ratio(part, whole),
                 Some(QuantityValue::Lengths(lengths)) => Reading::Lengths(lengths),
-                None => unreachable!("the protocol names this quantity"),
+                None => unreachable!("a protocol can measure every quantity that it declares"),
             },
         }
     }

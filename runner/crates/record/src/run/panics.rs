@@ -11,7 +11,7 @@ use std::io::Write;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 thread_local! {
-    /// Whether the caller reports panics itself.
+    /// Whether panic output is suppressed on this thread, because the caller catches and reports panics itself.
     static QUIET: Cell<bool> = const { Cell::new(false) };
     /// The location of the last suppressed panic, such as `protocols/crates/raft/src/log.rs:112`.
     static PLACE: RefCell<Option<String>> = const { RefCell::new(None) };
@@ -20,14 +20,15 @@ thread_local! {
 }
 
 /// Builds the command that replays a seed.
-static HINT: Mutex<Option<ReplayHint>> = Mutex::new(None);
+static HINT: Mutex<Option<ReplayCommandFn>> = Mutex::new(None);
 
-/// Called before a panic is printed, because the debugger may own the screen.
+/// A function to call before a panic is printed. The terminal debugger uses it to restore the screen.
 static FIRST: OnceLock<fn()> = OnceLock::new();
 
-type ReplayHint = Box<dyn Fn(u64) -> String + Send + Sync>;
+/// A function that returns the command line that replays a seed.
+type ReplayCommandFn = Box<dyn Fn(u64) -> String + Send + Sync>;
 
-/// Installs the panic hook described above.
+/// Installs a panic hook that silences panics inside a run, and adds a replay command to all others.
 pub fn install() {
     let usual = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
@@ -51,7 +52,7 @@ pub fn hint_with(hint: impl Fn(u64) -> String + Send + Sync + 'static) {
 
 /// Registers a function to call before an internal panic is printed.
 pub fn first(what: fn()) {
-    // Repeated calls register the same function to restore the terminal, so they can be ignored.
+    // Ignore repeated calls, because they all register the same function, which restores the terminal.
     let _ = FIRST.set(what);
 }
 
@@ -66,7 +67,7 @@ pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
 }
 
 /// Records that this thread is running `seed`, until the guard is dropped.
-pub(crate) fn about(seed: u64) -> SeedGuard {
+pub(crate) fn enter_seed(seed: u64) -> SeedGuard {
     SeedGuard(SEED.replace(Some(seed)))
 }
 
@@ -89,7 +90,7 @@ fn add_hint() {
     let hint = HINT.lock().unwrap_or_else(PoisonError::into_inner);
     let line = hint.as_ref().map(|hint| format!("\nto replay it:\n{}", hint(seed)));
     let line = line.unwrap_or_default();
-    // If standard error is closed, the hint is lost.
+    // Ignore write errors, since there is nowhere else to print the hint.
     let _ = writeln!(
         std::io::stderr(),
         "this is a bug in the simulator, triggered by seed {seed}{line}"

@@ -14,7 +14,7 @@ use sim_scenario::{AddedEntry, ScenarioErrors, Source};
 /// How long a fault lasts unless the user makes it permanent.
 pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 
-/// A run that can be changed.
+/// A run to which the user can interactively add faults, requests and decisions.
 pub struct EditableRun<'a> {
     catalogue: &'a Catalogue,
     /// The scenario, with the seed's faults and settings made explicit.
@@ -25,7 +25,7 @@ pub struct EditableRun<'a> {
     pub seed: u64,
 }
 
-/// The run after some changes.
+/// The scenario that results from applying the user's changes to a run.
 pub struct EditedRun {
     /// The scenario's text, with the changes applied.
     pub source: Source,
@@ -50,7 +50,8 @@ impl<'a> EditableRun<'a> {
     /// Applies `changes` to the original run.
     ///
     /// # Errors
-    /// Fails if the folders cannot be created.
+    ///
+    /// Fails if a change is malformed, or makes the scenario invalid.
     pub fn with(&self, changes: &[AddedEntry]) -> Result<EditedRun, ScenarioErrors> {
         let source = match changes {
             [] => self.written.clone(),
@@ -69,8 +70,9 @@ impl<'a> EditableRun<'a> {
 
     /// Finds the user-added faults that prevent a liveness property from holding in the modified run.
     ///
-    /// A fault is blamed only if the property is met once that fault ends. A protocol that does not recover even then
-    /// has a bug of its own. `answered_within` must hold during faults too, so for it the fault is left out instead.
+    /// A fault is only returned if the property holds when that fault is given an end. If the protocol does not recover
+    /// even then, the cause is a bug in the protocol. The property `answered_within` must hold even during faults, so
+    /// in that case the fault is removed instead of ended.
     pub fn blocking<'c>(
         &self,
         changes: &'c [AddedEntry],
@@ -97,7 +99,7 @@ impl<'a> EditableRun<'a> {
             self.with(&changes).is_ok_and(|other| {
                 let verdict = other.scenario.worker().run(self.seed).verdict;
                 let is_same =
-                    matches!(verdict, Verdict::Violated(it) if Some(it.property) == property);
+                    matches!(verdict, Verdict::Violated(violation) if Some(violation.property) == property);
                 !other.has_lost_goals && !is_same
             })
         };
@@ -109,7 +111,8 @@ impl<'a> EditableRun<'a> {
         if blamed.is_empty() || !is_met_without(&blamed) {
             return Vec::new();
         }
-        // The oldest faults are cleared first, so that of two that matter only together, the later one is blamed.
+        // Try to rule out the oldest faults first. If two faults only block progress together, this reports the later
+        // one.
         for fault in blamed.clone() {
             let others: Vec<&AddedEntry> =
                 blamed.iter().copied().filter(|other| *other != fault).collect();
@@ -120,7 +123,7 @@ impl<'a> EditableRun<'a> {
         blamed
     }
 
-    /// Lengthens a run in which a change comes so late that the liveness properties could no longer be checked.
+    /// Extends the run if the last change leaves too little time to check the liveness properties.
     fn with_time_to_recover(
         &self,
         source: Source,
@@ -151,7 +154,7 @@ fn entry_of(change: &AddedEntry) -> Option<Node> {
     sim_yaml::read(&format!("{{ {change} }}")).ok()
 }
 
-/// The time or duration under a key.
+/// Parses the value of `key` as a duration.
 fn time_of(entry: &Node, key: &str) -> Option<Duration> {
     entry.get(key)?.text()?.parse().ok()
 }
@@ -181,7 +184,7 @@ mod tests {
 
     use super::*;
 
-    /// Calls `test` with seed 0 of a shipped scenario.
+    /// Calls `test` with an editable run of seed 0 of the named built-in scenario.
     fn play(name: &str, test: impl FnOnce(&EditableRun<'_>)) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
         let source = Source::read(folder.join(name).with_extension("yaml")).unwrap();
@@ -190,7 +193,8 @@ mod tests {
         test(&EditableRun::new(&catalogue, (&source, &*scenario), 0));
     }
 
-    /// The property that is violated after these faults, whether liveness was checked, and the faults that are blamed.
+    /// Runs with `faults` added. Returns the violated property, whether liveness was checked, and the faults that were
+    /// found to block progress.
     fn result(
         playable: &EditableRun<'_>,
         faults: &[&str],

@@ -6,7 +6,7 @@ use std::ops::Range;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
 
-use crate::chronicle::{Excerpt, Lines, RunTrace};
+use crate::chronicle::{EffectSourceLocations, Excerpt, RunTrace};
 use crate::history::Operation;
 use crate::outcome::{Outcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
@@ -32,21 +32,22 @@ pub trait PreparedScenario: Send + Sync {
     fn invariants(&self) -> Vec<&'static str> {
         Vec::new()
     }
-    /// Descriptions of the conditions that the scenario's swarm never varies.
+    /// Descriptions of the conditions, such as the cluster size, that a randomised scenario keeps the same in every
+    /// run.
     #[doc(hidden)]
     fn unvaried(&self) -> &[String] {
         &[]
     }
-    /// The scenario's seeds.
+    /// The range of seeds that the scenario runs by default.
     fn seeds(&self) -> Range<u64>;
-    /// The scenario's expectations.
+    /// The properties, coverage points and measurements that the scenario expects.
     fn expectations(&self) -> Expectations;
     /// Creates an empty summary for a sweep over `seeds`. See [`Summary::new`].
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
         Summary::new(self.expectations(), seeds, remembered)
     }
-    /// Adjusts an outcome for reporting outside a sweep. A run that could not check a property becomes inconclusive,
-    /// because there are no other runs to check it.
+    /// Adjusts an outcome that will be reported alone rather than as part of a sweep. If the run could not check a
+    /// property, it becomes inconclusive, because no other run will check it.
     #[doc(hidden)]
     fn on_its_own(&self, mut outcome: Outcome) -> Outcome {
         if matches!(outcome.verdict, Verdict::Passed) {
@@ -72,7 +73,7 @@ pub trait PreparedScenario: Send + Sync {
     fn quorum_remains(&self) -> bool;
     /// Creates a worker that also collects the optional data selected by `notes`.
     fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_>;
-    /// A worker that runs seeds one after another.
+    /// Creates a worker that runs seeds one after another.
     fn worker(&self) -> Box<dyn Worker + '_> {
         self.worker_noting(Notes::default())
     }
@@ -84,8 +85,8 @@ pub trait PreparedScenario: Send + Sync {
     /// Runs a seed and returns a standalone scenario for it, along with a recording of its events. `text` is this
     /// scenario's source.
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
-    /// Rewrites this scenario's source to make a seed's faults and settings explicit. If a replay result is given, also
-    /// pins the decisions that this build would make differently.
+    /// Rewrites the scenario's source so that it lists the faults and settings that `seed` generated. If `retraced` is
+    /// given, the result also schedules the recorded decisions that this build would otherwise make differently.
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String;
     /// Like [`as_scenario`](Self::as_scenario), but ensures that adding a decision to the schedule does not change
     /// earlier events.
@@ -93,7 +94,8 @@ pub trait PreparedScenario: Send + Sync {
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
         self.as_scenario(text, seed, None)
     }
-    /// Runs a seed and returns those of its random choices that a script or schedule can express.
+    /// Runs a seed and returns its random choices, such as client operations, in a form that can be written into a
+    /// scenario.
     fn spell_out(&self, seed: u64) -> ExplicitChoices;
     /// Runs a seed with the recorded decisions, and reports any divergence from the recording.
     ///
@@ -128,7 +130,7 @@ pub trait PreparedScenario: Send + Sync {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
     }
-    /// Runs a seed with a variation, and records all events with their causes.
+    /// Runs a seed with the changes in `variation`, and returns its structured trace.
     fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> RunTrace;
     /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
     /// Process states are optional, because they are slow to record.
@@ -137,9 +139,9 @@ pub trait PreparedScenario: Send + Sync {
         seed: u64,
         variation: &Variation,
         has_states: bool,
-    ) -> (RunTrace, Lines) {
+    ) -> (RunTrace, EffectSourceLocations) {
         let _ = has_states;
-        (self.chronicle_otherwise(seed, variation), Lines::default())
+        (self.chronicle_otherwise(seed, variation), EffectSourceLocations::default())
     }
     /// Runs a seed and returns its client operations. Decisions come from `recording`, if given.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
@@ -155,7 +157,7 @@ pub trait PreparedScenario: Send + Sync {
         let _ = (seed, recording);
         None
     }
-    /// Runs a seed with a variation, and returns its decisions in order.
+    /// Runs a seed with the changes in `variation`, and returns its random decisions in order.
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision>;
     /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
@@ -186,26 +188,26 @@ pub use self::PreparedScenario as Prepared;
 /// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Notes {
-    /// Whether to compute failure signatures, which requires running each failing seed twice.
+    /// Whether to compute the features by which similar failures are grouped. This runs each failing seed twice.
     pub signatures: bool,
     /// Whether to record coverage, which slows down every run.
     pub coverage: bool,
 }
 
-/// Runs seeds, and reuses its buffers.
+/// Runs seeds of one scenario, reusing its allocations between runs.
 pub trait Worker {
-    /// Runs a seed.
+    /// Runs the scenario with this seed, and checks its properties.
     fn run(&mut self, seed: u64) -> Outcome;
     /// Runs a seed with one reply replaced by a different, earlier reply to the same type of request. Also returns the
     /// request type, if a replacement was made.
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
         (self.run(seed), None)
     }
-    /// The requests and faults of the last run by simulated time, if this worker still has them.
+    /// The requests and faults of the most recent run over simulated time, if this worker keeps them.
     #[doc(hidden)]
     fn over_time(&self) -> Option<RunTimeSeries> {
         None
     }
-    /// Runs a seed with a variation.
+    /// Runs a seed with the changes in `variation`, such as forced decisions or an earlier end.
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome;
 }

@@ -20,14 +20,14 @@ use sim_core::schedule::{Schedule, ScheduledDecision};
 use sim_core::world::{Pace, World};
 use tracing::Level;
 
-use super::caveats::{Warnings, subject};
+use super::caveats::{WarningsBySeed, warning_topic};
 use super::seed_runner::SeedRunner;
 use super::spared::spare;
 use super::{panics, watch};
 use crate::measure::{Measure, QuantityKind};
 use crate::named_environment::NamedEnvironment;
 use crate::outcome::Outcome;
-use crate::recording::{DecisionTape, EventLogRecorder};
+use crate::recording::{DecisionLog, EventLogRecorder};
 use crate::summary::VerdictContext;
 use crate::variation::Variation;
 use sim_scenario::{CompiledScenario, Outline};
@@ -38,9 +38,9 @@ pub(crate) struct RunnableScenario {
     pub(crate) scenario: CompiledScenario,
     pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
     pub(crate) facts: Facts,
-    /// The scripted tasks of each client.
+    /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
-    pub(super) warnings: Warnings,
+    pub(super) warnings: WarningsBySeed,
 }
 
 impl RunnableScenario {
@@ -51,7 +51,7 @@ impl RunnableScenario {
     ) -> Self {
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
-        Self { scenario, terms, facts, listed, warnings: Warnings::default() }
+        Self { scenario, terms, facts, listed, warnings: WarningsBySeed::default() }
     }
 
     pub(crate) const fn outline(&self) -> &Outline {
@@ -89,17 +89,20 @@ impl RunnableScenario {
         self.terms.simulator()
     }
 
-    /// Runs seed 0 before any other seed of a service. Crates initialise their statics lazily from random bytes and the
-    /// time, and statics outlive a run. Warming up gives them the same values in every process, whichever seed it runs.
+    /// If the protocol is a real service, runs seed 0 once before any other seed.
     ///
-    /// Returns the caveats of that initialisation, such as a global timer thread. They apply to every later run.
+    /// Libraries lazily initialise their statics from random bytes or the time, and statics outlive a run. Always
+    /// running the same seed first gives them the same values in every process.
+    ///
+    /// Returns warnings about unsimulated calls during that initialisation, such as starting a global timer thread.
+    /// They apply to every later run.
     pub(super) fn warm_up(&self) -> Vec<Caveat> {
         static WARM: Mutex<BTreeMap<&str, Vec<Caveat>>> = Mutex::new(BTreeMap::new());
         if !self.terms.is_service() {
             return Vec::new();
         }
         let run = || {
-            let _seed_guard = panics::about(0);
+            let _seed_guard = panics::enter_seed(0);
             let mut simulation = self.terms.simulator();
             simulation.begin(self.plan(0));
             watch::run(&mut *simulation).caveats
@@ -110,7 +113,9 @@ impl RunnableScenario {
             if !first.is_empty() {
                 let second = run();
                 first.retain(|entry| {
-                    second.iter().all(|other| subject(&other.text) != subject(&entry.text))
+                    second
+                        .iter()
+                        .all(|other| warning_topic(&other.text) != warning_topic(&entry.text))
                 });
             }
             first
@@ -118,7 +123,7 @@ impl RunnableScenario {
         lasting.clone()
     }
 
-    /// The plan for the run of a seed.
+    /// Builds the engine's complete description of the run with this seed.
     pub(crate) fn plan(&self, seed: u64) -> Plan {
         let expect = &self.outline().expect;
         let world = self.world_of(seed);
@@ -147,7 +152,7 @@ impl RunnableScenario {
         plan
     }
 
-    /// Like `plan`, but applies a variation.
+    /// Like `plan`, but also applies the reseeding and the end time in `variation`.
     pub(crate) fn plan_variation(&self, seed: u64, variation: &Variation) -> Plan {
         let mut plan = self.plan(seed);
         plan.reseeds.clone_from(&variation.reseeds);
@@ -157,23 +162,28 @@ impl RunnableScenario {
 
     /// The fixed decisions of a run: the scenario's schedule and the times of scripted requests.
     pub(crate) fn schedule(&self) -> Option<Rc<RefCell<Schedule>>> {
-        self.schedule_and(&[])
+        self.schedule_with(&[])
     }
 
     /// Like `schedule`, with extra decisions that take precedence.
-    pub(crate) fn schedule_and(&self, more: &[ScheduledDecision]) -> Option<Rc<RefCell<Schedule>>> {
+    pub(crate) fn schedule_with(
+        &self,
+        more: &[ScheduledDecision],
+    ) -> Option<Rc<RefCell<Schedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
-        let schedule = outline::schedule_and(self.outline(), &times, more)?;
+        let schedule = outline::schedule_with(self.outline(), &times, more)?;
         if self.terms.is_service() && !self.draws_task_delays() {
             schedule.borrow_mut().fix_task_delays();
         }
         Some(schedule)
     }
 
-    /// Whether tasks get random delays. A scenario with a schedule describes one specific interleaving, so it only has
-    /// the delays that it lists. This lets the shrinker remove a delay by removing its entry, and preserves the meaning
-    /// of schedules from earlier releases.
+    /// Whether a service's async tasks are delayed at random.
+    ///
+    /// A scenario with a `schedule` describes one specific interleaving, so it only has the delays that it lists. This
+    /// lets the shrinker remove a delay by removing its entry, and preserves the meaning of schedules from earlier
+    /// releases.
     fn draws_task_delays(&self) -> bool {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
@@ -182,13 +192,16 @@ impl RunnableScenario {
         EventLogRecorder::new(self.names(), self.facts.messages)
     }
 
-    /// Creates an empty decision tape.
-    pub(crate) fn tape(&self) -> DecisionTape {
-        DecisionTape::blank(self.names(), self.facts.messages)
+    /// Creates an empty log of random decisions.
+    pub(crate) fn tape(&self) -> DecisionLog {
+        DecisionLog::blank(self.names(), self.facts.messages)
     }
 
     /// The properties of the given kind that the scenario checks.
-    pub(crate) fn judged(&self, tense: PropertyKind) -> impl Iterator<Item = &'static str> + '_ {
+    pub(crate) fn checked_properties(
+        &self,
+        tense: PropertyKind,
+    ) -> impl Iterator<Item = &'static str> + '_ {
         let properties =
             self.facts.properties.iter().filter(move |property| property.tense == tense);
         let expect = &self.outline().expect;
@@ -212,21 +225,22 @@ impl RunnableScenario {
     pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
         let is_inapplicable =
             |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
-        self.judged(PropertyKind::History).filter(is_inapplicable).collect()
+        self.checked_properties(PropertyKind::History).filter(is_inapplicable).collect()
     }
 
     /// The properties that are checked against a run's history. Those expected to be violated come last, so that they
     /// cannot mask other violations.
     pub(crate) fn history_properties(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
-        let mut properties: Vec<&str> = self.judged(PropertyKind::History).chain(answers).collect();
+        let mut properties: Vec<&str> =
+            self.checked_properties(PropertyKind::History).chain(answers).collect();
         properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
         properties
     }
 
     /// The properties that are checked at each step, and so hold in a run that reaches its end.
     pub(crate) fn step_properties(&self) -> Vec<&'static str> {
-        let mut judged: Vec<&str> = self.judged(PropertyKind::EachStep).collect();
+        let mut judged: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
         let expect = &self.outline().expect;
         let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
         judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
@@ -242,7 +256,7 @@ impl RunnableScenario {
     }
 
     /// Whether `run.until` ended a run before every line of the script with an expectation had completed.
-    pub(crate) fn has_cut_the_script(&self, simulation: &dyn Simulator) -> bool {
+    pub(crate) fn ended_before_script_finished(&self, simulation: &dyn Simulator) -> bool {
         if self.scripted() == 0 || simulation.world().end == self.outline().world.end {
             return false;
         }
@@ -256,18 +270,19 @@ impl RunnableScenario {
 
     /// Whether the script specifies an expected result for this operation.
     pub(crate) fn expects_result_of(&self, id: RequestId) -> bool {
-        // Co-located clients are numbered after the workload clients, in node order.
+        // Each node that receives scripted requests has a local client. These are numbered after the workload's
+        // clients, in node order.
         let Some(place) = id.client.0.checked_sub(self.outline().world.clients.count) else {
             return false;
         };
-        let node = self.beside().into_iter().nth(place as usize);
+        let node = self.nodes_with_local_client().into_iter().nth(place as usize);
         let mut lines = self.scenario.script.iter().filter(|line| Some(line.through) == node);
         lines.nth(id.number as usize - 1).is_some_and(|line| line.expect.is_some())
     }
 
     /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
-        let beside = u32::try_from(self.beside().len()).unwrap_or(u32::MAX);
+        let beside = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
         self.outline().world.clients.count.saturating_add(beside)
     }
 
@@ -284,11 +299,12 @@ impl RunnableScenario {
     }
 
     /// The nodes that have a co-located client for scripted requests.
-    fn beside(&self) -> BTreeSet<NodeId> {
+    fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
         self.scenario.script.iter().map(|line| line.through).collect()
     }
 
-    /// The measured quantities. Theoretical predictions are omitted if a swarm randomises the environment.
+    /// Returns the quantities to measure. If the scenario randomises its environment, no theoretical prediction
+    /// applies, so none is included.
     pub(crate) fn measures(&self) -> Vec<Measure> {
         let world = &self.outline().world;
         let cluster = self.scenario.configs.cluster(world.nodes);
@@ -300,39 +316,39 @@ impl RunnableScenario {
         self.outline().measure.iter().map(measure).collect()
     }
 
-    /// Whether `line` parses to an operation whose `Debug` output, with node IDs instead of names, is `printed`.
-    pub(crate) fn is_read_as(&self, line: &str, printed: &str) -> bool {
+    /// Whether parsing the script line `line` gives an operation whose `Debug` output is `printed`.
+    pub(crate) fn parses_to(&self, line: &str, printed: &str) -> bool {
         self.terms
             .reprint(line, &|name| self.names().find(name))
             .is_some_and(|parsed| parsed == printed)
     }
 
     /// Runs and checks a seed with an observer attached, and returns the outcome and the observer.
-    pub(crate) fn followed<F: Observer + 'static>(
+    pub(crate) fn run_observed<F: Observer + 'static>(
         &self,
         seed: u64,
         begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-        follower: F,
+        observer: F,
     ) -> (Outcome, F) {
         let mut runner = SeedRunner::new(self);
-        let follower = Rc::new(RefCell::new(follower));
-        begin(&mut runner).follow(Box::new(Rc::clone(&follower)));
+        let observer = Rc::new(RefCell::new(observer));
+        begin(&mut runner).follow(Box::new(Rc::clone(&observer)));
         let outcome = runner.finish(seed);
-        // The simulation holds the other reference.
+        // Drop the simulation first, because it holds the only other reference to the observer.
         drop(runner);
-        let follower = Rc::into_inner(follower).expect("no other reference remains");
-        (outcome, follower.into_inner())
+        let observer = Rc::into_inner(observer).expect("no other reference remains");
+        (outcome, observer.into_inner())
     }
 
     /// Runs a plan with an observer attached, skipping the history checks.
-    pub(crate) fn unjudged(
+    pub(crate) fn run_unchecked(
         &self,
         plan: Plan,
-        follower: Box<dyn Observer>,
+        observer: Box<dyn Observer>,
     ) -> Box<dyn Simulator + '_> {
         let mut simulation = self.simulator();
         simulation.begin(plan);
-        simulation.follow(follower);
+        simulation.follow(observer);
         watch::run(&mut *simulation);
         simulation
     }

@@ -17,13 +17,13 @@ use super::runs::RunnableScenario;
 use super::{answers, caveats};
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::outcome::{AvailabilitySamples, Operations, Outcome, Verdict};
-use crate::recording::{DecisionTape, Recording};
+use crate::outcome::{AvailabilitySamples, OperationStats, Outcome, Verdict};
+use crate::recording::{DecisionLog, Recording};
 use crate::round_trips::RoundTripRecorder;
-use crate::run::meter::{Meter, RunMeasurements};
+use crate::run::meter::{QuantityReader, RunMeasurements};
 use crate::run::prepared::{Notes, Worker};
 use crate::run::{panics, watch};
-use crate::signature::{Signature, SignatureRecorder};
+use crate::signature::{CausalStepRecorder, Signature};
 use crate::summary::over_time::RunTimeSeries;
 use crate::variation::Variation;
 
@@ -37,35 +37,35 @@ pub(crate) struct SeedRunner<'a> {
     place: Option<String>,
     /// The properties that are checked against the history.
     judged: Vec<&'static str>,
-    /// The measured quantities.
-    meters: Vec<Meter>,
+    /// How to read each quantity that the scenario measures.
+    meters: Vec<QuantityReader>,
     /// The recorder of round trips, if they are measured.
     round_trips: Rc<RefCell<RoundTripRecorder>>,
-    /// The properties that hold in a run that reaches its end.
-    kept: Vec<&'static str>,
+    /// The invariants. They are checked after every step, so they have held if a run reaches its end.
+    invariants: Vec<&'static str>,
     /// The optional data to collect about each run.
     notes: Notes,
-    /// The caveats that apply to every run.
+    /// Warnings about unsimulated calls during one-time initialisation, which apply to every run.
     caveats: Vec<Caveat>,
 }
 
 impl Worker for SeedRunner<'_> {
     fn run(&mut self, seed: u64) -> Outcome {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
         let round_trips = Rc::clone(&self.round_trips);
-        let mut followers: Vec<Box<dyn Observer>> = Vec::new();
+        let mut observers: Vec<Box<dyn Observer>> = Vec::new();
         if let Some(coverage) = &coverage {
-            followers.push(Box::new(Rc::clone(coverage)));
+            observers.push(Box::new(Rc::clone(coverage)));
         }
-        if self.meters.iter().any(|meter| matches!(meter, Meter::RoundTrips)) {
+        if self.meters.iter().any(|meter| matches!(meter, QuantityReader::RoundTrips)) {
             round_trips.take();
-            followers.push(Box::new(round_trips));
+            observers.push(Box::new(round_trips));
         }
         let simulation = self.begin(seed);
-        if !followers.is_empty() {
-            simulation.follow(Box::new(followers));
+        if !observers.is_empty() {
+            simulation.follow(Box::new(observers));
         }
         let mut outcome = self.finish(seed);
         outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
@@ -80,13 +80,13 @@ impl Worker for SeedRunner<'_> {
     }
 
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
         self.finish(seed)
     }
 
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.runs.plan(seed);
         plan.swaps_a_reply = true;
         let schedule = self.runs.schedule();
@@ -99,9 +99,9 @@ impl Worker for SeedRunner<'_> {
 impl<'a> SeedRunner<'a> {
     pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
         let simulation = runs.simulator();
-        let (judged, kept) = (runs.history_properties(), runs.step_properties());
+        let (judged, invariants) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
-        let meters = measure.map(|name| Meter::of(name, &runs.facts)).collect();
+        let meters = measure.map(|name| QuantityReader::of(name, &runs.facts)).collect();
         let (place, notes, round_trips) = (None, Notes::default(), Rc::default());
         Self {
             runs,
@@ -110,7 +110,7 @@ impl<'a> SeedRunner<'a> {
             judged,
             meters,
             round_trips,
-            kept,
+            invariants,
             place,
             notes,
             caveats: runs.warm_up(),
@@ -118,7 +118,7 @@ impl<'a> SeedRunner<'a> {
     }
 
     /// Sets the optional data to collect.
-    pub(crate) fn noting(self, notes: Notes) -> Self {
+    pub(crate) fn with_options(self, notes: Notes) -> Self {
         Self { notes, ..self }
     }
 
@@ -128,7 +128,7 @@ impl<'a> SeedRunner<'a> {
     }
 
     /// Like `begin`, but replays the decisions in `recording`, if given.
-    pub(crate) fn begin_as(
+    pub(crate) fn begin_replay(
         &mut self,
         seed: u64,
         recording: Option<&Recording>,
@@ -137,23 +137,23 @@ impl<'a> SeedRunner<'a> {
         self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
     }
 
-    /// Like `begin`, but with a tape that records or replays decisions.
+    /// Like `begin`, but records the random decisions in `tape`, or replays them from it.
     pub(crate) fn begin_with(
         &mut self,
         seed: u64,
-        tape: Option<Rc<RefCell<DecisionTape>>>,
+        tape: Option<Rc<RefCell<DecisionLog>>>,
     ) -> &mut dyn Simulator {
         let tape = tape.map(|tape| tape as SharedDecider);
         self.begin_plan(self.runs.plan(seed), self.runs.schedule(), tape)
     }
 
-    /// Prepares a run with a variation.
+    /// Like `begin`, but applies the changes in `variation`.
     pub(crate) fn begin_variation(
         &mut self,
         seed: u64,
         variation: &Variation,
     ) -> &mut dyn Simulator {
-        let schedule = self.runs.schedule_and(&variation.chosen);
+        let schedule = self.runs.schedule_with(&variation.chosen);
         self.begin_plan(self.runs.plan_variation(seed, variation), schedule, None)
     }
 
@@ -180,9 +180,9 @@ impl<'a> SeedRunner<'a> {
         let mut judged = Vec::new();
         match simulation.violation() {
             None => {
-                judged.extend_from_slice(&self.kept);
+                judged.extend_from_slice(&self.invariants);
                 judged.extend(simulation.judged_goals());
-                if self.runs.has_cut_the_script(simulation) {
+                if self.runs.ended_before_script_finished(simulation) {
                     judged.retain(|property| *property != builtin::SCRIPT);
                 }
             }
@@ -190,25 +190,27 @@ impl<'a> SeedRunner<'a> {
                 if *time == simulation.world().end
                     && goals.iter().any(|(goal, _)| goal == property) =>
             {
-                let steps = self.kept.iter().filter(|property| **property != builtin::SCRIPT);
+                let steps = self.invariants.iter().filter(|property| **property != builtin::SCRIPT);
                 judged.extend(steps);
             }
             Some(_) => {}
         }
         let operations = operations(simulation);
         let has_reply = !operations.latencies.is_empty();
-        let is_expected =
-            |it: &Violation| self.runs.outline().expect.violated.contains(&it.property);
+        let is_expected = |violation: &Violation| {
+            self.runs.outline().expect.violated.contains(&violation.property)
+        };
         let (mut verdict, mut place) = match simulation.violation().cloned() {
             Some(Violation { property: property @ builtin::NO_PANIC, message: why, .. })
                 if why.starts_with(NOT_SIMULATED) =>
             {
                 (Verdict::Inconclusive { property, why }, None)
             }
-            // A violation that the scenario expects must not hide one in the history so far.
+            // Check the history even after an expected violation, which could otherwise hide an unexpected one.
             Some(violation) if is_expected(&violation) => {
-                let history =
-                    || judge(self.runs, simulation, &self.judged, &mut Vec::new(), has_reply);
+                let history = || {
+                    check_history(self.runs, simulation, &self.judged, &mut Vec::new(), has_reply)
+                };
                 match panics::quietly(history) {
                     (Verdict::Violated(other), place) if !is_expected(&other) => {
                         (Verdict::Violated(other), place)
@@ -218,7 +220,7 @@ impl<'a> SeedRunner<'a> {
             }
             Some(violation) => (Verdict::Violated(violation), place),
             None => panics::quietly(|| {
-                judge(self.runs, simulation, &self.judged, &mut judged, has_reply)
+                check_history(self.runs, simulation, &self.judged, &mut judged, has_reply)
             }),
         };
         if let (Verdict::Passed, Some((property, why))) = (&verdict, simulation.unchecked_goal()) {
@@ -228,7 +230,7 @@ impl<'a> SeedRunner<'a> {
             verdict = inconclusive;
             judged.clear();
         }
-        if !matches!(&verdict, Verdict::Inconclusive { why, .. } if why.starts_with(caveats::ESCAPED))
+        if !matches!(&verdict, Verdict::Inconclusive { why, .. } if why.starts_with(caveats::UNSIMULATED_CALL_PREFIX))
         {
             self.runs.warnings.put(seed, caveats);
         }
@@ -266,7 +268,7 @@ impl<'a> SeedRunner<'a> {
         }
     }
 
-    /// The signature of the run that just ended.
+    /// Computes the features by which the failure of the most recent run is grouped with similar ones.
     fn signature(&mut self, seed: u64, violation: &Violation) -> Signature {
         if let Some(place) = self.place.take() {
             return Signature::Panic(place);
@@ -277,7 +279,7 @@ impl<'a> SeedRunner<'a> {
             let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
             return Signature::of_the_end(seats);
         }
-        let recorder = Rc::new(RefCell::new(SignatureRecorder::new(self.runs.facts.messages)));
+        let recorder = Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)));
         let simulation = self.begin(seed);
         simulation.follow(Box::new(Rc::clone(&recorder)));
         watch::run(simulation);
@@ -290,7 +292,7 @@ impl<'a> SeedRunner<'a> {
 const NOT_SIMULATED: &str = "sim cannot simulate ";
 
 /// Checks a run's history, and adds the properties that hold to `judged`.
-fn judge(
+fn check_history(
     runs: &RunnableScenario,
     simulation: &mut dyn Simulator,
     properties: &[&'static str],
@@ -301,7 +303,7 @@ fn judge(
     for &property in properties {
         let said = catch_unwind(AssertUnwindSafe(|| match runs.scenario.answered_within {
             Some(within) if property == builtin::ANSWERED_WITHIN => {
-                answers::judge(runs, simulation, within)
+                answers::check(runs, simulation, within)
             }
             _ => Some(simulation.judge(property)),
         }));
@@ -318,7 +320,7 @@ fn judge(
             }
         };
         match judgement {
-            // A history without replies proves nothing.
+            // A history without replies satisfies any checker trivially, so do not count the property as checked.
             Judgement::Holds if !has_reply => {}
             Judgement::Holds => judged.push(property),
             Judgement::Violated(message) => {
@@ -332,9 +334,9 @@ fn judge(
 }
 
 /// The results of the clients' operations, in the order of the requests.
-fn operations(simulation: &dyn Simulator) -> Operations {
+fn operations(simulation: &dyn Simulator) -> OperationStats {
     const TENTH: u64 = 100_000_000;
-    let mut operations = Operations::default();
+    let mut operations = OperationStats::default();
     let (mut first, mut last) = (None, 0);
     // The 100 ms intervals that contain a reply, counted from the first request. Consecutive replies usually share an
     // interval, so repeats are skipped.
@@ -400,12 +402,14 @@ mod tests {
         const PROMISE: &'static str = RaftKv::PROMISE;
         const OPERATIONS: OperationsOf<Self> = RaftKv::OPERATIONS;
         const PROPERTIES: &'static [Property<Self>] =
-            &[Property::of_the_history("linearizable", "panics once", || Box::new(PanicsOnce))];
+            &[Property::of_the_history("linearizable", "panics once", || {
+                Box::new(PanickingChecker)
+            })];
     }
 
-    struct PanicsOnce;
+    struct PanickingChecker;
 
-    impl<O, R> Judge<O, R> for PanicsOnce {
+    impl<O, R> Judge<O, R> for PanickingChecker {
         fn judge(&mut self, _: &History<O, R>) -> Judgement {
             static HAS_PANICKED: AtomicBool = AtomicBool::new(false);
             assert!(HAS_PANICKED.swap(true, Ordering::Relaxed), "I give up");

@@ -155,9 +155,9 @@ pub fn program() -> String {
     file.map_or_else(|_| String::new(), |file| hex(content(&file)))
 }
 
-/// The first line of the file. The data of each run follows: see [`RunReader`].
+/// The JSON header on the first line of a shard file. It is followed by per-run data, which [`RunReader`] reads.
 #[derive(Serialize, Deserialize)]
-pub struct Header {
+pub struct ShardHeader {
     schema: u32,
     /// The number of this shard, counted from 1.
     pub shard: u64,
@@ -201,7 +201,7 @@ impl Writer {
         self.works()
     }
 
-    /// Whether all runs so far were written.
+    /// Whether every write so far has succeeded.
     pub const fn works(&self) -> bool {
         self.failed.is_ok()
     }
@@ -214,7 +214,7 @@ impl Writer {
     ) -> anyhow::Result<PathBuf> {
         let Self { path, runs, failed } = self;
         let shard = shard.number;
-        let header = Header { schema: SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
+        let header = ShardHeader { schema: SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
         let header = serde_json::to_string(&header)?;
         let write = |file: &mut dyn io::Write| {
             failed?;
@@ -270,7 +270,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Opens the file of a shard.
-pub fn open(path: &Path) -> anyhow::Result<(Header, RunReader)> {
+pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, RunReader)> {
     let open = || {
         let file = File::open(path)?;
         let length = file.metadata()?.len();
@@ -290,16 +290,16 @@ fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     Ok(u64::from_le_bytes(last) == u64::from(sum.sum.finalize()))
 }
 
-fn read(mut file: File, length: u64) -> anyhow::Result<(Header, RunReader)> {
+fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, RunReader)> {
     #[derive(Deserialize)]
-    struct Version {
+    struct SchemaVersion {
         schema: u32,
     }
     let is_intact = has_checksum(&mut file, length)?;
     let mut file = BufReader::new(file);
     let mut line = Vec::new();
     (&mut file).take(MAX_HEADER_LENGTH).read_until(b'\n', &mut line)?;
-    let schema = serde_json::from_slice(&line).map(|Version { schema }| schema);
+    let schema = serde_json::from_slice(&line).map(|SchemaVersion { schema }| schema);
     let checksum = match schema {
         Ok(1) => 0,
         _ if !is_intact => {
@@ -309,7 +309,7 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, RunReader)> {
         Ok(schema) => bail!("it has schema {schema}, but this build reads only 1 to {SCHEMA}"),
         Err(error) => return Err(error.into()),
     };
-    let header: Header = serde_json::from_slice(&line)?;
+    let header: ShardHeader = serde_json::from_slice(&line)?;
     let SweepParameters { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
     if all.start > all.end {

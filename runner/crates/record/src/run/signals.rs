@@ -25,7 +25,7 @@ static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
 /// A description of the long-running seeds.
 static SLOW_SEEDS: Mutex<String> = Mutex::new(String::new());
 
-/// The description and start time of work that should exit on the first signal.
+/// If the current work should exit on the first signal, its description and start time.
 static WITHOUT_RESULT: Mutex<Option<(String, Stopwatch)>> = Mutex::new(None);
 
 /// Set while the command is writing its results.
@@ -34,8 +34,8 @@ static IS_WRITING: AtomicBool = AtomicBool::new(false);
 /// How long an interrupted command waits for running seeds before writing its results.
 pub const GRACE: Duration = Duration::from_secs(3);
 
-/// The deadline for exiting after a signal, chosen to be before CI runners and containers kill the process. Only
-/// writing results may take longer.
+/// How soon the process must exit after a signal. This is shorter than the time after which CI runners and containers
+/// kill a process. It may only be exceeded while results are being written.
 const EXIT_DEADLINE: Duration = Duration::from_millis(4_500);
 
 /// How long to wait after a signal before explaining the delay.
@@ -65,7 +65,7 @@ pub fn exit_on_signal(work: String) -> ExitOnSignalGuard {
 }
 
 /// While this guard exists, the first signal exits the process.
-#[must_use = "the work lasts until it is dropped"]
+#[must_use = "signals only exit immediately until the guard is dropped"]
 pub struct ExitOnSignalGuard;
 
 impl Drop for ExitOnSignalGuard {
@@ -92,7 +92,7 @@ pub fn run_interruptibly<T: Send>(
         let mut interrupted_at = None;
         while is_over.recv_timeout(real(TICK)) == Err(RecvTimeoutError::Timeout) {
             let now = clock.elapsed();
-            waits_for(format!("{search}, for {}", in_seconds(now)));
+            set_slow_seeds(format!("{search}, for {}", in_seconds(now)));
             if !STOP.load(Ordering::Relaxed) {
                 continue;
             }
@@ -111,7 +111,7 @@ pub fn run_interruptibly<T: Send>(
         }
         work.join()
     });
-    waits_for(String::new());
+    set_slow_seeds(String::new());
     done.unwrap_or_else(|panic| resume_unwind(panic))
 }
 
@@ -137,7 +137,7 @@ pub fn begin_writing_results() -> WritingResultsGuard {
 }
 
 /// Suspends the exit deadline while results are being written.
-#[must_use = "the results are written until it is dropped"]
+#[must_use = "the exit deadline is only suspended until the guard is dropped"]
 pub struct WritingResultsGuard;
 
 impl Drop for WritingResultsGuard {
@@ -158,7 +158,7 @@ pub fn exit_code() -> u8 {
 
 /// Sets the description of the long-running seeds, such as `seed 3, 24s elapsed`. An empty string means that there are
 /// none.
-pub fn waits_for(seeds: String) {
+pub fn set_slow_seeds(seeds: String) {
     *SLOW_SEEDS.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
 }
 
@@ -172,7 +172,8 @@ const DEBOUNCE: Duration = Duration::from_millis(200);
 fn on_signal(code: u8) {
     let first = *FIRST.get_or_init(Stopwatch::start);
     if STOP.swap(true, Ordering::Relaxed) {
-        // Both the shell and the kernel send SIGHUP when a terminal closes, so a repeat is not a request to hurry.
+        // A second signal normally forces an immediate exit. Ignore a repeated SIGHUP, however, because both the shell
+        // and the kernel send one when a terminal closes.
         if code == HUNG_UP || first.elapsed() < DEBOUNCE {
             return;
         }
@@ -188,12 +189,12 @@ fn on_signal(code: u8) {
         report_interrupted(work, *since);
         exit(code);
     }
-    // Without this thread the first signal still works, but prints nothing.
+    // Ignore a failure to start this thread. The signal still stops the work, only without a message or deadline.
     let _ = thread::Builder::new().name("explain-wait".into()).spawn(enforce_deadline);
 }
 
 /// Explains the delay if the process is slow to exit, and forces an exit at the deadline.
-#[expect(clippy::disallowed_methods, reason = "it is about the real time that a user waits")]
+#[expect(clippy::disallowed_methods, reason = "the deadline is in wall-clock time")]
 fn enforce_deadline() {
     thread::sleep(real(EXPLAIN_AFTER));
     let waits_for = slow_seeds(|seeds| format!(" ({seeds})"));
@@ -258,13 +259,14 @@ mod system {
 
     /// Makes a write that exceeds `ulimit -f` return an error, instead of killing the process in the middle of a file.
     pub fn a_file_too_large_is_an_error() {
-        // `SIGXFSZ` on every Unix that Rust supports. If this fails, the signal keeps its effect.
+        // `SIGXFSZ` has this number on every Unix that Rust supports. If registration fails, the default action
+        // applies.
         const FILE_TOO_LARGE: i32 = 25;
         let _ = signal_hook::flag::register(FILE_TOO_LARGE, Arc::default());
     }
 }
 
-/// A browser sends no signals.
+/// A stub for WebAssembly, which has no signals.
 #[cfg(target_family = "wasm")]
 mod system {
     pub(super) fn listen() -> std::io::Result<()> {

@@ -9,12 +9,12 @@ pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
     let mut planned = planned.iter().peekable();
     world.faults.retain_mut(|fault| {
         planned.next_if(|planned| *planned == fault).is_some()
-            || strikes_others(&mut fault.kind, spared)
+            || remove_exempt_targets(&mut fault.kind, spared)
     });
 }
 
 /// Removes the spared nodes from a fault, and returns whether it still has an effect.
-fn strikes_others(kind: &mut FaultKind, spared: &[Seat]) -> bool {
+fn remove_exempt_targets(kind: &mut FaultKind, spared: &[Seat]) -> bool {
     // Generated link settings apply to the whole network, including spared nodes.
     if matches!(kind, FaultKind::Link { .. }) {
         return true;

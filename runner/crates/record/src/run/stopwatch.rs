@@ -14,7 +14,7 @@ pub struct Stopwatch(Instant);
 
 impl Stopwatch {
     /// Starts measuring now.
-    #[expect(clippy::disallowed_methods, reason = "how fast a sweep goes is about real time")]
+    #[expect(clippy::disallowed_methods, reason = "speed is measured in wall-clock time")]
     pub fn start() -> Self {
         Self(Instant::now())
     }
@@ -25,7 +25,7 @@ impl Stopwatch {
     }
 
     /// The start time in UTC, formatted as `2026-01-31T23:59:59`.
-    #[expect(clippy::disallowed_methods, reason = "a report says when it was made")]
+    #[expect(clippy::disallowed_methods, reason = "reports include their creation time")]
     pub fn date(self) -> String {
         let began =
             SystemTime::now().checked_sub(self.0.elapsed()).unwrap_or(SystemTime::UNIX_EPOCH);
@@ -38,7 +38,7 @@ pub fn speed_up(simulated_ns: u128, real: Duration) -> u64 {
     u64::try_from(simulated_ns / u128::from(real.as_nanos().max(1))).unwrap_or(u64::MAX)
 }
 
-/// A count per second.
+/// Returns the rate per second of `count` events over the given time.
 pub fn per_second(count: u64, in_all: Duration) -> u64 {
     let nanos = u128::from(in_all.as_nanos().max(1));
     let rate = u128::from(count) * 1_000_000_000 / nanos;

@@ -1,7 +1,7 @@
 //! Progress callbacks and cancellation for runs.
 //!
-//! Every run goes through `run`, which calls the thread's watcher every thousand events, or more often under
-//! [`closely`]. If the watcher cancels the run, the stack unwinds to [`watched`] without producing a result.
+//! Every run calls its thread's watcher (a progress callback) once per thousand events, or more often inside
+//! [`watched_adaptively`]. If the watcher cancels the run, the stack unwinds to [`watched`] without producing a result.
 
 use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
@@ -28,24 +28,25 @@ pub struct RunProgress {
     pub events: u64,
 }
 
-type Watcher = Rc<dyn Fn(RunProgress) -> ControlFlow<()>>;
+/// A callback that receives the progress of a run, and can cancel it.
+type ProgressCallback = Rc<dyn Fn(RunProgress) -> ControlFlow<()>>;
 
 thread_local! {
-    /// The watcher for runs on this thread.
-    static WATCH: RefCell<Option<Watcher>> = const { RefCell::new(None) };
-    /// The adaptive batch size, set only during a call to [`closely`].
-    static PACE: Cell<Option<WatchInterval>> = const { Cell::new(None) };
+    /// The progress callback for runs on this thread.
+    static WATCH: RefCell<Option<ProgressCallback>> = const { RefCell::new(None) };
+    /// The current number of events between progress callbacks. Only set during a call to [`watched_adaptively`].
+    static PACE: Cell<Option<ProgressInterval>> = const { Cell::new(None) };
 }
 
 /// The maximum number of events between calls to the watcher.
 const MAX_BATCH: u64 = 1_000;
 
-/// The number of events between watcher calls under [`closely`]. It adapts to the run's speed, because an event takes
-/// nanoseconds in a state machine but up to a second in an interpreted program.
+/// The number of events between progress callbacks. It adapts to the run's speed, because an event takes nanoseconds in
+/// a state machine but up to a second in an interpreted program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct WatchInterval(u64);
+pub struct ProgressInterval(u64);
 
-impl WatchInterval {
+impl ProgressInterval {
     /// The initial batch size, used until the run's speed is known.
     pub const SLOWEST: Self = Self(1);
 
@@ -86,20 +87,20 @@ pub(crate) fn run_until(
             let host =
                 Host { seed, note, delays_tasks: true, captures_output: true, ..Host::default() };
             caveats = dispatcher::with_default(&notes, || {
-                host.run(&mut || place = go(simulation, watch.as_ref(), &pace, &is_enough))
+                host.run(&mut || place = run_batches(simulation, watch.as_ref(), &pace, &is_enough))
             });
         });
     } else {
-        place = go(simulation, watch.as_ref(), &pace, is_enough);
+        place = run_batches(simulation, watch.as_ref(), &pace, is_enough);
     }
     PACE.set(pace.get());
     RunDiagnostics { place, caveats }
 }
 
-fn go(
+fn run_batches(
     simulation: &mut dyn Simulator,
-    watch: Option<&Watcher>,
-    pace: &Cell<Option<WatchInterval>>,
+    watch: Option<&ProgressCallback>,
+    pace: &Cell<Option<ProgressInterval>>,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
@@ -126,7 +127,7 @@ pub fn watched<T>(
 ) -> Option<T> {
     let outer = WATCH.take();
     let is_stopped_by_outer = Rc::new(Cell::new(false));
-    let both: Watcher = {
+    let both: ProgressCallback = {
         let (outer, by_outer) = (outer.clone(), Rc::clone(&is_stopped_by_outer));
         Rc::new(move |at| {
             by_outer.set(outer.as_ref().is_some_and(|outer| outer(at).is_break()));
@@ -143,14 +144,15 @@ pub fn watched<T>(
     }
 }
 
-/// Like [`watched`], but stays responsive even if events are slow. `pace` carries over to the next call.
-pub fn closely<T>(
-    pace: &mut WatchInterval,
+/// Like [`watched`], but calls `watch` more often when events are slow. `pace` holds the current interval between those
+/// calls, and is updated so that the next run can reuse it.
+pub fn watched_adaptively<T>(
+    pace: &mut ProgressInterval,
     watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
     /// Restores the previous batch size, even if an enclosing watcher cancels the work.
-    struct BatchSizeGuard(Option<WatchInterval>);
+    struct BatchSizeGuard(Option<ProgressInterval>);
     impl Drop for BatchSizeGuard {
         fn drop(&mut self) {
             PACE.set(self.0);
@@ -158,7 +160,7 @@ pub fn closely<T>(
     }
     let _outer = BatchSizeGuard(PACE.replace(Some(*pace)));
     let done = watched(watch, work);
-    *pace = PACE.get().unwrap_or(WatchInterval::SLOWEST);
+    *pace = PACE.get().unwrap_or(ProgressInterval::SLOWEST);
     done
 }
 
@@ -177,10 +179,10 @@ mod tests {
 
     #[test]
     fn the_pace_grows_while_events_are_fast_and_drops_when_they_are_slow() {
-        let fast = |pace: WatchInterval, _| pace.after(Duration::from_micros(1));
-        assert_eq!((0..3).fold(WatchInterval::SLOWEST, fast), WatchInterval(8));
-        let fastest = (0..100).fold(WatchInterval::SLOWEST, fast);
-        assert_eq!(fastest, WatchInterval(MAX_BATCH));
-        assert_eq!(fastest.after(Duration::from_secs(1)), WatchInterval::SLOWEST);
+        let fast = |pace: ProgressInterval, _| pace.after(Duration::from_micros(1));
+        assert_eq!((0..3).fold(ProgressInterval::SLOWEST, fast), ProgressInterval(8));
+        let fastest = (0..100).fold(ProgressInterval::SLOWEST, fast);
+        assert_eq!(fastest, ProgressInterval(MAX_BATCH));
+        assert_eq!(fastest.after(Duration::from_secs(1)), ProgressInterval::SLOWEST);
     }
 }

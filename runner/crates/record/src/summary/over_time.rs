@@ -17,27 +17,28 @@ use crate::histogram::{bucket, upper_end};
 /// The maximum number of intervals.
 const MAX_INTERVALS: u64 = 160;
 
-/// The smallest width in nanoseconds: 1/512 of a second, so that whole seconds lie on the boundaries of intervals.
+/// The initial width of an interval, in nanoseconds. It is 1/512 of a second, so that interval boundaries still align
+/// with whole seconds as the width doubles.
 const NARROWEST: u64 = 1_953_125;
 
-/// The number of histogram buckets merged into one, which gives a relative precision of one eighth.
+/// The number of adjacent latency buckets that are merged to save space. The result is accurate to within one eighth.
 const JOINED_BUCKETS: usize = 4;
 
 /// The requests and faults of one run.
 #[derive(Clone, Debug)]
 pub struct RunTimeSeries {
     ended: Time,
-    /// Each request with the time of its arrival.
+    /// The arrival time and outcome of each request. A successful outcome holds the latency.
     requests: Vec<(Time, Outcome<Duration>)>,
-    /// The periods during which each fault family was active. Periods of the same family do not overlap.
+    /// The periods during which each kind of fault was active. Periods of the same kind do not overlap.
     faults: Vec<(Family, Range<Time>)>,
 }
 
-/// The requests and faults of many runs.
+/// The requests and faults of many runs, totalled per interval of simulated time.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct TimeSeries {
     runs: u64,
-    /// How often the width has doubled.
+    /// The number of times that the interval width has been doubled.
     doublings: u8,
     intervals: Vec<Interval>,
 }
@@ -51,14 +52,14 @@ pub struct Interval {
     pub refused: u64,
     /// The number of requests from this interval that timed out.
     pub unknown: u64,
-    /// For each fault family, the portion of `simulated_ns` during which a timed fault was active.
+    /// For each kind of fault, the portion of `simulated_ns` during which such a fault was active.
     pub faulty_ns: BTreeMap<String, u128>,
     /// A latency histogram of the answered requests from this interval.
     latencies: BTreeMap<u16, u64>,
 }
 
 impl RunTimeSeries {
-    /// Reads a run that has ended.
+    /// Extracts the requests and faults from a finished run.
     pub(crate) fn of(run: &dyn Simulator) -> Self {
         let mut requests = Vec::new();
         run.operations(&mut |operation| {
@@ -92,7 +93,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
     }
 }
 
-/// The active periods of all non-instantaneous faults, merging overlaps within each family.
+/// Returns the periods during which faults were active, merging overlapping faults of the same kind.
 fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
     let is_repair = |fault: &&Fault| !fault.kind.has_an_end();
     let repairs: Vec<&Fault> = faults.iter().filter(is_repair).collect();

@@ -26,7 +26,7 @@ use crate::signature::Signature;
 pub struct ShardSummary {
     ran: u64,
     simulated_ns: u128,
-    #[serde(with = "Totals")]
+    #[serde(with = "SerdeCounters")]
     totals: Counters,
     reached: BTreeMap<InternedName, Reached>,
     judged: BTreeMap<InternedName, u64>,
@@ -39,7 +39,7 @@ pub struct ShardSummary {
     served: AvailabilitySamples,
     failures: BTreeMap<InternedName, StoredFailures>,
     undecided: BTreeMap<InternedName, (u64, Vec<(u64, String)>)>,
-    /// Absent in shards from earlier releases.
+    /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     over_time: TimeSeries,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -59,10 +59,10 @@ pub struct OrderedRunData {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct InternedName(&'static str);
 
-/// The serde definition of [`Counters`].
+/// A mirror of [`Counters`] that lets serde serialize that type, which is defined in another crate.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Counters")]
-struct Totals {
+struct SerdeCounters {
     events: u64,
     steps: u64,
     sent: u64,
@@ -92,8 +92,8 @@ struct StoredCoverage {
 struct StoredFailures {
     count: u64,
     lowest: Vec<Violation>,
-    ways: Vec<(StoredSignature, u64, Violation)>,
-    /// Absent in shards from earlier releases.
+    ways: Vec<(StoredFailureGroupKey, u64, Violation)>,
+    /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     anomalies: Vec<(String, u64, Violation)>,
 }
@@ -101,7 +101,7 @@ struct StoredFailures {
 /// The serializable form of [`Signature`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum StoredSignature {
+enum StoredFailureGroupKey {
     Steps(Vec<String>),
     Roles(Vec<InternedName>),
     Panic(String),
@@ -112,7 +112,7 @@ impl ShardSummary {
     pub fn of(summary: &Summary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
             let way = |(signature, way): (&Signature, &FailureGroup)| {
-                (StoredSignature::of(signature), way.count, Violation::new(&way.cheapest))
+                (StoredFailureGroupKey::of(signature), way.count, Violation::new(&way.cheapest))
             };
             let lowest = failures.lowest.iter().map(Violation::new).collect();
             let ways = failures.ways.iter().map(way).collect();
@@ -268,7 +268,7 @@ impl StoredCoverage {
         let turns = coverage.turns.iter();
         Self {
             handled: handled
-                .map(|((by, it), seen)| (InternedName(by), it.clone(), *seen))
+                .map(|((by, input), seen)| (InternedName(by), input.clone(), *seen))
                 .collect(),
             turns: turns
                 .map(|((from, into, by), seen)| {
@@ -281,13 +281,13 @@ impl StoredCoverage {
     fn coverage(self) -> Coverage {
         let (handled, turns) = (self.handled.into_iter(), self.turns.into_iter());
         Coverage {
-            handled: handled.map(|(by, it, seen)| ((by.0, it), seen)).collect(),
+            handled: handled.map(|(by, input, seen)| ((by.0, input), seen)).collect(),
             turns: turns.map(|(from, into, by, seen)| ((from.0, into.0, by), seen)).collect(),
         }
     }
 }
 
-impl StoredSignature {
+impl StoredFailureGroupKey {
     fn of(signature: &Signature) -> Self {
         match signature {
             Signature::Steps(steps) => Self::Steps(steps.clone()),
@@ -357,7 +357,7 @@ mod tests {
 
     use super::*;
     use crate::measure::{Measure, QuantityKind, Reading};
-    use crate::outcome::{Operations, Verdict};
+    use crate::outcome::{OperationStats, Verdict};
     use crate::summary::Expectations;
 
     const POINTS: [&str; 3] = ["elected", "cut_off", "compacted"];
@@ -412,7 +412,7 @@ mod tests {
             coverage: Some(coverage),
             ended: Time::from_nanos(draw.word()),
             counters,
-            operations: Operations {
+            operations: OperationStats {
                 latencies: some(&mut draw),
                 refused: draw.below(3),
                 unknown: draw.below(3),
@@ -450,11 +450,12 @@ mod tests {
         let mut added = Summary::new(expectations(), 0..200, 5);
         let mut add = |seeds: std::ops::Range<u64>, text: &str| {
             let runs = seeds.map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
-            let part: ShardSummary = serde_json::from_str(text).expect("a part");
+            let part: ShardSummary = serde_json::from_str(text).expect("the shard summary parses");
             part.add_to(&mut added, runs).expect("the shard matches the sweep");
         };
-        let text =
-            |seeds| serde_json::to_string(&ShardSummary::of(&sweep(seeds))).expect("as JSON");
+        let text = |seeds| {
+            serde_json::to_string(&ShardSummary::of(&sweep(seeds))).expect("the summary serializes")
+        };
         add(0..100, &text(0..100).replace("\"anomalies\"", "\"unknown\""));
         add(100..200, &text(100..200));
         let whole = sweep(0..200);
@@ -476,8 +477,8 @@ mod tests {
             let mut from = seeds.start;
             while from < seeds.end {
                 let to = from + draw.below(seeds.end - from + 1);
-                let text =
-                    serde_json::to_string(&ShardSummary::of(&sweep(from..to))).expect("as JSON");
+                let text = serde_json::to_string(&ShardSummary::of(&sweep(from..to)))
+                    .expect("the summary serializes");
                 let part: ShardSummary = serde_json::from_str(&text).expect("the JSON round-trips");
                 let runs = (from..to).map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
                 part.add_to(&mut added, runs).expect("the shard matches the sweep");

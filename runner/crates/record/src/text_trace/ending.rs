@@ -6,7 +6,7 @@ use sim_core::Time;
 use sim_core::check::Violation;
 
 use super::TextTrace;
-use super::paint::Printer;
+use super::paint::TracePrinter;
 use crate::line::LineStyle;
 use crate::outcome::{Outcome, Verdict};
 use sim_text::durations;
@@ -15,7 +15,7 @@ use sim_text::words::{grouped, many};
 pub(super) fn write(
     text_trace: &TextTrace<'_>,
     outcome: &Outcome,
-    printer: &Printer,
+    printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     match &outcome.verdict {
@@ -46,23 +46,25 @@ pub(super) fn write(
     }
 }
 
-/// Writes a violation between two full-width rules.
+/// Writes a violation, framed by two horizontal lines.
 fn violated(
     text_trace: &TextTrace<'_>,
     violation: &Violation,
-    printer: &Printer,
+    printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let is_lesson = text_trace.expected_violations.contains(&violation.property);
     let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
-    printer.heavy(out, &format!("VIOLATED: {}{wanted}", violation.property))?;
+    printer.bold_rule(out, &format!("VIOLATED: {}{wanted}", violation.property))?;
     let Violation { time, event, .. } = violation;
     let place = match violation.seat {
         Some(seat) => {
-            let who = text_trace.named.seat(seat);
+            let who = text_trace.environment.seat(seat);
             format!("Detected on node {who} at {time} (event {event} of the run).")
         }
-        None if *time == text_trace.named.world.end => "Detected at the end of the run.".into(),
+        None if *time == text_trace.environment.world.end => {
+            "Detected at the end of the run.".into()
+        }
         None => format!("Detected at {time} (event {event} of the run)."),
     };
     printer.paragraph(out, &place, LineStyle::Plain)?;
@@ -70,7 +72,7 @@ fn violated(
     for line in violation.message.trim_end().lines() {
         printer.paragraph(out, &line.replace(char::is_control, " "), LineStyle::Plain)?;
     }
-    printer.heavy(out, "")
+    printer.bold_rule(out, "")
 }
 
 fn summary(outcome: &Outcome) -> String {

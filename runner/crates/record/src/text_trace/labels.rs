@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Maps names to their abbreviations.
 #[derive(Default)]
-pub(super) struct Labels(BTreeMap<String, String>);
+pub(super) struct NameAbbreviations(BTreeMap<String, String>);
 
-impl Labels {
+impl NameAbbreviations {
     /// Abbreviates all names in the same way to `room` characters, or to the shortest length that keeps them distinct.
     pub(super) fn of(names: BTreeSet<String>, room: usize) -> Self {
         let longest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
@@ -92,7 +92,7 @@ mod tests {
     fn names_are_cut_where_they_are_alike() {
         let labels = |names: &[&str], room| {
             let set = names.iter().map(|name| (*name).to_owned()).collect();
-            let labels = Labels::of(set, room);
+            let labels = NameAbbreviations::of(set, room);
             names.iter().map(|name| labels.get(name).to_owned()).collect::<Vec<_>>()
         };
         assert_eq!(labels(&["us-east-1a", "us-east-1b", "c1"], 6), ["…st-1a", "…st-1b", "c1"]);
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn receiver_names_are_abbreviated() {
         let names = ["server1", "server2"].map(String::from);
-        let labels = Labels::of(names.into(), 4);
+        let labels = NameAbbreviations::of(names.into(), 4);
         assert_eq!(labels.in_op("-> server1,server2"), "-> …er1,…er2");
         assert_eq!(labels.in_op("x  server2"), "x  …er2");
         assert_eq!(labels.in_op("=> *"), "=> *");
@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn receivers_without_room_in_their_column_are_named_in_the_text() {
-        let labels = Labels::default();
+        let labels = NameAbbreviations::default();
         let beside = |op, width| labels.in_column(op, width);
         assert_eq!(beside("-> A,B,C", 10), ("-> A,B,C".into(), None));
         let names = Some("server1, server2".to_owned());

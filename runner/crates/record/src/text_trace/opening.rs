@@ -51,24 +51,24 @@ impl TraceHeader {
     }
 }
 
-/// Builds the header. The environment is only described if the seed changed it.
-pub(crate) fn opening(
+/// Builds the header of a text trace. It only describes the environment if the seed randomised some of its settings.
+pub(crate) fn build_header(
     seed: u64,
-    named: &NamedEnvironment,
+    environment: &NamedEnvironment,
     base: &World,
     (constants, operations): (&str, &[&str]),
 ) -> TraceHeader {
-    let world = &named.world;
+    let world = &environment.world;
     let duration = durations::length(world.end.since(Time::ZERO));
     let nodes = if world.nodes == 1 { "node" } else { "nodes" };
-    let title = format!("seed {seed}: {nodes} {}", named.introduction());
+    let title = format!("seed {seed}: {nodes} {}", environment.node_list());
     let mut opening = TraceHeader { title, duration, lines: Vec::new(), faults: Vec::new() };
     if differs(world, base) || !constants.is_empty() {
         let asked = operations.iter().zip(&world.clients.mix).filter(|(_, weight)| **weight > 0);
         let asked = (world.clients.mix != base.clients.mix)
             .then(|| suggest::list(asked.map(|(name, _)| *name), "and"));
-        opening.lines.extend(drawn(named, constants, asked.as_deref()));
-        opening.faults = faults(named);
+        opening.lines.extend(describe_random_settings(environment, constants, asked.as_deref()));
+        opening.faults = faults(environment);
     }
     opening
 }
@@ -87,8 +87,12 @@ fn differs(world: &World, base: &World) -> bool {
 }
 
 /// Describes the settings that the seed chose. `asked` lists the client operations, if only a subset is used.
-fn drawn(named: &NamedEnvironment, constants: &str, asked: Option<&str>) -> Vec<String> {
-    let world = &named.world;
+fn describe_random_settings(
+    environment: &NamedEnvironment,
+    constants: &str,
+    asked: Option<&str>,
+) -> Vec<String> {
+    let world = &environment.world;
     let mut lines = vec![
         String::new(),
         "randomly chosen for this seed:".into(),
@@ -99,20 +103,20 @@ fn drawn(named: &NamedEnvironment, constants: &str, asked: Option<&str>) -> Vec<
     lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
     lines.extend(clocks(world).map(|clocks| format!("  clocks  {clocks}")));
     lines.extend(clients(world, asked).map(|clients| format!("  clients {clients}")));
-    lines.extend(traps(named));
-    lines.extend(calm(named));
+    lines.extend(traps(environment));
+    lines.extend(describe_liveness_scope(environment));
     lines.extend(world.faults.is_empty().then(|| "  no faults".into()));
     lines
 }
 
-/// The planned faults, each with the time at which it begins.
-fn faults(named: &NamedEnvironment) -> Vec<(Time, String)> {
-    let world = &named.world;
+/// Returns the start time and a description of each planned fault.
+fn faults(environment: &NamedEnvironment) -> Vec<(Time, String)> {
+    let world = &environment.world;
     let times = world.faults.iter().map(|fault| (fault, fault.at.to_string()));
     let times: Vec<(&Fault, String)> = times.collect();
     let column = times.iter().map(|(_, at)| at.len()).max().unwrap_or(0);
     let faults = times.into_iter().map(|(fault, at)| {
-        let what = words::fault_begins(named, &fault.kind);
+        let what = words::fault_begins(environment, &fault.kind);
         let until = match fault.until {
             Some(until) => format!(", until {until}"),
             None if matches!(fault.kind, FaultKind::Heal) => String::new(),
@@ -135,9 +139,9 @@ fn clients(world: &World, asked: Option<&str>) -> Option<String> {
     })
 }
 
-/// Describes the traps that are triggered by a role or coverage point.
-fn traps(named: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
-    named.world.traps.iter().filter_map(|trap| {
+/// Describes the faults that are triggered when a node takes on a role or reaches a coverage point.
+fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
+    environment.world.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {
             Trigger::Role(role) => format!("becomes {role}"),
             Trigger::Reached(point) => format!("reaches {point}"),
@@ -147,7 +151,7 @@ fn traps(named: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
             TrapAction::Fault(kind) => {
                 format!(
                     "{} after {}",
-                    words::fault_begins(named, kind),
+                    words::fault_begins(environment, kind),
                     durations::delay(trap.after)
                 )
             }
@@ -159,14 +163,17 @@ fn traps(named: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
     })
 }
 
-fn calm(named: &NamedEnvironment) -> Option<String> {
-    let world = &named.world;
+fn describe_liveness_scope(environment: &NamedEnvironment) -> Option<String> {
+    let world = &environment.world;
     if world.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());
     }
     let seats: Vec<Seat> = world.core.iter().map(|node| Seat(node.0)).collect();
     (!seats.is_empty()).then(|| {
-        format!("  checks  {} must make progress without the other nodes", named.seats(&seats))
+        format!(
+            "  checks  {} must make progress without the other nodes",
+            environment.seats(&seats)
+        )
     })
 }
 

@@ -7,14 +7,14 @@ use anstyle::{AnsiColor, Style};
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
-use super::labels::Labels;
-use crate::line::{Line, LineKind, LineStyle, NetworkFault};
+use super::labels::NameAbbreviations;
+use crate::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use crate::named_environment::NamedEnvironment;
-use crate::trace_buffer::Block;
+use crate::trace_buffer::EventBlock;
 
 /// The terminal colour for a line style.
-const fn style(tone: LineStyle) -> Style {
-    match tone {
+const fn style(line_style: LineStyle) -> Style {
+    match line_style {
         LineStyle::Plain => Style::new(),
         LineStyle::Dim => Style::new().dimmed(),
         LineStyle::Strong => Style::new().bold(),
@@ -27,42 +27,49 @@ const fn style(tone: LineStyle) -> Style {
 }
 
 /// The widths of the time, actor and action columns.
-pub(super) struct Columns {
+pub(super) struct ColumnLayout {
     time: usize,
     who: usize,
     op: usize,
-    labels: Labels,
+    labels: NameAbbreviations,
 }
 
-impl Columns {
+impl ColumnLayout {
     /// Computes widths from the whole trace, so that they do not depend on which events are shown.
-    pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedEnvironment, width: usize) -> Self {
+    pub(super) fn of(
+        blocks: &VecDeque<EventBlock>,
+        environment: &NamedEnvironment,
+        width: usize,
+    ) -> Self {
         let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
-        // Pair each actor's name with the width of its role.
-        let actors = actors
-            .into_iter()
-            .map(|(actor, role)| (name(named, actor), usize::from(!role.is_empty()) + chars(role)));
+        // For each actor, collect its name and the width that its role adds to the column.
+        let actors = actors.into_iter().map(|(actor, role)| {
+            (name(environment, actor), usize::from(!role.is_empty()) + chars(role))
+        });
         let actors: Vec<(String, usize)> = actors.collect();
         let (widest_who, widest_op) = (width / 4, width / 6);
-        let seats = (0..named.world.seats()).map(|seat| named.seat(Seat(seat)));
+        let seats = (0..environment.world.seats()).map(|seat| environment.seat(Seat(seat)));
         let names: BTreeSet<String> =
             seats.chain(actors.iter().map(|(name, _)| name.clone())).collect();
         let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);
         let is_wide = actors.iter().any(|(name, role)| chars(name) + role > widest_who);
-        let labels = if is_wide || longest + SIGN > widest_op {
+        let labels = if is_wide || longest + ARROW_WIDTH > widest_op {
             let roles = actors.iter().map(|(_, role)| *role).max().unwrap_or(0);
-            Labels::of(names, widest_who.saturating_sub(roles).min(widest_op - SIGN))
+            NameAbbreviations::of(
+                names,
+                widest_who.saturating_sub(roles).min(widest_op - ARROW_WIDTH),
+            )
         } else {
-            Labels::default()
+            NameAbbreviations::default()
         };
         let who = actors.iter().map(|(name, role)| chars(labels.get(name)) + role);
         let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
         let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
         let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
         // A list of receivers may be shortened, but a single name must always fit.
-        let one = if longest > 0 { labels.longest().unwrap_or(longest) + SIGN } else { 0 };
+        let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
         Self {
-            time: chars(&named.world.end.to_string()).max("time".len()),
+            time: chars(&environment.world.end.to_string()).max("time".len()),
             who,
             op: op.max(NARROWEST).min(one.max(width / 8)),
             labels,
@@ -76,21 +83,21 @@ impl Columns {
 
 /// The gap between two columns.
 const GAP: usize = 2;
-/// The length of an arrow before a name.
-const SIGN: usize = 3;
+/// The width of the arrow and the space before a name, as in `-> A`.
+const ARROW_WIDTH: usize = 3;
 /// The minimum column width, which gives short traces a consistent layout.
 const NARROWEST: usize = 8;
 /// The start of a horizontal rule.
 const RULE: &str = "─────";
 
-/// The legend of the notation.
-const SIGNS: [&str; 2] = [
+/// The legend that explains the arrows in a trace.
+const ARROW_LEGEND: [&str; 2] = [
     "Legend: -> sends a message (* = to all), <- receives one, x = not delivered",
     "=> and <= are client requests and replies; c1#2 is client c1's second request",
 ];
 
-/// The meaning of the colours.
-const MEANINGS: [(LineStyle, &str); 6] = [
+/// The legend that explains the colours in a trace.
+const COLOUR_LEGEND: [(LineStyle, &str); 6] = [
     (LineStyle::Milestone, "milestone"),
     (LineStyle::Fault, "fault"),
     (LineStyle::Good, "answered"),
@@ -100,7 +107,7 @@ const MEANINGS: [(LineStyle, &str); 6] = [
 ];
 
 /// Writes the lines of a text trace.
-pub(super) struct Printer {
+pub(super) struct TracePrinter {
     pub(super) color: bool,
     pub(super) width: usize,
 }
@@ -108,33 +115,33 @@ pub(super) struct Printer {
 /// The styled segments of a line.
 type StyledLine = Vec<(String, LineStyle)>;
 
-impl Printer {
+impl TracePrinter {
     /// Writes the legend and the column headings.
-    pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
-        let Columns { time, who, op, .. } = *columns;
-        for line in SIGNS {
+    pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &ColumnLayout) -> io::Result<()> {
+        let ColumnLayout { time, who, op, .. } = *columns;
+        for line in ARROW_LEGEND {
             self.paragraph(out, line, LineStyle::Dim)?;
         }
         let title = format!("{:>time$}  {:who$}  {:op$}  details", "time", "who", "action");
-        self.pieces(out, vec![(fit(&title, self.width), LineStyle::Dim)])?;
+        self.write_segments(out, vec![(fit(&title, self.width), LineStyle::Dim)])?;
         if self.color {
-            let mut tones = vec![(" ".repeat(time + GAP), LineStyle::Plain)];
-            for (tone, meaning) in MEANINGS {
-                tones.push((meaning.into(), tone));
-                tones.push((" ".repeat(GAP), LineStyle::Plain));
+            let mut colour_legend = vec![(" ".repeat(time + GAP), LineStyle::Plain)];
+            for (line_style, meaning) in COLOUR_LEGEND {
+                colour_legend.push((meaning.into(), line_style));
+                colour_legend.push((" ".repeat(GAP), LineStyle::Plain));
             }
-            self.pieces(out, tones)?;
+            self.write_segments(out, colour_legend)?;
         }
         writeln!(out)
     }
 
-    /// Writes the selected lines of a block.
+    /// Writes those lines of an event whose indices satisfy `wanted`.
     pub(super) fn block(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedEnvironment,
-        columns: &Columns,
-        block: &Block,
+        environment: &NamedEnvironment,
+        columns: &ColumnLayout,
+        block: &EventBlock,
         wanted: impl Fn(usize) -> bool,
     ) -> io::Result<()> {
         let mut lines = block.lines.iter().enumerate();
@@ -146,8 +153,9 @@ impl Printer {
         let lines = lines.filter(|(place, _)| wanted(*place)).map(|(_, line)| line);
         for (told, line) in lines.enumerate() {
             let is_first = told == 0 && !block.is_banner();
-            let head = if is_first { self.head(named, columns, block, line) } else { Vec::new() };
-            self.line(out, named, columns, head, line)?;
+            let head =
+                if is_first { self.head(environment, columns, block, line) } else { Vec::new() };
+            self.line(out, environment, columns, head, line)?;
         }
         Ok(())
     }
@@ -156,16 +164,16 @@ impl Printer {
     pub(super) fn state(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedEnvironment,
-        columns: &Columns,
+        environment: &NamedEnvironment,
+        columns: &ColumnLayout,
         before: &[String],
         changes: &[String],
     ) -> io::Result<()> {
         for (op, lines) in [("state", before), ("changed", changes)] {
             for (place, text) in lines.iter().enumerate() {
                 let op = if place == 0 { op } else { "" };
-                let line = Line::new(op, text, LineKind::State, LineStyle::Plain);
-                self.line(out, named, columns, Vec::new(), &line)?;
+                let line = TraceLine::new(op, text, LineKind::State, LineStyle::Plain);
+                self.line(out, environment, columns, Vec::new(), &line)?;
             }
         }
         Ok(())
@@ -175,11 +183,11 @@ impl Printer {
     pub(super) fn gap(
         &self,
         out: &mut dyn io::Write,
-        columns: &Columns,
+        columns: &ColumnLayout,
         left_out: &str,
     ) -> io::Result<()> {
         let text = format!("{:>time$}  {left_out}", "⋮", time = columns.time);
-        self.pieces(out, vec![(text, LineStyle::Dim)])
+        self.write_segments(out, vec![(text, LineStyle::Dim)])
     }
 
     /// Writes a paragraph, wrapped to the output width.
@@ -187,42 +195,42 @@ impl Printer {
         &self,
         out: &mut dyn io::Write,
         text: &str,
-        tone: LineStyle,
+        line_style: LineStyle,
     ) -> io::Result<()> {
         if chars(text) <= self.width {
-            return self.pieces(out, vec![(text.into(), tone)]);
+            return self.write_segments(out, vec![(text.into(), line_style)]);
         }
         let indent = text.chars().take_while(|letter| *letter == ' ').count().min(self.width / 2);
         let hang = if indent == 0 { 0 } else { GAP };
-        for row in wrap(&[(text.into(), tone)], self.width - indent, hang) {
+        for row in wrap(&[(text.into(), line_style)], self.width - indent, hang) {
             self.indented(out, indent, row)?;
         }
         Ok(())
     }
 
     /// Writes a bold horizontal rule with an optional title.
-    pub(super) fn heavy(&self, out: &mut dyn io::Write, title: &str) -> io::Result<()> {
+    pub(super) fn bold_rule(&self, out: &mut dyn io::Write, title: &str) -> io::Result<()> {
         let text = if title.is_empty() { String::new() } else { format!("━━ {title} ") };
         let fill = "━".repeat(self.width.saturating_sub(chars(&text)));
-        self.pieces(out, vec![(text + &fill, LineStyle::Violation)])
+        self.write_segments(out, vec![(text + &fill, LineStyle::Violation)])
     }
 
-    fn banner(&self, out: &mut dyn io::Write, time: Time, line: &Line) -> io::Result<()> {
-        let mut text = vec![(format!("{time} "), line.tone)];
+    fn banner(&self, out: &mut dyn io::Write, time: Time, line: &TraceLine) -> io::Result<()> {
+        let mut text = vec![(format!("{time} "), line.line_style)];
         if !line.op.is_empty() {
-            text.push((line.op.clone(), line.tone));
+            text.push((line.op.clone(), line.line_style));
         }
-        text.push((line.text.clone(), line.tone));
+        text.push((line.text.clone(), line.line_style));
         let room = self.width - 2 * (chars(RULE) + 1);
         for (place, mut row) in wrap(&text, room, 0).into_iter().enumerate() {
             let rule = if place == 0 { format!("{RULE} ") } else { " ".repeat(chars(RULE) + 1) };
-            row.insert(0, (rule, line.tone));
+            row.insert(0, (rule, line.line_style));
             if place == 0 {
                 let used: usize = row.iter().map(|(piece, _)| chars(piece)).sum();
                 let fill = "─".repeat(self.width.saturating_sub(used + 1));
-                row.push((format!(" {fill}"), line.tone));
+                row.push((format!(" {fill}"), line.line_style));
             }
-            self.pieces(out, row)?;
+            self.write_segments(out, row)?;
         }
         Ok(())
     }
@@ -230,30 +238,33 @@ impl Printer {
     /// Formats the time and actor columns.
     fn head(
         &self,
-        named: &NamedEnvironment,
-        columns: &Columns,
-        block: &Block,
-        line: &Line,
+        environment: &NamedEnvironment,
+        columns: &ColumnLayout,
+        block: &EventBlock,
+        line: &TraceLine,
     ) -> StyledLine {
         let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
         let role = match block.role {
             "" => String::new(),
             role => format!(" {role}"),
         };
-        let who =
-            fit(&format!("{}{role}", columns.labels.get(&name(named, block.actor))), columns.who);
+        let who = fit(
+            &format!("{}{role}", columns.labels.get(&name(environment, block.actor))),
+            columns.who,
+        );
         let pad = " ".repeat(columns.who - chars(&who) + GAP);
-        let tone = if line.tone == LineStyle::Dim { LineStyle::Dim } else { LineStyle::Strong };
-        vec![(time, LineStyle::Dim), (who, tone), (pad, LineStyle::Plain)]
+        let line_style =
+            if line.line_style == LineStyle::Dim { LineStyle::Dim } else { LineStyle::Strong };
+        vec![(time, LineStyle::Dim), (who, line_style), (pad, LineStyle::Plain)]
     }
 
     fn line(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedEnvironment,
-        columns: &Columns,
+        environment: &NamedEnvironment,
+        columns: &ColumnLayout,
         head: StyledLine,
-        line: &Line,
+        line: &TraceLine,
     ) -> io::Result<()> {
         let mut first = head;
         if first.is_empty() {
@@ -262,15 +273,15 @@ impl Printer {
         let (op, receivers) = columns.labels.in_column(&line.op, columns.op);
         let op = fit(&op, columns.op);
         let pad = " ".repeat(columns.op - chars(&op) + GAP);
-        first.extend([(op, line.tone), (pad, LineStyle::Plain)]);
+        first.extend([(op, line.line_style), (pad, LineStyle::Plain)]);
         let to = receivers.map(|names| format!("to {names}: ")).unwrap_or_default();
-        let mut text = vec![(to + &line.text, line.tone)];
-        text.extend(fates(named, line).map(|fates| (fates, LineStyle::Fault)));
+        let mut text = vec![(to + &line.text, line.line_style)];
+        text.extend(fates(environment, line).map(|fates| (fates, LineStyle::Fault)));
         let room = self.width.saturating_sub(columns.text()).max(16);
         for (place, row) in wrap(&text, room, GAP).into_iter().enumerate() {
             if place == 0 {
                 first.extend(row);
-                self.pieces(out, std::mem::take(&mut first))?;
+                self.write_segments(out, std::mem::take(&mut first))?;
             } else {
                 self.indented(out, columns.text(), row)?;
             }
@@ -280,11 +291,11 @@ impl Printer {
 
     fn indented(&self, out: &mut dyn io::Write, by: usize, mut row: StyledLine) -> io::Result<()> {
         row.insert(0, (" ".repeat(by), LineStyle::Plain));
-        self.pieces(out, row)
+        self.write_segments(out, row)
     }
 
     /// Writes one line, without trailing whitespace.
-    fn pieces(&self, out: &mut dyn io::Write, mut row: StyledLine) -> io::Result<()> {
+    fn write_segments(&self, out: &mut dyn io::Write, mut row: StyledLine) -> io::Result<()> {
         while let Some((last, _)) = row.last_mut() {
             last.truncate(last.trim_end().len());
             if !last.is_empty() {
@@ -292,9 +303,9 @@ impl Printer {
             }
             row.pop();
         }
-        for (text, tone) in row {
-            let style = style(tone);
-            if self.color && tone != LineStyle::Plain {
+        for (text, line_style) in row {
+            let style = style(line_style);
+            if self.color && line_style != LineStyle::Plain {
                 write!(out, "{}{text}{}", style.render(), style.render_reset())?;
             } else {
                 write!(out, "{text}")?;
@@ -305,12 +316,12 @@ impl Printer {
 }
 
 /// The name of the node or client that acts; empty for a fault.
-fn name(named: &NamedEnvironment, actor: Option<Endpoint>) -> String {
-    actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
+fn name(environment: &NamedEnvironment, actor: Option<Endpoint>) -> String {
+    actor.map(|actor| environment.endpoint(actor)).unwrap_or_default()
 }
 
 /// Describes the network faults that affected a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
-fn fates(named: &NamedEnvironment, line: &Line) -> Option<String> {
+fn fates(environment: &NamedEnvironment, line: &TraceLine) -> Option<String> {
     let (_, first) = line.fates.first()?;
     let alike = line.fates.iter().all(|(_, fault)| fault == first);
     let words = |fault: NetworkFault| match fault {
@@ -325,7 +336,8 @@ fn fates(named: &NamedEnvironment, line: &Line) -> Option<String> {
             let with = |fault: NetworkFault| {
                 let ends = line.fates.iter().filter(|fate| fate.1 == fault).map(|fate| fate.0);
                 let ends: Vec<Endpoint> = ends.collect();
-                (!ends.is_empty()).then(|| format!("to {}: {}", named.group(&ends), words(fault)))
+                (!ends.is_empty())
+                    .then(|| format!("to {}: {}", environment.group(&ends), words(fault)))
             };
             let each = [NetworkFault::Lost, NetworkFault::Cut, NetworkFault::Twice]
                 .into_iter()
@@ -338,10 +350,10 @@ fn fates(named: &NamedEnvironment, line: &Line) -> Option<String> {
 /// Word-wraps styled text to `width`, indenting continuation rows.
 fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<StyledLine> {
     let mut rows = LineWrapper { rows: vec![Vec::new()], used: 0, fresh: true };
-    for (piece, tone) in text {
+    for (piece, line_style) in text {
         if rows.used + usize::from(!rows.fresh) + chars(piece) <= width {
             // A segment that fits is kept intact, including its whitespace.
-            rows.push(piece, *tone);
+            rows.push(piece, *line_style);
             continue;
         }
         for mut word in piece.split(' ') {
@@ -356,11 +368,11 @@ fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<Styled
             while chars(word) > width.saturating_sub(rows.used) {
                 let left = width.saturating_sub(rows.used).max(1);
                 let end = word.char_indices().nth(left).map_or(word.len(), |(end, _)| end);
-                rows.push(&word[..end], *tone);
+                rows.push(&word[..end], *line_style);
                 word = &word[end..];
                 rows.next(indent);
             }
-            rows.push(word, *tone);
+            rows.push(word, *line_style);
         }
     }
     rows.rows
@@ -390,7 +402,7 @@ impl LineWrapper {
         }
     }
 
-    fn push(&mut self, text: &str, tone: LineStyle) {
+    fn push(&mut self, text: &str, line_style: LineStyle) {
         if text.is_empty() {
             return;
         }
@@ -399,10 +411,10 @@ impl LineWrapper {
         self.fresh = false;
         match self.rows.last_mut() {
             Some(row) => match row.last_mut() {
-                Some((piece, same)) if *same == tone => piece.push_str(&text),
-                _ => row.push((text, tone)),
+                Some((piece, same)) if *same == line_style => piece.push_str(&text),
+                _ => row.push((text, line_style)),
             },
-            None => self.rows.push(vec![(text, tone)]),
+            None => self.rows.push(vec![(text, line_style)]),
         }
     }
 }

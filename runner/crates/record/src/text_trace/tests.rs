@@ -9,7 +9,7 @@ fn everything() -> StoryOptions {
     StoryOptions { everything: true, ..StoryOptions::default() }
 }
 
-/// A partition, and a crash with a restart.
+/// An environment with a temporary partition, followed by a crash and restart of node B.
 fn with_faults() -> World {
     let groups = vec![seats(&[0, 1]), seats(&[2])];
     let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
@@ -18,7 +18,7 @@ fn with_faults() -> World {
     World { faults, ..world() }
 }
 
-/// Each link from A has a fault of its own.
+/// An environment in which messages from A to B are lost, and those from A to C are duplicated.
 fn lossy() -> World {
     let link = |loss, duplicate| LinkSettings {
         latency: Delay::Fixed(Duration::from_micros(1_500)),
@@ -35,11 +35,11 @@ fn lossy() -> World {
 
 #[test]
 fn network_faults_are_shown_at_the_send() {
-    let output = run(lossy(), vec![ask(5, 0, Request::Put(1))], everything());
+    let output = run(lossy(), vec![scripted_request(5, 0, Request::Put(1))], everything());
     assert!(output.contains("Copy { value: 1 } (to B: lost; to C: duplicated)\n"), "{output}");
     assert!(output.contains("1.000ms  A -> B: latency 1.500ms, loss 100% ──"), "{output}");
     assert!(output.contains("50.000ms  A -> C: as before ──"), "{output}");
-    let script = vec![ask(30, 2, Request::Put(7))];
+    let script = vec![scripted_request(30, 2, Request::Put(7))];
     assert!(run(with_faults(), script, everything()).contains("=> A      c1#1 retry (link cut)\n"));
 }
 
@@ -48,7 +48,11 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
     let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
-    let output = run(World { faults, ..world() }, vec![ask(5, 0, Request::Put(1))], everything());
+    let output = run(
+        World { faults, ..world() },
+        vec![scripted_request(5, 0, Request::Put(1))],
+        everything(),
+    );
     let lines = [
         "  8.000ms  B backup   x  A      Copy { value: 1 }: held by the clogged link\n",
         "  8.000ms  C backup   x  A      Copy { value: 1 }: link cut while in flight\n",
@@ -65,7 +69,8 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: true };
     let refuses = FaultKind::Disk { seats: vec![Seat(0)], ails: Ailment::Fails };
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
-    let script = vec![ask(5, 0, Request::Put(1)), ask(31, 0, Request::Put(2))];
+    let script =
+        vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
     let output = run(World { faults, ..world() }, script, everything());
     let lines = [
         "───── 2.000ms  crash B during its next step ───",
@@ -88,7 +93,7 @@ fn an_operation_without_an_answer_is_unknown() {
     let mut world = World { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
-    let output = run(world, vec![ask(5, 0, Request::Get)], everything());
+    let output = run(world, vec![scripted_request(5, 0, Request::Get)], everything());
     assert!(output.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{output}");
     assert!(output.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{output}");
     assert!(output.contains("unknown   c1#1 Get: no reply in 40ms, may still take\n"), "{output}");
@@ -96,7 +101,9 @@ fn an_operation_without_an_answer_is_unknown() {
 
 #[test]
 fn colours_change_nothing_but_colours() {
-    let script = || vec![ask(5, 0, Request::Put(41)), ask(68, 0, Request::Put(13))];
+    let script = || {
+        vec![scripted_request(5, 0, Request::Put(41)), scripted_request(68, 0, Request::Put(13))]
+    };
     for world in [with_faults(), lossy()] {
         let plain = run(world.clone(), script(), everything());
         let colored = run(world, script(), StoryOptions { color: true, ..everything() });
@@ -116,7 +123,9 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
         Names::letters(3),
         Names::new(vec![long("datacentre-"), long("node "), "ünïcödé-".repeat(4)]),
     ];
-    let script = || vec![ask(5, 0, Request::Put(41)), ask(68, 2, Request::Put(13))];
+    let script = || {
+        vec![scripted_request(5, 0, Request::Put(41)), scripted_request(68, 2, Request::Put(13))]
+    };
     for names in &names {
         for width in [50, 80, 120] {
             for world in [with_faults(), lossy()] {
@@ -133,8 +142,9 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
 #[test]
 fn a_long_failing_run_shows_its_last_events_and_faults() {
     let script = |last| {
-        let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
-        script.push(ask(90, 0, Request::Put(last)));
+        let mut script: Vec<_> =
+            (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
+        script.push(scripted_request(90, 0, Request::Put(last)));
         script
     };
     let output = run(with_faults(), script(13), StoryOptions::default());
@@ -163,8 +173,9 @@ fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
     let mut world = World { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = Delay::Fixed(Duration::from_millis(2));
-    let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
-    script.push(ask(90, 0, Request::Put(13)));
+    let mut script: Vec<_> =
+        (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
+    script.push(scripted_request(90, 0, Request::Put(13)));
     let output = run(world, script, StoryOptions::default());
     let (_, later) = output.split_once("loses Value(0)").unwrap_or_else(|| panic!("{output}"));
     assert!(later.contains('⋮'), "the events after it are left out: {output}");
@@ -172,14 +183,14 @@ fn early_lost_writes_are_shown() {
 
 #[test]
 fn a_history_violation_shows_the_offending_operations() {
-    let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
+    let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let says = "key x is not linearizable: these 2 fit in no order (ms)\n  c1#2  13.000..19.000  \
                 put 1  told   1\nno order lets c1#2 be told 1:\n";
     let output = render(&Names::letters(3), world(), &world(), script, everything(), Some(says));
     assert!(output.contains("━━ VIOLATED: linearizable ━━━"), "{output}");
     assert!(output.contains("Detected at the end of the run.\n\nkey x"), "{output}");
     assert!(output.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
-    let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
+    let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = StoryOptions::default();
     let output = render(&Names::letters(3), world(), &world(), script, options, Some(says));
     assert!(output.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{output}");
@@ -188,7 +199,8 @@ fn a_history_violation_shows_the_offending_operations() {
 
 #[test]
 fn filters_hide_everything_else_except_faults() {
-    let script = || vec![ask(5, 0, Request::Put(41)), ask(75, 0, Request::Get)];
+    let script =
+        || vec![scripted_request(5, 0, Request::Put(41)), scripted_request(75, 0, Request::Get)];
     let options = |nodes: &[&str], kinds: &[&str]| StoryOptions {
         nodes: nodes.iter().map(ToString::to_string).collect(),
         kinds: kinds.iter().map(ToString::to_string).collect(),
@@ -234,7 +246,10 @@ fn columns_never_move() {
     for names in [Names::letters(3), named] {
         for end in [ms(100), Time::ZERO + Duration::from_secs(100 * 3_600)] {
             for width in [80, 120, 200] {
-                let script = vec![ask(5, 0, Request::Put(41)), ask(68, 2, Request::Put(14))];
+                let script = vec![
+                    scripted_request(5, 0, Request::Put(41)),
+                    scripted_request(68, 2, Request::Put(14)),
+                ];
                 let options = StoryOptions { width, states: StateFilter::All, ..everything() };
                 let output = run_as(&names, World { end, ..with_faults() }, script, options);
                 let columns = columns(&output);
@@ -253,7 +268,9 @@ fn columns_never_move() {
 
 #[test]
 fn a_passing_run_is_summarised() {
-    let script = || vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(42))];
+    let script = || {
+        vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(42))]
+    };
     let output = run(with_faults(), script(), StoryOptions::default());
     for part in ["20.000ms  partition A,B | C ─", "90.000ms  restart B ─"] {
         assert!(output.contains(part), "{part}: {output}");
@@ -275,7 +292,9 @@ fn a_passing_run_is_summarised() {
         assert!(!output.contains(detail), "{detail}: {output}");
     }
     // A failing run is only summarised on request.
-    let broken = || vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(13))];
+    let broken = || {
+        vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(13))]
+    };
     let options = StoryOptions { plot: true, ..StoryOptions::default() };
     let output = run(with_faults(), broken(), options);
     assert!(!output.contains("timer") && output.contains("VIOLATED  no_thirteen"), "{output}");
@@ -284,7 +303,7 @@ fn a_passing_run_is_summarised() {
 
 #[test]
 fn states_are_shown_for_each_step() {
-    let script = || vec![ask(5, 0, Request::Put(41))];
+    let script = || vec![scripted_request(5, 0, Request::Put(41))];
     let output = run(world(), script(), StoryOptions { states: StateFilter::All, ..everything() });
     let lines = [
         "\
@@ -367,7 +386,7 @@ randomly chosen for this seed:
 
 #[test]
 fn headlines_name_nodes_as_protocols_do() {
-    let headlines = headlines(world(), vec![ask(5, 0, Request::Put(41))]);
+    let headlines = headlines(world(), vec![scripted_request(5, 0, Request::Put(41))]);
     let expected = [
         "n0 start",
         "c1 invokes c1#1 Put(41)",

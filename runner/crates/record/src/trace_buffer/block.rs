@@ -1,15 +1,15 @@
-//! The blocks of a text trace, before layout.
+//! The group of lines that describes one event in a text trace.
 
 use std::collections::BTreeSet;
 
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use crate::line::{Line, LineKind};
+use crate::line::{LineKind, TraceLine};
 use crate::state::StateDiff;
 
 /// The lines for one event and its effects.
-pub(crate) struct Block {
+pub(crate) struct EventBlock {
     pub(crate) time: Time,
     /// The number of the engine event that produced this block.
     pub(crate) event: u64,
@@ -19,13 +19,13 @@ pub(crate) struct Block {
     pub(crate) role: &'static str,
     /// The nodes and clients that act, send or receive in this block.
     pub(crate) involved: BTreeSet<Endpoint>,
-    /// The cause, then its effects.
-    pub(crate) lines: Vec<Line>,
+    /// A line for the input that caused the event, followed by a line for each effect.
+    pub(crate) lines: Vec<TraceLine>,
     /// The state before and after the step, if states are shown for this node.
     pub(crate) state: Option<StateDiff>,
 }
 
-impl Block {
+impl EventBlock {
     /// A state and its changes take about as much memory as this many lines.
     pub(super) const STATE_LINES: usize = 8;
 

@@ -6,9 +6,9 @@ use std::sync::OnceLock;
 use sim_core::Duration;
 use sim_yaml::Node;
 
-use crate::remedy::{Suggestion, cut, replace, set, set_at, write};
-use crate::schema::Document;
-use crate::shape::{Shape, shape_of};
+use crate::remedy::{SuggestedFix, cut, replace, set, set_at, write};
+use crate::schema::ScenarioDocument;
+use crate::shape::{InferredSchema, shape_of};
 
 /// Returns a more specific message and fix for an unknown key, if the mistake is a common one.
 pub(super) fn misplaced(
@@ -16,7 +16,7 @@ pub(super) fn misplaced(
     (map, key): (&Node, &str),
     above: &[String],
     span: &Range<usize>,
-) -> Option<(String, Suggestion)> {
+) -> Option<(String, SuggestedFix)> {
     let (_, value) = map.entry(key).filter(|(entry, _)| entry.span == *span)?;
     let above: Vec<&str> = above.iter().map(String::as_str).collect();
     match above[..] {
@@ -53,7 +53,7 @@ pub(super) fn misplaced(
     }
 }
 
-/// Synonyms for our keys, as (section, synonym, our key).
+/// Names that users commonly write instead of the correct key, as (section, wrong name, correct key).
 const NAMES: [(&[&str], &str, &str); 6] = [
     (&["run"], "duration", "for"),
     (&["run"], "length", "for"),
@@ -63,15 +63,15 @@ const NAMES: [(&[&str], &str, &str); 6] = [
     (&[], "invariants", "expect"),
 ];
 
-/// Synonyms for the keys of a fault, as (synonym, our key).
+/// Names that users commonly write in a fault instead of the correct key, as (wrong name, correct key).
 const FAULTS: [(&str, &str); 4] =
     [("stop", "crash"), ("split", "partition"), ("begin", "at"), ("end", "until")];
 
-fn called(name: &str) -> Suggestion {
+fn called(name: &str) -> SuggestedFix {
     write(name).in_words(format!("use `{name}` instead"))
 }
 
-fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Suggestion)> {
+fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, SuggestedFix)> {
     let what = format!("unknown key `{key}` in a fault");
     if let Some((_, here)) = FAULTS.iter().find(|(theirs, _)| *theirs == key) {
         return Some((what, called(here)));
@@ -90,10 +90,10 @@ fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Suggesti
 }
 
 /// Recognises a key that belongs in a different section.
-fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, Suggestion)> {
-    static SHAPE: OnceLock<Shape> = OnceLock::new();
-    let document = SHAPE.get_or_init(shape_of::<Document>);
-    let has = |shape: &Shape| shape.keys.iter().any(|(known, _)| *known == key);
+fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, SuggestedFix)> {
+    static SHAPE: OnceLock<InferredSchema> = OnceLock::new();
+    let document = SHAPE.get_or_init(shape_of::<ScenarioDocument>);
+    let has = |shape: &InferredSchema| shape.keys.iter().any(|(known, _)| *known == key);
     let is_known = match here {
         [] => has(document),
         [section] => {

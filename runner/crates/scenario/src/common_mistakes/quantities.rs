@@ -2,7 +2,7 @@
 
 use sim_yaml::Node;
 
-use crate::remedy::{Suggestion, write};
+use crate::remedy::{SuggestedFix, write};
 
 fn begins_with_digit(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())
@@ -28,7 +28,7 @@ pub(super) fn ends(map: &Node) -> Option<String> {
 }
 
 /// Suggests a range or `--seed` in place of a list of individual seeds.
-pub(super) fn seeds(items: &[Node]) -> Option<Suggestion> {
+pub(super) fn seeds(items: &[Node]) -> Option<SuggestedFix> {
     let seeds = items.iter().map(|item| item.text()?.replace('_', "").parse::<u64>().ok());
     let seeds = seeds.collect::<Option<Vec<u64>>>()?;
     let (first, last) = (seeds.iter().min()?, seeds.iter().max()?.checked_add(1)?);
@@ -37,7 +37,7 @@ pub(super) fn seeds(items: &[Node]) -> Option<Suggestion> {
 }
 
 /// Suggests a fix for a number that contains commas, such as `1,000/s` or `2,5s`. Returns `None` for anything else.
-pub(crate) fn of_commas(text: &str) -> Option<Suggestion> {
+pub(crate) fn of_commas(text: &str) -> Option<SuggestedFix> {
     let text = text.replace(", ", ",");
     let is_number = |c: char| c.is_ascii_digit() || ",._".contains(c);
     let (number, unit) = text.split_at(text.find(|c| !is_number(c)).unwrap_or(text.len()));
@@ -51,7 +51,7 @@ pub(crate) fn of_commas(text: &str) -> Option<Suggestion> {
     let fraction = format!("{}{unit}", fraction.trim_end_matches('0').trim_end_matches('.'));
     let are_thousands =
         first.len() <= 3 && !first.starts_with('0') && groups.iter().all(|group| group.len() == 3);
-    // Rates and counts are integers.
+    // Rates and counts are normally integers, so a comma in them is unlikely to be a decimal point.
     let has_no_fraction = unit.is_empty() || unit.starts_with('/');
     let grouped = || write(format!("{}{unit}", parts.join("_")));
     match groups {

@@ -12,7 +12,7 @@ use sim_core::world::World;
 use super::diagnostics::Diagnostics;
 use super::topology::Topology;
 
-/// A node or group name that is also a role or a placeholder.
+/// The name of a node or group that could also mean a role, such as `leader`, or a placeholder, such as `rest`.
 pub(super) struct AmbiguousName {
     name: String,
     span: Range<usize>,
@@ -24,9 +24,9 @@ pub(super) struct AmbiguousName {
 /// The meaning that a node or group name shadows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ShadowedMeaning {
-    /// The node in this role.
+    /// The name would otherwise refer to whichever node has this role.
     Role(&'static str),
-    /// A placeholder, with its description.
+    /// The name would otherwise be a placeholder such as `rest`. Holds the placeholder's description.
     Placeholder(&'static str),
 }
 
@@ -41,12 +41,12 @@ const WORDS: [(&str, &str, bool); 4] = [
 
 /// Finds the ambiguous names among a fault's targets. `names_roles` is true for timed faults, which can target roles.
 pub(super) fn names(
-    check: &Diagnostics<'_>,
+    diagnostics: &Diagnostics<'_>,
     topology: &Topology,
     value: &Range<usize>,
     names_roles: bool,
 ) -> Vec<AmbiguousName> {
-    let text = check.text.get(value.clone()).unwrap_or_default();
+    let text = diagnostics.text.get(value.clone()).unwrap_or_default();
     let mut found = Vec::new();
     let mut end = 0;
     for word in text.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter)) {
@@ -71,9 +71,10 @@ pub(super) fn names(
     found
 }
 
-/// Warns once about each ambiguous name, unless the node is the only initial holder of the role with the same name.
+/// Warns once about each ambiguous name. There is no warning if both meanings agree, that is, if the node is the only
+/// one that starts in the role of the same name.
 pub(super) fn warn(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     ambiguous: &[AmbiguousName],
     terms: &dyn ValueStore,
     cluster: &Cluster<ConfigId>,
@@ -95,7 +96,7 @@ pub(super) fn warn(
         let sort = if node.is_some() { "node" } else { "group" };
         let what = format!("`{name}` is interpreted as the name of a {sort}, not as {other}");
         let help = format!("rename the {sort} if you want `{name}` to mean {other}");
-        check.warn(span, what, help);
+        diagnostics.warn(span, what, help);
         warned.push(name);
     }
 }

@@ -11,35 +11,39 @@ use sim_core::time::Duration;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::Expect;
-use crate::remedy::{Suggestion, meant, remove, remove_at, set, set_at, write};
-use crate::schema::{Document, FaultKeys};
+use crate::remedy::{SuggestedFix, did_you_mean, remove, remove_at, set, set_at, write};
+use crate::schema::{FaultOptions, ScenarioDocument};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
-/// Compiles the `how` key of a `corrupt` fault.
+/// Compiles the `how` key of a `corrupt` fault, which selects how the Byzantine nodes misbehave.
 pub(super) fn how(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     forgeries: &[&'static str],
     at: &Range<usize>,
-    FaultKeys { how, late, .. }: &FaultKeys,
+    FaultOptions { how, late, .. }: &FaultOptions,
 ) -> Option<ByzantineBehaviour> {
     let Some(written) = how else {
         let first = ByzantineBehaviour::PLAIN[0].name();
         let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
-        check.error(at, "`corrupt` is missing the required key `how`", help);
+        diagnostics.error(at, "`corrupt` is missing the required key `how`", help);
         return None;
     };
-    let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
+    let how = named(diagnostics, forgeries, written.value.as_deref()?, &written.span, given(late))?;
     if let (Some(late), false) = (late, matches!(how, ByzantineBehaviour::Late(_))) {
         let help = remove("late").because("only `how: late` delays messages");
-        check.error(&late.span, format!("`{}` does not accept the key `late`", how.name()), help);
+        diagnostics.error(
+            &late.span,
+            format!("`{}` does not accept the key `late`", how.name()),
+            help,
+        );
     }
     Some(how)
 }
 
 /// Looks up a Byzantine behaviour by name.
 pub(super) fn named(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     forgeries: &[&'static str],
     name: &str,
     span: &Range<usize>,
@@ -54,7 +58,7 @@ pub(super) fn named(
     }
     if name == LATE {
         if late.is_none() {
-            check.error(
+            diagnostics.error(
                 span,
                 "`how: late` requires the key `late`, which sets the delay",
                 set("late", "500ms"),
@@ -67,15 +71,15 @@ pub(super) fn named(
         .map(|how| how.name())
         .chain([LATE])
         .chain(forgeries.iter().copied());
-    let help = meant(name, all, "The choices are");
-    check.error(span, format!("unknown Byzantine behaviour `{name}`"), help);
+    let help = did_you_mean(name, all, "The choices are");
+    diagnostics.error(span, format!("unknown Byzantine behaviour `{name}`"), help);
     None
 }
 
 /// Compiles `swarm.faults.corrupt`. `tolerated` gives the number of Byzantine nodes tolerated at each cluster size.
-pub(super) fn drawn(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+pub(super) fn random_byzantine_nodes(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
     forgeries: &[&'static str],
     tolerated: &[(u32, usize)],
 ) -> Option<ByzantineNodes> {
@@ -88,20 +92,20 @@ pub(super) fn drawn(
             "how",
             format!("[{}]", ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name).join(", ")),
         );
-        check.error(&at.span, "`corrupt` is missing the required key `how`", help);
+        diagnostics.error(&at.span, "`corrupt` is missing the required key `how`", help);
         return None;
     };
     let mut how = Vec::new();
     for name in list.value.as_ref().map_or(&[][..], |names| &names.0) {
         let Some(text) = name.value.as_deref() else { continue };
-        how.extend(named(check, forgeries, text, &name.span, late.map(|late| late.1)));
+        how.extend(named(diagnostics, forgeries, text, &name.span, late.map(|late| late.1)));
     }
     if how.is_empty() {
         return None;
     }
     let Some(field) = &spec.at_most else {
         let help = set("at_most", "f").or(set("at_most", "one"));
-        check.error(&at.span, "`corrupt` is missing the required key `at_most`", help);
+        diagnostics.error(&at.span, "`corrupt` is missing the required key `at_most`", help);
         return None;
     };
     let beyond = |more: u32| {
@@ -116,8 +120,8 @@ pub(super) fn drawn(
         "f+1" => (beyond(1), u32::MAX),
         "one" => (tolerated.iter().map(|&(nodes, _)| (nodes, 1)).collect(), 1),
         other => {
-            let help = meant(other, ["f", "f+1", "one"], "The choices are");
-            check.error(&field.span, format!("`{other}` is not a valid value here"), help);
+            let help = did_you_mean(other, ["f", "f+1", "one"], "The choices are");
+            diagnostics.error(&field.span, format!("`{other}` is not a valid value here"), help);
             return None;
         }
     };
@@ -135,10 +139,10 @@ fn known(forgeries: &[&'static str]) -> String {
 
 /// Checks that a scenario with more Byzantine nodes than the protocol tolerates lists the properties that it expects to
 /// be violated.
-pub(super) fn budget(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
-    document: &Document,
+pub(super) fn check_tolerance(
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    document: &ScenarioDocument,
     faults: &[Fault],
     (expect, tolerated): (&Expect, usize),
 ) {
@@ -158,15 +162,19 @@ pub(super) fn budget(
         if text == "f" && tolerated == 0 {
             let what = format!(
                 "`{}` cannot tolerate any Byzantine nodes in this scenario (f = 0)",
-                words.protocol
+                vocabulary.protocol
             );
-            check.error(&field.span, what, write("one").and(violating(expect)));
+            diagnostics.error(
+                &field.span,
+                what,
+                write("one").and(suggest_expected_violation(expect)),
+            );
         } else if text != "f" && expect.violated.is_empty() && (text == "f+1" || tolerated == 0) {
             let what = format!(
                 "this scenario allows more Byzantine nodes than `{}` can tolerate",
-                words.protocol
+                vocabulary.protocol
             );
-            check.error(&field.span, what, violating(expect));
+            diagnostics.error(&field.span, what, suggest_expected_violation(expect));
         }
     }
     let Some(at) = document.faults.as_ref().filter(|_| byzantine.len() > tolerated) else { return };
@@ -177,23 +185,27 @@ pub(super) fn budget(
             format!("{} nodes are Byzantine", byzantine.len())
         };
         let most = match tolerated {
-            0 => format!("`{}` cannot tolerate any", words.protocol),
-            1 => format!("`{}` tolerates only 1 in this cluster", words.protocol),
-            more => format!("`{}` tolerates only {more} in this cluster", words.protocol),
+            0 => format!("`{}` cannot tolerate any", vocabulary.protocol),
+            1 => format!("`{}` tolerates only 1 in this cluster", vocabulary.protocol),
+            more => format!("`{}` tolerates only {more} in this cluster", vocabulary.protocol),
         };
-        check.error(&at.span, format!("{many}, but {most}"), violating(expect));
+        diagnostics.error(
+            &at.span,
+            format!("{many}, but {most}"),
+            suggest_expected_violation(expect),
+        );
     }
 }
 
-/// Suggests moving an invariant to `violated`. The fix is only automatic if there is exactly one invariant.
-fn violating(expect: &Expect) -> Suggestion {
+/// Suggests listing an invariant under `expect.violated`. The fix is only automatic if there is exactly one invariant.
+fn suggest_expected_violation(expect: &Expect) -> SuggestedFix {
     let [invariant] = expect.always[..] else {
         return "list the properties that you expect to be violated: `expect: { violated: […] }`"
             .into();
     };
     let violated = set_at(["expect", "violated"], format!("[{invariant}]"));
-    let words = violated.to_string();
-    violated.and(remove_at(["expect", "always"])).in_words(words)
+    let help_text = violated.to_string();
+    violated.and(remove_at(["expect", "always"])).in_words(help_text)
 }
 
 const LATE: &str = "late";

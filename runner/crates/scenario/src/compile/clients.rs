@@ -12,49 +12,49 @@ use sim_core::world::{ClientSettings, Pace};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::Ask;
-use crate::de::{Entries, Spanned};
-use crate::remedy::{Suggestion, limit, meant, remove, set, write};
-use crate::schema::{ClientsSpec, Document, OptionalField, ScriptLine, Share};
+use crate::de::{MapEntries, Spanned};
+use crate::remedy::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::schema::{ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptLine};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_yaml::Node;
 
 pub(super) fn clients(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    document: &ScenarioDocument,
     end: Time,
 ) -> ClientSettings {
     let mut settings = ClientSettings { keys: DEFAULT_KEYS, ..ClientSettings::none() };
     let Some(at) = &document.clients else { return settings };
     let Some(spec) = &at.value else { return settings };
     let only_scripted = has_only_scripted_requests(document, spec);
-    settings.count = if only_scripted { 0 } else { count(check, at, spec).unwrap_or(0) };
-    let mut positive = |field, what| check.positive(field, what, write("250ms"));
+    settings.count = if only_scripted { 0 } else { count(diagnostics, at, spec).unwrap_or(0) };
+    let mut positive = |field, what| diagnostics.positive(field, what, write("250ms"));
     settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
     settings.retry = positive(&spec.retry, "`retry`").unwrap_or(settings.retry);
     match &spec.keys {
         Some(at) if at.value == Some(0) => {
-            check.error(&at.span, "`keys` must be at least 1", write("5"));
+            diagnostics.error(&at.span, "`keys` must be at least 1", write("5"));
         }
         keys => settings.keys = given(keys).unwrap_or(settings.keys),
     }
-    settings.from = check.instant(&spec.from).unwrap_or(settings.from);
-    settings.until = check.instant(&spec.until).unwrap_or(settings.until);
+    settings.from = diagnostics.instant(&spec.from).unwrap_or(settings.from);
+    settings.until = diagnostics.instant(&spec.until).unwrap_or(settings.until);
     if settings.until <= settings.from
         && let Some(at) = spec.until.as_ref().or(spec.from.as_ref())
     {
         let from = settings.from.since(Time::ZERO);
         let length = settings.until.since(Time::ZERO).max(Duration::from_secs(1));
         let help = set("until", (from + length).to_string()).because(COUNTS_FROM_THE_BEGINNING);
-        check.error(&at.span, "`until` must be later than `from`", help);
+        diagnostics.error(&at.span, "`until` must be later than `from`", help);
     }
     if settings.from >= end
         && let Some(at) = spec.from.as_ref()
     {
-        let help = check.longer(settings.from + Duration::from_secs(10));
-        check.error(
+        let help = diagnostics.suggest_longer_run(settings.from + Duration::from_secs(10));
+        diagnostics.error(
             &at.span,
             format!("the clients must start before the run ends at {end:?}"),
             help,
@@ -63,14 +63,14 @@ pub(super) fn clients(
     let pace = if only_scripted {
         None
     } else if has_client_scripts(document) {
-        scripted_pace(check, spec)
+        scripted_pace(diagnostics, spec)
     } else {
-        pace(check, at, spec, settings.count)
+        pace(diagnostics, at, spec, settings.count)
     };
     settings.pace = pace.unwrap_or(settings.pace);
-    settings.mix = mix(check, words, &spec.mix);
-    if words.operations.is_empty() {
-        check.error(
+    settings.mix = mix(diagnostics, vocabulary, &spec.mix);
+    if vocabulary.operations.is_empty() {
+        diagnostics.error(
             &at.span,
             "this protocol does not define any client operations",
             remove("clients"),
@@ -80,30 +80,30 @@ pub(super) fn clients(
 }
 
 fn count(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<ClientsSpec>,
     spec: &ClientsSpec,
 ) -> Option<u32> {
     let Some(Spanned { span, value }) = &spec.count else {
-        return check.reject(
+        return diagnostics.reject(
             &at.span,
             "`clients` is missing the required key `count`",
             set("count", "3"),
         );
     };
     match (*value)? {
-        0 => check.reject(
+        0 => diagnostics.reject(
             span,
             "`count` must be at least 1",
             set("count", "3").or(remove("clients")),
         ),
         count @ 1..=MAX_CLIENTS => Some(count),
-        many => check.reject(span, format!("too many clients: {many}"), limit("10_000")),
+        many => diagnostics.reject(span, format!("too many clients: {many}"), limit("10_000")),
     }
 }
 
 /// Whether `clients` only sets timeouts for scripted requests, without defining a workload.
-fn has_only_scripted_requests(document: &Document, spec: &ClientsSpec) -> bool {
+fn has_only_scripted_requests(document: &ScenarioDocument, spec: &ClientsSpec) -> bool {
     let waits = spec.timeout.is_some() || spec.retry.is_some();
     let ClientsSpec { count, rate, think, mix, keys, from, until, .. } = spec;
     let workload =
@@ -115,20 +115,21 @@ fn has_only_scripted_requests(document: &Document, spec: &ClientsSpec) -> bool {
 }
 
 /// Whether any script line uses `by` to send its request from a workload client.
-fn has_client_scripts(document: &Document) -> bool {
+fn has_client_scripts(document: &ScenarioDocument) -> bool {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     lines.iter().any(|line| line.value.as_ref().is_some_and(|line| line.by.is_some()))
 }
 
 /// Whether a request is queued when its client is busy. This is the default if the script assigns requests to specific
 /// clients.
-pub(super) fn queue(document: &Document) -> bool {
+pub(super) fn queue(document: &ScenarioDocument) -> bool {
     let queue = section(&document.clients).and_then(|clients| given(&clients.queue));
     queue.unwrap_or_else(|| has_client_scripts(document))
 }
 
-/// Scripted clients are open-loop: they send each request at its scheduled time without waiting for earlier replies.
-fn scripted_pace(check: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<Pace> {
+/// Returns the pacing for clients that follow the script, and rejects the keys that only apply to a random workload.
+/// These clients send each request at its scheduled time, without waiting for earlier replies.
+fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<Pace> {
     let others = [
         ("rate", span(&spec.rate)),
         ("think", span(&spec.think)),
@@ -141,14 +142,14 @@ fn scripted_pace(check: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<Pace
             let what =
                 format!("`{key}` cannot be used when the clients' requests come from `script`");
             let help = remove(key).because("clients send either scripted or random requests");
-            check.error(&span, what, help);
+            diagnostics.error(&span, what, help);
         }
     }
     Some(Pace::Open { every: Duration::from_secs(1) })
 }
 
 fn pace(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<ClientsSpec>,
     spec: &ClientsSpec,
     count: u32,
@@ -159,13 +160,13 @@ fn pace(
                 "`rate` is the total request rate, regardless of replies; `think` is how long \
                  each client pauses after a reply",
             );
-            check.reject(&think.span, "cannot specify both `rate` and `think`", help)
+            diagnostics.reject(&think.span, "cannot specify both `rate` and `think`", help)
         }
         (None, None) => {
             let help = set("rate", "50/s").or(set("think", "10ms..20ms"));
             let help =
                 help.because("clients either send at a fixed total rate or pause after each reply");
-            check.reject(&at.span, "`clients` must specify either `rate` or `think`", help)
+            diagnostics.reject(&at.span, "`clients` must specify either `rate` or `think`", help)
         }
         (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
         (Some(rate), None) => {
@@ -175,7 +176,7 @@ fn pace(
                 let what = "this rate is out of range";
                 let help =
                     write("1_000/s").because("a client sends at most one request per nanosecond");
-                check.error(&rate.span, what, help);
+                diagnostics.error(&rate.span, what, help);
             }
             every.map(|every| Pace::Open { every })
         }
@@ -183,14 +184,14 @@ fn pace(
 }
 
 fn mix(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
-    mix: &OptionalField<Entries<Share>>,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    mix: &OptionalField<MapEntries<PercentOrWeight>>,
 ) -> Vec<u32> {
-    let operations = words.operations;
+    let operations = vocabulary.operations;
     let mut weights = vec![0; operations.len()];
     let Some(at) = mix else {
-        weights[..words.usual_operations].fill(1);
+        weights[..vocabulary.usual_operations].fill(1);
         return weights;
     };
     let entries = at.value.as_ref().map_or(&[][..], |entries| &entries.0);
@@ -198,17 +199,17 @@ fn mix(
     for (name, share) in entries {
         let Some(text) = name.value.as_deref() else { continue };
         let Some(operation) = operations.iter().position(|known| *known == text) else {
-            let help = meant(text, operations.iter().copied(), "The operations are");
-            check.error(&name.span, format!("unknown operation `{text}`"), help);
+            let help = did_you_mean(text, operations.iter().copied(), "The operations are");
+            diagnostics.error(&name.span, format!("unknown operation `{text}`"), help);
             broken = true;
             continue;
         };
         match share.value {
-            Some(Share::Percent(chance)) => {
+            Some(PercentOrWeight::Percent(chance)) => {
                 percents += 1;
                 weights[operation] = chance.ppm();
             }
-            Some(Share::Weight(weight)) => {
+            Some(PercentOrWeight::Weight(weight)) => {
                 plain += 1;
                 weights[operation] = weight;
             }
@@ -220,7 +221,7 @@ fn mix(
     }
     let sum: u64 = weights.iter().map(|&weight| u64::from(weight)).sum();
     if percents > 0 && plain > 0 {
-        check.error(
+        diagnostics.error(
             &at.span,
             "`mix` cannot contain both percentages and plain weights",
             "use the same form for every entry",
@@ -229,9 +230,9 @@ fn mix(
         let percent = format!("{}.{:04}", sum / 10_000, sum % 10_000);
         let percent = percent.trim_end_matches('0').trim_end_matches('.');
         let what = format!("the percentages in `mix` add up to {percent}%");
-        check.error(&at.span, what, as_weights(check, &at.span, entries));
+        diagnostics.error(&at.span, what, as_weights(diagnostics, &at.span, entries));
     } else if sum == 0 {
-        check.error(
+        diagnostics.error(
             &at.span,
             "at least one weight in `mix` must be greater than 0",
             set(operations[0], "1"),
@@ -242,21 +243,21 @@ fn mix(
 
 /// Suggests replacing percentages with relative weights, which do not have to add up to 100.
 fn as_weights(
-    check: &Diagnostics<'_>,
+    diagnostics: &Diagnostics<'_>,
     at: &Range<usize>,
-    entries: &[(Spanned<String>, Spanned<Share>)],
-) -> Suggestion {
-    let weight = |(name, share): &(Spanned<String>, Spanned<Share>)| {
-        let share = check.text.get(share.span.clone())?.strip_suffix('%')?;
+    entries: &[(Spanned<String>, Spanned<PercentOrWeight>)],
+) -> SuggestedFix {
+    let weight = |(name, share): &(Spanned<String>, Spanned<PercentOrWeight>)| {
+        let share = diagnostics.text.get(share.span.clone())?.strip_suffix('%')?;
         Some(format!("{}: {}", name.value.as_ref()?, share.parse::<u32>().ok()?))
     };
     let weights: Option<Vec<String>> = entries.iter().map(weight).collect();
     let rule = "make them add up to 100%";
-    match weights.filter(|_| check.text[at.clone()].starts_with('{')) {
+    match weights.filter(|_| diagnostics.text[at.clone()].starts_with('{')) {
         Some(weights) => {
             let weights = write(format!("{{ {} }}", weights.join(", ")));
-            let words = format!("{rule}, or {weights} to use relative weights");
-            weights.in_words(words)
+            let help_text = format!("{rule}, or {weights} to use relative weights");
+            weights.in_words(help_text)
         }
         None => rule.into(),
     }
@@ -269,9 +270,9 @@ pub(super) type ClientScripts = Vec<Vec<Ask<TaskId>>>;
 
 /// Reads the requests of the script, and their expected results.
 pub(super) fn script(
-    check: &mut Diagnostics<'_>,
-    (topology, words): (&Topology, &Vocabulary),
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, vocabulary): (&Topology, &Vocabulary),
+    document: &ScenarioDocument,
     end: Time,
     terms: &mut dyn ValueStore,
 ) -> (Script, ClientScripts) {
@@ -280,24 +281,26 @@ pub(super) fn script(
         asks.resize_with(topology.workload as usize, Vec::new);
     }
     let lines = section(&document.script).into_iter().flatten();
-    let mut lines: Vec<_> = lines.filter_map(|line| scripted(check, topology, line, end)).collect();
+    let mut lines: Vec<_> =
+        lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
-    for PendingRequest { sender, at, task, expect } in lines {
-        let task = task.and_then(|task| parse_operation(check, (topology, words), task, terms));
+    for UnparsedRequest { sender, at, task, expect } in lines {
+        let task =
+            task.and_then(|task| parse_operation(diagnostics, (topology, vocabulary), task, terms));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
         match sender {
-            Sender::AtNode(through) => {
-                let expect = expect.and_then(|at| expected(check, words, at, terms));
+            RequestSender::AtNode(through) => {
+                let expect = expect.and_then(|at| expected(diagnostics, vocabulary, at, terms));
                 script.push(Scripted { at, through, task, expect });
             }
-            Sender::Client(client) => {
+            RequestSender::Client(client) => {
                 if let Some(expect) = expect {
                     let what = "`expect` cannot be combined with `by`";
                     let help = remove("expect").because(
                         "an expected result can only be specified for a request sent with \
                          `through`, as in `through: A`",
                     );
-                    check.error(&expect.span, what, help);
+                    diagnostics.error(&expect.span, what, help);
                 }
                 asks[client.index()].push(Ask { at, task });
             }
@@ -307,27 +310,27 @@ pub(super) fn script(
 }
 
 /// The client that sends a scripted request.
-enum Sender {
+enum RequestSender {
     /// The client co-located with this node.
     AtNode(NodeId),
-    /// A client of the workload.
+    /// One of the clients defined in the `clients` section.
     Client(ClientId),
 }
 
 /// A script line whose operation and result have not yet been parsed by the protocol.
-struct PendingRequest<'d> {
-    sender: Option<Sender>,
+struct UnparsedRequest<'d> {
+    sender: Option<RequestSender>,
     at: Option<Time>,
     task: Option<&'d Spanned<String>>,
     expect: Option<&'d Spanned<String>>,
 }
 
 fn scripted<'d>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     line: &'d Spanned<ScriptLine>,
     end: Time,
-) -> Option<PendingRequest<'d>> {
+) -> Option<UnparsedRequest<'d>> {
     let spec = line.value.as_ref()?;
     let first = topology.names.iter().next().unwrap_or("A");
     let keys = [
@@ -337,41 +340,49 @@ fn scripted<'d>(
     ];
     let lacking = || keys.iter().filter(|(_, is_given, _)| !is_given);
     if let Some(help) =
-        lacking().map(|(key, _, example)| set(key, *example)).reduce(Suggestion::and)
+        lacking().map(|(key, _, example)| set(key, *example)).reduce(SuggestedFix::and)
     {
         let names: Vec<String> = lacking().map(|(key, ..)| format!("`{key}`")).collect();
         let names = suggest::list(names.iter().map(String::as_str), "and");
         let noun = if lacking().count() == 1 { "key" } else { "keys" };
-        check.error(&line.span, format!("this script line is missing the {noun} {names}"), help);
+        diagnostics.error(
+            &line.span,
+            format!("this script line is missing the {noun} {names}"),
+            help,
+        );
     }
-    let at = check.instant(&spec.at);
+    let at = diagnostics.instant(&spec.at);
     if let (Some(time), Some(field)) = (at, &spec.at)
         && time >= end
     {
-        let help = check.longer(time + Duration::from_secs(1));
-        check.error(
+        let help = diagnostics.suggest_longer_run(time + Duration::from_secs(1));
+        diagnostics.error(
             &field.span,
             format!("this request must be sent before the run ends at {end:?}"),
             help,
         );
     }
-    let sender = sender(check, topology, spec);
-    Some(PendingRequest { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
+    let sender = sender(diagnostics, topology, spec);
+    Some(UnparsedRequest { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
 }
 
 fn parse_operation(
-    check: &mut Diagnostics<'_>,
-    (topology, words): (&Topology, &Vocabulary),
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, vocabulary): (&Topology, &Vocabulary),
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
-    let what = format!("`{text}` is not a valid operation for protocol `{}`", words.protocol);
+    let what = format!("`{text}` is not a valid operation for protocol `{}`", vocabulary.protocol);
     let task = terms.task(text, &|name: &str| topology.find(name));
-    task.map_err(|help| check.error(&at.span, what, Suggestion::from_text(&help))).ok()
+    task.map_err(|help| diagnostics.error(&at.span, what, SuggestedFix::from_text(&help))).ok()
 }
 
-fn sender(check: &mut Diagnostics<'_>, topology: &Topology, spec: &ScriptLine) -> Option<Sender> {
+fn sender(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    spec: &ScriptLine,
+) -> Option<RequestSender> {
     match (&spec.through, &spec.by) {
         (Some(_), Some(by)) => {
             let help = remove("by").or(remove("through"));
@@ -379,23 +390,23 @@ fn sender(check: &mut Diagnostics<'_>, topology: &Topology, spec: &ScriptLine) -
                 "a request is either submitted directly to a node (`through`) or sent by a \
                  client (`by`)",
             );
-            check.reject(&by.span, "cannot specify both `through` and `by`", help)
+            diagnostics.reject(&by.span, "cannot specify both `through` and `by`", help)
         }
         (Some(at), None) => {
-            let word = check.word(&at.span, at.value.as_deref()?);
-            topology.node(check, &word).map(Sender::AtNode)
+            let word = diagnostics.word(&at.span, at.value.as_deref()?);
+            topology.node(diagnostics, &word).map(RequestSender::AtNode)
         }
         (None, Some(at)) => {
-            let word = check.word(&at.span, at.value.as_deref()?);
-            topology.client(check, &word).map(Sender::Client)
+            let word = diagnostics.word(&at.span, at.value.as_deref()?);
+            topology.client(diagnostics, &word).map(RequestSender::Client)
         }
         (None, None) => None,
     }
 }
 
 fn expected(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
 ) -> Option<Expected<ResultId>> {
@@ -408,18 +419,18 @@ fn expected(
     }
     let Some(value) = text.strip_prefix("value ") else {
         let what = format!("unknown result `{text}`");
-        let help = meant(text, ["ok", "refused", "not_ok", "value …"], "The results are");
-        return check.reject(&at.span, what, help);
+        let help = did_you_mean(text, ["ok", "refused", "not_ok", "value …"], "The results are");
+        return diagnostics.reject(&at.span, what, help);
     };
     let what =
-        format!("`{}` is not a valid result for protocol `{}`", value.trim(), words.protocol);
+        format!("`{}` is not a valid result for protocol `{}`", value.trim(), vocabulary.protocol);
     match terms.result(value.trim()) {
         Ok(result) => Some(Expected::Value(result)),
-        Err(help) => check.reject(&at.span, what, Suggestion::from_text(&help)),
+        Err(help) => diagnostics.reject(&at.span, what, SuggestedFix::from_text(&help)),
     }
 }
 
-/// Few enough keys that operations conflict, and enough that not all of them do.
+/// The default number of keys that clients use. It is small enough that operations often conflict, but not always.
 const DEFAULT_KEYS: u32 = 5;
 /// 100% in parts per million.
 const WHOLE: u64 = 1_000_000;

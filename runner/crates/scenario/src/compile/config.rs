@@ -7,10 +7,10 @@ use sim_core::id::NodeId;
 use sim_yaml::{Node, Value};
 
 use super::diagnostics::Diagnostics;
-use super::faults::Upgrade;
+use super::faults::PlannedUpgrade;
 use crate::error::Problem;
 use crate::knobs::Knobs;
-use crate::remedy::{meant, remove};
+use crate::remedy::{did_you_mean, remove};
 use crate::{Configs, de};
 
 /// Parses protocol configs and validates their flaw names.
@@ -22,23 +22,23 @@ pub(super) struct ConfigReader<'a> {
 impl ConfigReader<'_> {
     pub(super) fn configs(
         &mut self,
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         tree: &Node,
-        upgrades: &[Upgrade],
+        upgrades: &[PlannedUpgrade],
     ) -> Option<Configs<ConfigId>> {
-        self.configs_with(check, tree, tree.get("config"), upgrades)
+        self.configs_with(diagnostics, tree, tree.get("config"), upgrades)
     }
 
     /// Reads the configs as if the scenario's top-level `config` were `cluster`.
     fn configs_with(
         &mut self,
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         tree: &Node,
         cluster: Option<&Node>,
-        upgrades: &[Upgrade],
+        upgrades: &[PlannedUpgrade],
     ) -> Option<Configs<ConfigId>> {
         let usual = match cluster {
-            Some(node) => self.read(check, node)?,
+            Some(node) => self.read(diagnostics, node)?,
             None => self.terms.usual_config(),
         };
         // The most recent config of each node that overrides the cluster's.
@@ -47,39 +47,39 @@ impl ConfigReader<'_> {
         for (node, written) in (0..).map(NodeId).zip(list(tree, "nodes")) {
             let Some(config) = written.get("config") else { continue };
             let config = merged(cluster, config);
-            own.push((node, self.read(check, &config)?));
+            own.push((node, self.read(diagnostics, &config)?));
             latest.insert(node, config);
         }
-        let mut in_time: Vec<(usize, &Upgrade)> = upgrades.iter().enumerate().collect();
+        let mut in_time: Vec<(usize, &PlannedUpgrade)> = upgrades.iter().enumerate().collect();
         in_time.sort_by_key(|(_, upgrade)| upgrade.at);
         let mut upgraded = vec![usual; upgrades.len()];
-        for (number, &Upgrade { node, entry, .. }) in in_time {
+        for (number, &PlannedUpgrade { node, entry, .. }) in in_time {
             let Some(config) = list(tree, "faults")[entry].get("config") else { continue };
             let config = merged(latest.get(&node).or(cluster), config);
-            upgraded[number] = self.read(check, &config)?;
+            upgraded[number] = self.read(diagnostics, &config)?;
             latest.insert(node, config);
         }
         Some(Configs { usual, own, upgrades: upgraded })
     }
 
-    /// The configs for each combination of the values that a swarm may set.
+    /// Parses the configs for every combination of the values under `swarm.config`.
     pub(super) fn variants(
         &mut self,
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         tree: &Node,
-        upgrades: &[Upgrade],
+        upgrades: &[PlannedUpgrade],
         knobs: &Knobs,
     ) -> Vec<Configs<ConfigId>> {
         let mut variants = Vec::new();
-        if !varies_config(check, tree, knobs) {
+        if !varies_config(diagnostics, tree, knobs) {
             return variants;
         }
         let mut read = |drawn: &Node| {
-            self.configs_with(check, tree, Some(&merged(tree.get("config"), drawn)), upgrades)
+            self.configs_with(diagnostics, tree, Some(&merged(tree.get("config"), drawn)), upgrades)
         };
         // Validate each value separately first, so that an error is not repeated for every combination.
         let mut is_right = true;
-        for drawn in knobs.singly() {
+        for drawn in knobs.single_overrides() {
             is_right &= read(&drawn).is_some();
         }
         if is_right {
@@ -90,9 +90,10 @@ impl ConfigReader<'_> {
         variants
     }
 
-    fn read(&mut self, check: &mut Diagnostics<'_>, node: &Node) -> Option<ConfigId> {
-        let mut node = known_flaw(check, node, self.flaws, self.terms)?;
-        // The protocol's config type does not know about mutant flaws, so apply them separately.
+    fn read(&mut self, diagnostics: &mut Diagnostics<'_>, node: &Node) -> Option<ConfigId> {
+        let mut node = known_flaw(diagnostics, node, self.flaws, self.terms)?;
+        // A `flaw` may name a mutation from mutation testing. The protocol's config type cannot parse those, so remove
+        // it here and apply it afterwards.
         let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
         if mutant.is_some() {
             node.set("flaw", None);
@@ -101,9 +102,9 @@ impl ConfigReader<'_> {
         let mut read = |node: &Node, problems: &mut Vec<Problem>| {
             de::read_part(node, "config", problems, |config| self.terms.config(config))
         };
-        let config = read(node, &mut check.problems);
+        let config = read(node, &mut diagnostics.problems);
         if config.is_none() {
-            read_each_key(check, node, |part, problems| {
+            read_each_key(diagnostics, node, |part, problems| {
                 read(part, problems);
             });
         }
@@ -115,12 +116,12 @@ impl ConfigReader<'_> {
 }
 
 /// Whether the swarm varies config values. Reports an error and returns `false` if there are too many combinations.
-fn varies_config(check: &mut Diagnostics<'_>, tree: &Node, knobs: &Knobs) -> bool {
+fn varies_config(diagnostics: &mut Diagnostics<'_>, tree: &Node, knobs: &Knobs) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
     let are_too_many = knobs.combinations() > MAX_COMBINATIONS;
     if are_too_many {
         let what = format!("these values produce {} combinations", knobs.combinations());
-        check.error(&at.span, what, "list fewer keys or values: the limit is 1_024");
+        diagnostics.error(&at.span, what, "list fewer keys or values: the limit is 1_024");
     }
     !are_too_many
 }
@@ -132,10 +133,10 @@ pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
     tree.get(key).map_or(&[], Node::items)
 }
 
-/// Validates the config's flaw, returning `None` if it is unknown. `flaw: none` is removed, so it works with any config
-/// type. A mutant that is not in `flaws` belongs to an embedded protocol.
+/// Returns a copy of the config after checking its `flaw` key, or `None` if that names neither a known bug nor a
+/// mutation. `flaw: none` is removed from the copy, so that it works with any config type.
 fn known_flaw(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     node: &Node,
     flaws: &[&'static str],
     terms: &dyn ValueStore,
@@ -146,9 +147,9 @@ fn known_flaw(
         Some((span, text)) if !flaws.contains(&text) && terms.mutant(text).is_none() => {
             let help = match flaws {
                 [] => remove("flaw").because("this protocol does not define any flaws"),
-                _ => meant(text, flaws.iter().copied(), "The flaws are"),
+                _ => did_you_mean(text, flaws.iter().copied(), "The flaws are"),
             };
-            return check.reject(span, format!("unknown flaw `{text}`"), help);
+            return diagnostics.reject(span, format!("unknown flaw `{text}`"), help);
         }
         _ => {}
     }
@@ -157,7 +158,7 @@ fn known_flaw(
 
 /// Parses each key separately to find all errors, because the protocol's deserializer stops at the first.
 fn read_each_key(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     node: &Node,
     mut read: impl FnMut(&Node, &mut Vec<Problem>),
 ) {
@@ -165,9 +166,9 @@ fn read_each_key(
         let alone = Node { value: Value::Map(vec![entry.clone()]), ..node.clone() };
         let mut problems = Vec::new();
         read(&alone, &mut problems);
-        // Errors that point at the whole map only complain about the keys that were left out here.
+        // Discard errors about the map as a whole, since they only report the keys that this loop left out.
         problems.retain(|problem| problem.span.as_ref() != Some(&node.span));
-        check.problems.extend(problems);
+        diagnostics.problems.extend(problems);
     }
 }
 

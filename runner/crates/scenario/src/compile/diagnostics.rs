@@ -7,7 +7,7 @@ use sim_yaml::{Node, Value};
 
 use crate::de::{OneOrMore, Spanned};
 use crate::error::Problem;
-use crate::remedy::{Suggestion, cut, limit, set_at};
+use crate::remedy::{SuggestedFix, cut, limit, set_at};
 use crate::schema::OptionalField;
 
 /// Collects the errors and warnings for a scenario.
@@ -16,10 +16,10 @@ pub(super) struct Diagnostics<'a> {
     pub(super) problems: Vec<Problem>,
     /// Warnings about settings that are accepted but ignored or replaced.
     pub(super) warnings: Vec<Problem>,
-    /// The end of the chaos phase, if the scenario has a swarm.
+    /// The time at which random faults stop, if the scenario generates any.
     pub(super) chaos: Option<Time>,
-    /// The message names of embedded protocols. They are kept here because the released
-    /// [`Vocabulary`](crate::vocabulary::Vocabulary) cannot gain fields.
+    /// The message names of any protocols that this one is built on. They are stored here because adding a field to the
+    /// public [`Vocabulary`](crate::vocabulary::Vocabulary) would be a breaking change.
     pub(super) embedded_messages: &'a [String],
 }
 
@@ -38,9 +38,9 @@ impl Diagnostics<'_> {
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Suggestion>,
+        suggestion: impl Into<SuggestedFix>,
     ) {
-        self.problems.push(Problem::at(span.clone(), what).help(remedy));
+        self.problems.push(Problem::at(span.clone(), what).help(suggestion));
     }
 
     /// Records an error and returns `None`.
@@ -48,9 +48,9 @@ impl Diagnostics<'_> {
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Suggestion>,
+        suggestion: impl Into<SuggestedFix>,
     ) -> Option<T> {
-        self.error(span, what, remedy);
+        self.error(span, what, suggestion);
         None
     }
 
@@ -59,10 +59,10 @@ impl Diagnostics<'_> {
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Suggestion>,
+        suggestion: impl Into<SuggestedFix>,
     ) {
         let what = format!("warning: {}", what.into());
-        self.warnings.push(Problem::at(span.clone(), what).help(remedy));
+        self.warnings.push(Problem::at(span.clone(), what).help(suggestion));
     }
 
     /// Whether an error has already been recorded in this byte range.
@@ -72,8 +72,8 @@ impl Diagnostics<'_> {
     }
 
     /// Records that a part of the scenario is missing.
-    pub(super) fn missing(&mut self, what: &str, remedy: impl Into<Suggestion>) {
-        self.problems.push(Problem::new(what).help(remedy));
+    pub(super) fn missing(&mut self, what: &str, suggestion: impl Into<SuggestedFix>) {
+        self.problems.push(Problem::new(what).help(suggestion));
     }
 
     /// Wraps a scalar in a [`Token`], excluding any quotes from its span.
@@ -125,18 +125,18 @@ impl Diagnostics<'_> {
         &mut self,
         given: &OptionalField<Duration>,
         what: &str,
-        remedy: Suggestion,
+        suggestion: SuggestedFix,
     ) -> Option<Duration> {
         let length = self.length(given)?;
         if length.is_zero() {
             let what = format!("{what} must be greater than 0");
-            return self.reject(&given.as_ref()?.span, what, remedy);
+            return self.reject(&given.as_ref()?.span, what, suggestion);
         }
         Some(length)
     }
 
     /// Suggests extending the run to `until`, rounded up to a whole second.
-    pub(super) fn longer(&self, until: Time) -> Suggestion {
+    pub(super) fn suggest_longer_run(&self, until: Time) -> SuggestedFix {
         let from = self.chaos.unwrap_or(Time::ZERO);
         let seconds = until.since(from).as_nanos().div_ceil(1_000_000_000);
         let key = if self.chaos.is_some() { "calm" } else { "for" };
@@ -163,15 +163,15 @@ impl<'a> Token<'a> {
 
     /// The parts before and after the first separator.
     pub(super) fn split_once(&self, separator: &str) -> Option<(Self, Self)> {
-        Some(self.parted(self.text.split_once(separator)?, separator))
+        Some(self.split_pair(self.text.split_once(separator)?, separator))
     }
 
     /// The parts before and after the last separator.
     pub(super) fn rsplit_once(&self, separator: &str) -> Option<(Self, Self)> {
-        Some(self.parted(self.text.rsplit_once(separator)?, separator))
+        Some(self.split_pair(self.text.rsplit_once(separator)?, separator))
     }
 
-    fn parted(&self, (before, after): (&'a str, &'a str), separator: &str) -> (Self, Self) {
+    fn split_pair(&self, (before, after): (&'a str, &'a str), separator: &str) -> (Self, Self) {
         (self.part(0, before), self.part(before.len() + separator.len(), after))
     }
 
@@ -183,17 +183,17 @@ impl<'a> Token<'a> {
     }
 }
 
-/// The value, if it is given and valid.
+/// Returns a field's value, if it is present and valid.
 pub(super) fn given<T: Copy>(field: &OptionalField<T>) -> Option<T> {
     field.as_ref().and_then(|at| at.value)
 }
 
-/// A reference to the value, if it is given and valid.
+/// Returns a reference to a field's value, if it is present and valid.
 pub(super) fn section<T>(field: &OptionalField<T>) -> Option<&T> {
     field.as_ref().and_then(|at| at.value.as_ref())
 }
 
-/// The position of a value, if it is given.
+/// Returns a field's source position, if the field is present.
 pub(super) fn span<T>(field: &OptionalField<T>) -> Option<Range<usize>> {
     field.as_ref().map(|at: &Spanned<T>| at.span.clone())
 }

@@ -7,16 +7,16 @@ use sim_core::time::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
-use crate::de::{Entries, OneOrMore, Spanned};
-use crate::remedy::{APPENDED, Suggestion, choose, cut, meant, set, set_at, write};
-use crate::schema::{Document, ExpectSpec, OptionalField, Share};
+use crate::de::{MapEntries, OneOrMore, Spanned};
+use crate::remedy::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
+use crate::schema::{ExpectSpec, OptionalField, PercentOrWeight, ScenarioDocument};
 use crate::vocabulary::{ALWAYS_CHECKED, Vocabulary};
 use crate::{Expect, MinimumRuns};
 use sim_text::suggest;
 
 /// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this
 /// phase.
-pub(super) struct CalmPhase {
+pub(super) struct FaultFreePhase {
     pub(super) from: Time,
     pub(super) end: Time,
     /// The line number and index of a fault that can be triggered up to the end of the run, if any.
@@ -24,10 +24,10 @@ pub(super) struct CalmPhase {
 }
 
 pub(super) fn expect(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
-    words: &Vocabulary,
-    calm: Option<&CalmPhase>,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    vocabulary: &Vocabulary,
+    calm: Option<&FaultFreePhase>,
 ) -> Expect {
     let mut expect = Expect::default();
     let scripted = section(&document.script).is_some_and(|lines| {
@@ -37,7 +37,7 @@ pub(super) fn expect(
         if !scripted {
             let help = set_at(["expect"], "{ always: all }")
                 .because("only the properties listed under `expect` are checked");
-            check.missing("missing key `expect`: the scenario does not check anything", help);
+            diagnostics.missing("missing key `expect`: the scenario does not check anything", help);
         }
         return expect;
     };
@@ -47,28 +47,29 @@ pub(super) fn expect(
         let is_script = |name: &&Spanned<String>| name.value.as_deref() == Some(builtin::SCRIPT);
         for name in lists.flat_map(|list| &list.0).filter(is_script) {
             let help = cut().because("this property checks the `expect` of each line in `script`");
-            check.error(
+            diagnostics.error(
                 &name.span,
                 "cannot check the `script` property: the scenario does not contain a script",
                 help,
             );
         }
     }
-    expect.always = invariants(check, words, &spec.always);
-    expect.sometimes = names(check, words, &spec.sometimes, "sometimes", &words.points);
-    expect.often = often(check, words, &spec.often);
-    expect.eventually = goals(check, words, &spec.eventually, calm);
+    expect.always = invariants(diagnostics, vocabulary, &spec.always);
+    expect.sometimes =
+        names(diagnostics, vocabulary, &spec.sometimes, "sometimes", &vocabulary.points);
+    expect.often = often(diagnostics, vocabulary, &spec.often);
+    expect.eventually = liveness_properties(diagnostics, vocabulary, &spec.eventually, calm);
     let has_requests = document.clients.is_some() || document.script.is_some();
     let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
     let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));
     for (span, name) in reply.into_iter().chain(answered).filter(|_| !has_requests) {
-        check.error(
+        diagnostics.error(
             span,
             format!("cannot check `{name}` without client requests"),
-            some_requests(),
+            suggest_workload(),
         );
     }
-    expect.violated = violated(check, words, spec, &expect);
+    expect.violated = violated(diagnostics, vocabulary, spec, &expect);
     if spec.answered_within.is_some() && !expect.violated.contains(&builtin::ANSWERED_WITHIN) {
         expect.always.push(builtin::ANSWERED_WITHIN);
     }
@@ -80,40 +81,40 @@ pub(super) fn expect(
         && spec.answered_within.is_none()
         && spec.measured.is_none();
     let is_measured = spec.measured.is_some();
-    let empty = expect == Expect::default() && !is_measured && check.problems.is_empty();
+    let empty = expect == Expect::default() && !is_measured && diagnostics.problems.is_empty();
     if (nothing || empty) && !scripted {
         let help = set("always", "all")
             .or("list a property under `always`, `eventually`, `sometimes`, `often` or \
              `violated`");
-        check.error(&at.span, "`expect` does not list anything to check", help);
+        diagnostics.error(&at.span, "`expect` does not list anything to check", help);
     }
     expect
 }
 
 /// The nodes to which liveness properties apply. An empty list means all nodes.
 pub(super) fn core(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    document: &Document,
+    document: &ScenarioDocument,
 ) -> Vec<NodeId> {
     let core = section(&document.expect).and_then(|expect| section(&expect.core));
-    core.map_or_else(Vec::new, |core| topology.nodes(check, core))
+    core.map_or_else(Vec::new, |core| topology.nodes(diagnostics, core))
 }
 
-fn goals(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
-    entries: &OptionalField<Entries<Duration>>,
-    calm: Option<&CalmPhase>,
+fn liveness_properties(
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    entries: &OptionalField<MapEntries<Duration>>,
+    calm: Option<&FaultFreePhase>,
 ) -> Vec<(&'static str, Duration)> {
     let mut goals = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
-        let goal = find(check, words, name, "eventually", &words.eventually);
-        let within = check.length(&Some(at.clone()));
+        let goal = find(diagnostics, vocabulary, name, "eventually", &vocabulary.eventually);
+        let within = diagnostics.length(&Some(at.clone()));
         let (Some(goal), Some(within)) = (goal, within) else { continue };
         if let Some(calm) = calm.filter(|calm| calm.from + within > calm.end) {
-            let (what, help) = too_late(check, calm, within);
-            check.error(&at.span, what, help);
+            let (what, help) = too_late(diagnostics, calm, within);
+            diagnostics.error(&at.span, what, help);
         }
         goals.push((goal, within));
     }
@@ -121,29 +122,33 @@ fn goals(
 }
 
 /// Suggests adding a workload.
-pub(super) fn some_requests() -> Suggestion {
+pub(super) fn suggest_workload() -> SuggestedFix {
     set_at(["clients"], "{ count: 1, rate: 10/s }")
         .because("alternatively, send requests from a `script`")
 }
 
 /// Builds the error and suggested fix for a liveness time limit that extends past the end of the run.
-fn too_late(check: &Diagnostics<'_>, calm: &CalmPhase, within: Duration) -> (String, Suggestion) {
-    let CalmPhase { from, end, waits } = calm;
+fn too_late(
+    diagnostics: &Diagnostics<'_>,
+    calm: &FaultFreePhase,
+    within: Duration,
+) -> (String, SuggestedFix) {
+    let FaultFreePhase { from, end, waits } = calm;
     // Round down, so that the property gets its full time limit.
     let nanos = end.since(Time::ZERO + within).as_nanos().saturating_sub(1);
     let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
     let latest = Duration::from_nanos(nanos - nanos % unit);
     match waits {
-        // A longer run does not help: the fault may still begin at its end.
+        // Suggest limiting the trigger. A longer run would not help, because the fault could still start at its end.
         Some((line, entry)) if !latest.is_zero() => {
             let what = "not enough time to check this property: the fault on line";
             let what = format!("{what} {line} may start as late as the end of the run");
             let waits = set_at(["faults", &entry.to_string(), "when", "until"], latest.to_string());
-            let words = format!(
+            let help_text = format!(
                 "make the fault start no later than {latest}: `when: {{ …, until: {latest} \
                  }}`"
             );
-            (what, waits.in_words(words))
+            (what, waits.in_words(help_text))
         }
         _ => {
             let left = end.since(*from);
@@ -153,7 +158,9 @@ fn too_late(check: &Diagnostics<'_>, calm: &CalmPhase, within: Duration) -> (Str
             );
             (
                 what,
-                check.longer(*from + within).because(format!("the run currently ends at {end:?}")),
+                diagnostics
+                    .suggest_longer_run(*from + within)
+                    .because(format!("the run currently ends at {end:?}")),
             )
         }
     }
@@ -161,45 +168,51 @@ fn too_late(check: &Diagnostics<'_>, calm: &CalmPhase, within: Duration) -> (Str
 
 /// Compiles `often`: the coverage points that a minimum number or percentage of runs must reach.
 fn often(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
-    entries: &OptionalField<Entries<Share>>,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    entries: &OptionalField<MapEntries<PercentOrWeight>>,
 ) -> Vec<(&'static str, MinimumRuns)> {
     let mut often = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
         let least = match at.value {
-            Some(Share::Percent(share)) if share > Chance::NEVER => MinimumRuns::Share(share),
-            Some(Share::Weight(runs)) if runs > 0 => MinimumRuns::Runs(runs),
+            Some(PercentOrWeight::Percent(share)) if share > Chance::NEVER => {
+                MinimumRuns::Share(share)
+            }
+            Some(PercentOrWeight::Weight(runs)) if runs > 0 => MinimumRuns::Runs(runs),
             Some(_) => {
                 let help = write("5%")
                     .or(write("10"))
                     .because("specify either a percentage or a number of runs");
-                check.error(&at.span, "a threshold under `often` must be greater than 0", help);
+                diagnostics.error(
+                    &at.span,
+                    "a threshold under `often` must be greater than 0",
+                    help,
+                );
                 continue;
             }
             None => continue,
         };
-        if let Some(point) = find(check, words, name, "often", &words.points) {
+        if let Some(point) = find(diagnostics, vocabulary, name, "often", &vocabulary.points) {
             often.push((point, least));
         }
     }
     often
 }
 
-fn reply(document: &Document) -> Option<&(Spanned<String>, Spanned<Duration>)> {
+fn reply(document: &ScenarioDocument) -> Option<&(Spanned<String>, Spanned<Duration>)> {
     let entries = section(&section(&document.expect)?.eventually)?;
     entries.0.iter().find(|(name, _)| name.value.as_deref() == Some(builtin::REPLY))
 }
 
 /// The deadline for answering every request, regardless of faults.
 pub(super) fn answered_within(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
 ) -> Option<Duration> {
     let within = &section(&document.expect)?.answered_within;
-    let length = check.length(within)?;
+    let length = diagnostics.length(within)?;
     if length.is_zero() {
-        check.error(
+        diagnostics.error(
             &within.as_ref()?.span,
             "`answered_within` must be greater than 0",
             write("2s"),
@@ -209,80 +222,87 @@ pub(super) fn answered_within(
 }
 
 /// Whether a sweep can pass even if one of the schedule's decisions is never applied.
-pub(super) fn is_schedule_optional(check: &mut Diagnostics<'_>, document: &Document) -> bool {
+pub(super) fn is_schedule_optional(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+) -> bool {
     const CHOICES: [&str; 2] = ["required", "optional"];
     let schedule = section(&document.expect).and_then(|expect| expect.schedule.as_ref());
     let Some(Spanned { span, value: Some(text) }) = schedule else { return false };
     if !CHOICES.contains(&text.as_str()) {
-        let help = meant(text, CHOICES, "The choices are");
-        check.error(span, format!("`{text}` is not a valid value for `expect.schedule`"), help);
+        let help = did_you_mean(text, CHOICES, "The choices are");
+        diagnostics.error(
+            span,
+            format!("`{text}` is not a valid value for `expect.schedule`"),
+            help,
+        );
     }
     text == "optional"
 }
 
 /// The properties that a scenario is expected to violate.
 fn violated(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     spec: &ExpectSpec,
     expect: &Expect,
 ) -> Vec<&'static str> {
     let list = &spec.violated;
     let timed = spec.answered_within.as_ref().map(|_| builtin::ANSWERED_WITHIN);
-    let all = words.always.iter().chain(&words.eventually).copied().chain(timed);
-    let violated = names(check, words, list, "violated", &all.collect::<Vec<_>>());
+    let all = vocabulary.always.iter().chain(&vocabulary.eventually).copied().chain(timed);
+    let violated = names(diagnostics, vocabulary, list, "violated", &all.collect::<Vec<_>>());
     let entries = section(list).map_or(&[][..], |list| &list.0);
     for (name, text) in entries.iter().filter_map(|name| Some((name, name.value.as_deref()?))) {
         if expect.always.contains(&text) {
             let what = format!("`{text}` cannot be listed under both `always` and `violated`");
-            check.error(&name.span, what, cut().or("remove it from `always`"));
+            diagnostics.error(&name.span, what, cut().or("remove it from `always`"));
         }
         let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
-        if words.eventually.contains(&text) && !timed {
+        if vocabulary.eventually.contains(&text) && !timed {
             let what = format!("missing time limit for liveness property `{text}`");
-            check.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
+            diagnostics.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
         }
     }
     violated
 }
 
-/// Compiles `always`: either a list of invariants, or `all` except those prefixed with `not`. `all` excludes the
-/// early-warning properties, which can be listed alongside it.
+/// Compiles `expect.always`, which is either a list of invariants, or `all` with exceptions of the form `not NAME`. The
+/// optional early-warning invariants are not part of `all`, but can be listed next to it.
 fn invariants(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     list: &OptionalField<OneOrMore<Spanned<String>>>,
 ) -> Vec<&'static str> {
     let entries = section(list).map_or(&[][..], |list| &list.0);
     if !entries.iter().any(|name| name.value.as_deref() == Some(ALL)) {
-        return names(check, words, list, "always", &words.always);
+        return names(diagnostics, vocabulary, list, "always", &vocabulary.always);
     }
     let own =
-        words.always.iter().copied().filter(|name| {
+        vocabulary.always.iter().copied().filter(|name| {
             !ALWAYS_CHECKED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
         });
     let mut all: Vec<&str> = own.collect();
     for name in entries {
         let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
         if builtin::EARLY_WARNINGS.contains(&text) {
-            let early = find(check, words, name, "always", &words.always);
+            let early = find(diagnostics, vocabulary, name, "always", &vocabulary.always);
             all.extend(early.filter(|early| !all.contains(early)));
             continue;
         }
         let Some(left_out) = text.strip_prefix("not ") else {
             let help = cut().or(write(format!("not {text}")));
-            check.error(&name.span, format!("`{text}` is already included in `all`"), help);
+            diagnostics.error(&name.span, format!("`{text}` is already included in `all`"), help);
             continue;
         };
         let named = Spanned { value: Some(left_out.trim().to_owned()), span: name.span.clone() };
-        let left_out = find(check, words, &named, "always", &words.always);
+        let left_out = find(diagnostics, vocabulary, &named, "always", &vocabulary.always);
         all.retain(|name| Some(*name) != left_out);
     }
     all
 }
 
 /// The properties that are included through `all` rather than listed by name.
-pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str> {
+pub(super) fn implied(document: &ScenarioDocument, expect: &Expect) -> Vec<&'static str> {
     let listed = section(&document.expect).and_then(|spec| section(&spec.always));
     let has_all =
         listed.is_some_and(|list| list.0.iter().any(|item| item.value.as_deref() == Some(ALL)));
@@ -295,18 +315,18 @@ pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str>
 const ALL: &str = "all";
 
 fn names(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     list: &OptionalField<OneOrMore<Spanned<String>>>,
     key: &str,
     allowed: &[&'static str],
 ) -> Vec<&'static str> {
-    check.names(list, |check, name| find(check, words, name, key, allowed))
+    diagnostics.names(list, |diagnostics, name| find(diagnostics, vocabulary, name, key, allowed))
 }
 
 fn find(
-    check: &mut Diagnostics<'_>,
-    words: &Vocabulary,
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     name: &Spanned<String>,
     key: &str,
     allowed: &[&'static str],
@@ -316,10 +336,10 @@ fn find(
     if found.is_some() {
         return found;
     }
-    if let Some((sort, there)) = elsewhere(words, text) {
+    if let Some((sort, there)) = elsewhere(vocabulary, text) {
         let what = format!("`{text}` cannot be listed under `{key}`");
         let help = format!("it is {sort}: {there}");
-        return check.reject(&name.span, what, there.and(cut()).in_words(help));
+        return diagnostics.reject(&name.span, what, there.and(cut()).in_words(help));
     }
     let all_of_them = (key == "always").then_some(ALL);
     let allowed = || all_of_them.into_iter().chain(allowed.iter().copied());
@@ -328,22 +348,22 @@ fn find(
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
         None => choose(allowed(), here),
     };
-    check.reject(&name.span, format!("unknown property or coverage point `{text}`"), help)
+    diagnostics.reject(&name.span, format!("unknown property or coverage point `{text}`"), help)
 }
 
 /// Describes a name that is listed under the wrong key, and suggests where to move it.
-fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Suggestion)> {
+fn elsewhere(vocabulary: &Vocabulary, name: &str) -> Option<(&'static str, SuggestedFix)> {
     // If the list already exists, append the name to it.
     let listed =
         |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));
-    if words.always.contains(&name) {
+    if vocabulary.always.contains(&name) {
         Some(("an invariant", listed("always")))
-    } else if words.eventually.contains(&name) {
+    } else if vocabulary.eventually.contains(&name) {
         Some((
             "a liveness property, which needs a time limit",
             set_at(["expect", "eventually", name], "2s"),
         ))
-    } else if words.points.contains(&name) {
+    } else if vocabulary.points.contains(&name) {
         Some(("a coverage point", listed("sometimes")))
     } else if name == builtin::ANSWERED_WITHIN {
         Some(("a time limit, which is a separate key of `expect`", set_at(["expect", name], "2s")))

@@ -6,32 +6,32 @@ use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
 use crate::Explore;
 use crate::de::Spanned;
-use crate::remedy::{meant, remove, remove_at, write};
-use crate::schema::{Document, ExploreSpec, OptionalField};
+use crate::remedy::{did_you_mean, remove, remove_at, write};
+use crate::schema::{ExploreSpec, OptionalField, ScenarioDocument};
 use crate::vocabulary::Vocabulary;
 
 pub(super) fn explore(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     vocabulary: &Vocabulary,
-    document: &Document,
+    document: &ScenarioDocument,
 ) -> Option<Explore> {
     let spec = section(&document.explore)?;
-    no_plans(check, document);
+    reject_timed_sections(diagnostics, document);
     if let (Some(at), false) = (&document.nodes, topology.late.is_empty()) {
         let late = topology.late.first().map_or(0, |node| node.0).to_string();
         let help = remove_at(["nodes", &late, "start"])
             .because("the search already covers runs in which a node receives nothing at first");
-        check.error(&at.span, "`explore` does not support `start: later`", help);
+        diagnostics.error(&at.span, "`explore` does not support `start: later`", help);
     }
-    let crashes = times(check, &spec.crashes);
-    let copies = times(check, &spec.copies);
-    let timers = timers(check, vocabulary, spec);
+    let crashes = times(diagnostics, &spec.crashes);
+    let copies = times(diagnostics, &spec.copies);
+    let timers = timers(diagnostics, vocabulary, spec);
     Some(Explore { budget: Budget { crashes, copies, timers }, depth: given(&spec.depth) })
 }
 
 /// Rejects sections that rely on times or probabilities, since an exhaustive search models neither.
-fn no_plans(check: &mut Diagnostics<'_>, document: &Document) {
+fn reject_timed_sections(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) {
     let plans = [
         (
             "faults",
@@ -53,29 +53,29 @@ fn no_plans(check: &mut Diagnostics<'_>, document: &Document) {
     for (key, span, help) in plans {
         if let Some(span) = span {
             let help = remove(key).because(help);
-            check.error(&span, format!("`explore` does not support `{key}`"), help);
+            diagnostics.error(&span, format!("`explore` does not support `{key}`"), help);
         }
     }
 }
 
-fn times(check: &mut Diagnostics<'_>, given: &OptionalField<u8>) -> u8 {
-    given.as_ref().map_or(0, |at| one(check, at))
+fn times(diagnostics: &mut Diagnostics<'_>, given: &OptionalField<u8>) -> u8 {
+    given.as_ref().map_or(0, |at| bounded_count(diagnostics, at))
 }
 
-fn one(check: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
+fn bounded_count(diagnostics: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
     let times = at.value.unwrap_or(0);
     if times > Budget::MOST {
         let help = write("2").because(format!(
             "the limit is {}, and a small number is usually enough",
             Budget::MOST
         ));
-        check.error(&at.span, "this value is too large for an exhaustive search", help);
+        diagnostics.error(&at.span, "this value is too large for an exhaustive search", help);
     }
     times.min(Budget::MOST)
 }
 
 fn timers(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     spec: &ExploreSpec,
 ) -> Vec<(String, u8)> {
@@ -84,15 +84,15 @@ fn timers(
     for (name, at) in entries {
         let Some(text) = name.value.as_deref() else { continue };
         if !vocabulary.timers.is_empty() && !vocabulary.timers.contains(&text) {
-            let help = meant(text, vocabulary.timers.iter().copied(), "The timers are");
-            check.error(&name.span, format!("unknown timer `{text}`"), help);
+            let help = did_you_mean(text, vocabulary.timers.iter().copied(), "The timers are");
+            diagnostics.error(&name.span, format!("unknown timer `{text}`"), help);
         }
-        timers.push((text.to_owned(), one(check, at)));
+        timers.push((text.to_owned(), bounded_count(diagnostics, at)));
     }
     if let (Some(at), true) = (&spec.timers, timers.len() > Budget::MOST_TIMERS) {
         let help =
             format!("list at most {}; timers that are not listed never fire", Budget::MOST_TIMERS);
-        check.error(&at.span, "too many timers", help);
+        diagnostics.error(&at.span, "too many timers", help);
         timers.clear();
     }
     timers

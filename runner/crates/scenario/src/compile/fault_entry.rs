@@ -1,4 +1,4 @@
-//! Converts an entry of `faults` into engine faults. The table in `kinds` is built from these methods.
+//! Converts an entry of a scenario's `faults` list into engine faults. The table of fault types calls these methods.
 
 use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Delay;
@@ -13,24 +13,24 @@ use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
 use crate::fault_spec::{FaultClause, OperandValue};
-use crate::remedy::{Suggestion, cut, cut_entry, limit, remove, set, write};
-use crate::schema::{FaultKeys, LinkEndpoints, LinkSpec, NodeList, OptionalField};
+use crate::remedy::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
+use crate::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
 use crate::vocabulary::Vocabulary;
 
 /// A fault entry, together with the parts of the scenario that it can refer to.
-pub(super) struct FaultEntry<'a, 't> {
-    pub(super) check: &'a mut Diagnostics<'t>,
+pub(super) struct FaultEntryCompiler<'a, 't> {
+    pub(super) diagnostics: &'a mut Diagnostics<'t>,
     pub(super) topology: &'a Topology,
     pub(super) network: &'a NetworkSettings,
     pub(super) vocabulary: &'a Vocabulary,
     pub(super) named: &'a FaultClause,
-    pub(super) keys: &'a FaultKeys,
+    pub(super) keys: &'a FaultOptions,
 }
 
-const OPERAND: &str = "a row reads the operand that it declares";
+const OPERAND: &str = "a fault builder only reads the operand type that its definition declares";
 
-impl FaultEntry<'_, '_> {
-    /// Builds the faults for a timed entry.
+impl FaultEntryCompiler<'_, '_> {
+    /// Builds the engine faults for an entry that has a fixed start time.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
         match self.named.kind.build {
             FaultBuilder::One(build) => build(self).into_iter().collect(),
@@ -39,18 +39,18 @@ impl FaultEntry<'_, '_> {
         }
     }
 
-    /// Builds the actions for a triggered entry.
+    /// Builds the actions for an entry that a protocol event triggers.
     pub(super) fn actions(&mut self) -> Vec<TrapAction> {
         match self.named.kind.build {
             FaultBuilder::Tamper(build) => {
                 build(self).map(TrapAction::Tamper).into_iter().collect()
             }
-            _ => self.faults().into_iter().map(|fault| self.blow(fault)).collect(),
+            _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
         }
     }
 
     /// Converts a fault into a triggered action. A crash with `mid_step` interrupts the step that triggers it.
-    fn blow(&mut self, fault: FaultKind) -> TrapAction {
+    fn triggered_action(&mut self, fault: FaultKind) -> TrapAction {
         let FaultKind::Crash { seats, mid_step: true } = &fault else {
             return TrapAction::Fault(fault);
         };
@@ -60,18 +60,18 @@ impl FaultEntry<'_, '_> {
         }
         if let Some(after) = section(&self.keys.when).and_then(|when| span(&when.after)) {
             let what = "`after` cannot be combined with `mid_step`";
-            self.check.error(&after, what, remove("after").or(remove("mid_step")));
+            self.diagnostics.error(&after, what, remove("after").or(remove("mid_step")));
         }
         TrapAction::CutStep
     }
 
     /// Records an error at the entry's operand, such as the `A` in `crash: A`.
-    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<Suggestion>) {
-        self.check.error(&self.named.span, what, help);
+    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<SuggestedFix>) {
+        self.diagnostics.error(&self.named.span, what, help);
     }
 
     /// Records an error if a required key is missing.
-    fn needs<T>(&mut self, key: &str, field: &OptionalField<T>, help: impl Into<Suggestion>) {
+    fn needs<T>(&mut self, key: &str, field: &OptionalField<T>, help: impl Into<SuggestedFix>) {
         if field.is_none() {
             self.error(
                 format!("`{}` is missing the required key `{key}`", self.named.kind.key),
@@ -89,25 +89,25 @@ impl FaultEntry<'_, '_> {
         let at = list.as_ref()?;
         let list = at.value.as_ref()?;
         if list.0.is_empty() {
-            self.check.error(
+            self.diagnostics.error(
                 &at.span,
                 "expected at least one node name",
                 write(self.topology.first()),
             );
         }
-        Some(self.topology.nodes(self.check, list)).filter(|nodes| !nodes.is_empty())
+        Some(self.topology.nodes(self.diagnostics, list)).filter(|nodes| !nodes.is_empty())
     }
 
     pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let OperandValue::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
-        let word = self.check.word(&self.named.span, &section(arrow)?.0);
-        self.topology.arrow(self.check, &word)
+        let word = self.diagnostics.word(&self.named.span, &section(arrow)?.0);
+        self.topology.arrow(self.diagnostics, &word)
     }
 
-    /// Builds one fault for each buggify site.
+    /// Builds one fault for each named `buggify` site, which is a place where the protocol can take an unlikely path.
     pub(super) fn sites(&mut self) -> Vec<FaultKind> {
         let OperandValue::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
-        let named = sites::named(self.check, &self.vocabulary.sites, names, cut_entry());
+        let named = sites::named(self.diagnostics, &self.vocabulary.sites, names, cut_entry());
         named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
     }
 
@@ -124,29 +124,29 @@ impl FaultEntry<'_, '_> {
 
     pub(super) fn length(&mut self) -> Option<Delay> {
         let OperandValue::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
-        traps::bounded_delay(self.check, length)
+        traps::bounded_delay(self.diagnostics, length)
     }
 
     pub(super) fn partition(&mut self) -> Option<FaultKind> {
         let OperandValue::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
-        let (check, topology) = (&mut *self.check, self.topology);
-        let word = check.word(&self.named.span, &section(sides)?.0);
+        let (diagnostics, topology) = (&mut *self.diagnostics, self.topology);
+        let word = diagnostics.word(&self.named.span, &section(sides)?.0);
         let sides = word.split("|");
         if sides.len() < 2 {
             let what = "a partition must have at least two sides";
             let others = topology.others(&word.split(","));
-            let help = match check.text[..word.span.start].ends_with(['"', '\''])
+            let help = match diagnostics.text[..word.span.start].ends_with(['"', '\''])
                 || !others.contains(',')
             {
                 true => write(format!("{} | {others}", word.text)),
                 false => write(format!("\"{} | {others}\"", word.text)),
             };
-            check.error(&word.span, what, help);
+            diagnostics.error(&word.span, what, help);
             return None;
         }
         let mut groups: Vec<Vec<Endpoint>> = Vec::new();
         for side in sides {
-            let group = topology.endpoints(check, &side);
+            let group = topology.endpoints(diagnostics, &side);
             for end in &group {
                 if groups.iter().flatten().any(|known| known == end) {
                     let what = format!(
@@ -157,8 +157,8 @@ impl FaultEntry<'_, '_> {
                         "a node that is not listed on any side can still reach all other nodes";
                     let name = topology.name(*end);
                     match side.split(",").into_iter().find(|word| word.text == name) {
-                        Some(word) => check.error(&word.span, what, cut().because(rule)),
-                        None => check.error(
+                        Some(word) => diagnostics.error(&word.span, what, cut().because(rule)),
+                        None => diagnostics.error(
                             &side.span,
                             what,
                             format!("list it on one side only: {rule}"),
@@ -187,7 +187,7 @@ impl FaultEntry<'_, '_> {
         let ends = if matches!(&named.value, OperandValue::Link(arrow) if is_all(arrow)) {
             if topology.has("all") {
                 let what = "`all` means every link here, not the links of the node named `all`";
-                self.check.warn(&named.span, what, "write a link as `A -> B`");
+                self.diagnostics.warn(&named.span, what, "write a link as `A -> B`");
             }
             Some((all_endpoints(topology), all_endpoints(topology)))
         } else {
@@ -195,12 +195,13 @@ impl FaultEntry<'_, '_> {
         };
         let Some((from, to)) = ends else { return Vec::new() };
         let link = changed(network.link, &change);
-        let is_open = |end: &Endpoint| matches!(end, Endpoint::Seat(it) if it.0 >= topology.count);
+        let is_open =
+            |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.0 >= topology.count);
         let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
         if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
             let what = "this link uses `network.latency` while the fault lasts";
             let help = "set `latency` here, because the link is only chosen during the run";
-            self.check.warn(&named.span, what, help);
+            self.diagnostics.warn(&named.span, what, help);
         }
         // Regions and individual links keep any settings that the fault does not change. Their faults must come after
         // the general one, because the last fault on a link wins.
@@ -231,8 +232,8 @@ impl FaultEntry<'_, '_> {
         Some(FaultKind::Crash { seats: self.seats()?, mid_step })
     }
 
-    /// Builds one fault per node. A triggered entry may only name one node, because each fault would be triggered
-    /// independently.
+    /// Builds one `kill` fault per node. An entry with a trigger may only name one node, because each of its faults
+    /// would be triggered independently.
     pub(super) fn kills(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
         if seats.contains(&trap::REST) || (self.keys.when.is_some() && seats.len() > 1) {
@@ -242,7 +243,7 @@ impl FaultEntry<'_, '_> {
         seats.into_iter().map(FaultKind::kill).collect()
     }
 
-    /// Builds one fault per node, because each node's new config depends on its old one.
+    /// Builds one `upgrade` fault per node, because each node's new config depends on its old one.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
         self.needs(
@@ -262,7 +263,7 @@ impl FaultEntry<'_, '_> {
         if by_nanos.unsigned_abs() > MAX_DURATION.as_nanos() {
             let sign = if by_nanos < 0 { "-" } else { "+" };
             let help = limit(format!("{sign}{MAX_DURATION_TEXT}"));
-            self.check.error(&by.span, "this clock jump is too large", help);
+            self.diagnostics.error(&by.span, "this clock jump is too large", help);
         }
         Some(FaultKind::Jump { seats: seats?, by_nanos })
     }
@@ -272,17 +273,17 @@ impl FaultEntry<'_, '_> {
         Some(FaultKind::Disk { seats: seats?, ails: ails? })
     }
 
-    pub(super) fn slowness(&mut self) -> Option<DiskFault> {
+    pub(super) fn slow_disk(&mut self) -> Option<DiskFault> {
         self.needs("fsync", &self.keys.fsync, set("fsync", "50ms..200ms"));
         let at = self.keys.fsync.as_ref()?;
         let fsync = at.value.filter(|fsync| *fsync != Delay::NONE);
         if fsync.is_none() {
-            self.check.error(&at.span, "`fsync` must be greater than 0", write("50ms"));
+            self.diagnostics.error(&at.span, "`fsync` must be greater than 0", write("50ms"));
         }
         fsync.map(|fsync| DiskFault::Slow { fsync })
     }
 
-    pub(super) fn rot(&mut self) -> Option<DiskFault> {
+    pub(super) fn disk_corruption(&mut self) -> Option<DiskFault> {
         let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);
         given(&self.keys.place).map(|place| DiskFault::Rots { place })
@@ -291,14 +292,15 @@ impl FaultEntry<'_, '_> {
     /// Builds a `corrupt` fault from the Byzantine nodes, their behaviour and their victims.
     pub(super) fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);
-        let how = byzantine::how(self.check, &self.vocabulary.forgeries, &self.named.span, keys);
+        let how =
+            byzantine::how(self.diagnostics, &self.vocabulary.forgeries, &self.named.span, keys);
         let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
         let how = how?;
         if let (Some(span), ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia) =
             (span(&keys.towards), how)
         {
             let what = format!("`{}` does not support `towards`", how.name());
-            self.check.error(
+            self.diagnostics.error(
                 &span,
                 what,
                 remove("towards").because("this behaviour affects all nodes in the same way"),

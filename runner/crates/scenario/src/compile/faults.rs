@@ -12,14 +12,14 @@ use sim_yaml::Node;
 
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
-use super::fault_entry::FaultEntry;
+use super::fault_entry::FaultEntryCompiler;
 use super::kinds::{FaultDefinition, KINDS};
 use super::topology::Topology;
 use super::traps;
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultSpec, OperandValue};
-use crate::remedy::{Suggestion, remove, set, write};
-use crate::schema::{Document, FaultKeys};
+use crate::remedy::{SuggestedFix, remove, set, write};
+use crate::schema::{FaultOptions, ScenarioDocument};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
@@ -28,16 +28,16 @@ use sim_text::suggest;
 pub(super) struct FaultPlan {
     pub(super) faults: Vec<SpannedFault>,
     pub(super) traps: Vec<Trap>,
-    /// The source entry for each element of `traps`.
-    pub(super) entries: Vec<TriggeredEntry>,
-    /// The upgrades, indexed by the `to` field of their faults.
-    pub(super) upgrades: Vec<Upgrade>,
+    /// For each triggered fault in `traps`, the scenario entry that defined it.
+    pub(super) entries: Vec<TriggeredFaultSource>,
+    /// The config changes. An upgrade fault refers to one of them by its index.
+    pub(super) upgrades: Vec<PlannedUpgrade>,
     /// Node names that shadow a role or a placeholder.
     pub(super) ambiguous: Vec<AmbiguousName>,
 }
 
 /// The location and display name of a triggered fault.
-pub(super) struct TriggeredEntry {
+pub(super) struct TriggeredFaultSource {
     pub(super) line: usize,
     /// The entry's index in `faults`.
     pub(super) number: usize,
@@ -52,8 +52,8 @@ pub(super) struct SpannedFault {
     pub(super) regardless: bool,
 }
 
-/// A change of one node's config.
-pub(super) struct Upgrade {
+/// A planned restart of one node with a changed config.
+pub(super) struct PlannedUpgrade {
     pub(super) node: NodeId,
     pub(super) at: Time,
     /// The entry's index in `faults`.
@@ -61,11 +61,11 @@ pub(super) struct Upgrade {
 }
 
 pub(super) fn faults(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     network: &NetworkSettings,
     vocabulary: &Vocabulary,
-    (tree, document): (&Node, &Document),
+    (tree, document): (&Node, &ScenarioDocument),
     (calm, end): (Time, Time),
 ) -> FaultPlan {
     let list = section(&document.faults).map_or(&[][..], |list| list);
@@ -74,19 +74,24 @@ pub(super) fn faults(
     for (entry, (at, written)) in list.iter().zip(written).enumerate() {
         let Some(FaultSpec { kinds, keys }) = &at.value else { continue };
         let extent = at.span.start..list.get(entry + 1).map_or(usize::MAX, |next| next.span.start);
-        let Some(named) = only_kind(check, topology, (at, kinds), &extent) else { continue };
+        let Some(named) = only_kind(diagnostics, topology, (at, kinds), &extent) else { continue };
         let FaultClause { kind, span, .. } = named;
-        check_extra_keys(check, kind, written);
+        check_extra_keys(diagnostics, kind, written);
         if keys.when.is_some() && kind.family == Family::Corrupt {
-            check.error(span, "`corrupt` does not support `when`", at_a_time("0ms"));
+            diagnostics.error(span, "`corrupt` does not support `when`", suggest_fixed_time("0ms"));
             continue;
         }
         let names = kind.family.may_wait().then(|| names_at(named));
         if let Some(names) = &names {
-            plan.ambiguous.extend(ambiguous::names(check, topology, names, keys.when.is_none()));
+            plan.ambiguous.extend(ambiguous::names(
+                diagnostics,
+                topology,
+                names,
+                keys.when.is_none(),
+            ));
         }
-        let text = check.text;
-        let triggered = |by: &str| TriggeredEntry {
+        let text = diagnostics.text;
+        let triggered = |by: &str| TriggeredFaultSource {
             line: text[..span.start.min(text.len())].matches('\n').count() + 1,
             number: entry,
             name: format!("{} {by}", kind.key),
@@ -94,19 +99,22 @@ pub(super) fn faults(
         if keys.when.is_some() {
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
             let topology = &topology.with_placeholders(has_receiver);
-            let trap = traps::trap(check, vocabulary, named, (at, keys), calm);
-            for blow in (FaultEntry { check, topology, network, vocabulary, named, keys }).actions()
+            let trap = traps::trap(diagnostics, vocabulary, named, (at, keys), calm);
+            for blow in
+                (FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys })
+                    .actions()
             {
                 plan.traps.extend(trap.clone().map(|trap| Trap { blow, ..trap }));
                 plan.entries.push(triggered("when"));
             }
             continue;
         }
-        check_is_timed(check, vocabulary, named, keys);
-        let times = times(check, at, keys, end);
+        check_is_timed(diagnostics, vocabulary, named, keys);
+        let times = times(diagnostics, at, keys, end);
         let by_role = names.and_then(|names| topology.with_role(&text[names]));
         let topology = by_role.as_ref().map_or(topology, |(topology, _)| topology);
-        let kinds = FaultEntry { check, topology, network, vocabulary, named, keys }.faults();
+        let kinds =
+            FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys }.faults();
         let Some((at, until)) = times else { continue };
         for mut kind in kinds {
             if let Some((_, role)) = by_role {
@@ -119,7 +127,7 @@ pub(super) fn faults(
             {
                 *to =
                     u32::try_from(plan.upgrades.len()).expect("the number of upgrades fits in u32");
-                plan.upgrades.push(Upgrade { node: NodeId(seat.0), at, entry });
+                plan.upgrades.push(PlannedUpgrade { node: NodeId(seat.0), at, entry });
             }
             let fault = Fault { at, until, kind };
             let regardless = given(&keys.regardless).unwrap_or(false);
@@ -141,33 +149,37 @@ fn names_at(named: &FaultClause) -> Range<usize> {
 
 /// Returns an entry's fault type, and reports an error unless it has exactly one.
 fn only_kind<'k>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     (at, kinds): (&Spanned<FaultSpec>, &'k [FaultClause]),
     extent: &Range<usize>,
 ) -> Option<&'k FaultClause> {
-    // A misspelt fault type has already been reported as an unknown key.
-    if kinds.is_empty() && !check.has_error_in(extent) {
+    // Stay silent if the entry already has an error, because a misspelt fault type is reported as an unknown key.
+    if kinds.is_empty() && !diagnostics.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
         let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
-        check.error(&at.span, "this entry does not specify a fault type", help);
+        diagnostics.error(&at.span, "this entry does not specify a fault type", help);
     }
     let (first, others) = kinds.split_first()?;
     for FaultClause { kind, span, .. } in others {
-        let what = format!("one entry cannot contain both {} and {}", first.kind.one(), kind.one());
+        let what = format!(
+            "one entry cannot contain both {} and {}",
+            first.kind.noun_phrase(),
+            kind.noun_phrase()
+        );
         let help = format!("start a separate entry: `- {}: …`", kind.key);
-        check.error(span, what, remove(kind.key).or(help));
+        diagnostics.error(span, what, remove(kind.key).or(help));
     }
     Some(first)
 }
 
 /// Rejects keys that belong to another kind of fault.
-fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &FaultDefinition, written: &Node) {
+fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
-            check.error(
+            diagnostics.error(
                 &span,
-                format!("{} does not accept the key `{key}`", kind.one()),
+                format!("{} does not accept the key `{key}`", kind.noun_phrase()),
                 remove(key).because(why),
             );
         }
@@ -175,13 +187,13 @@ fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &FaultDefinition, written
     for key in written.entries().iter().filter_map(|(key, _)| key.text()) {
         let owner = KINDS.iter().find(|owner| owner.extra_keys.contains(&key));
         if let Some(owner) = owner.filter(|_| !kind.extra_keys.contains(&key)) {
-            reject(key, &format!("it only applies to {}", owner.one()));
+            reject(key, &format!("it only applies to {}", owner.noun_phrase()));
         }
     }
     if kind.family.outage().is_none() {
         reject("regardless", "it only applies to faults that stop or start a process");
     }
-    // Message faults require `when`, and the check for `when` already rejects `until`.
+    // Skip faults that act on one message. They require `when`, whose own check already rejects `until`.
     if !kind.family.has_an_end() && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
@@ -189,43 +201,45 @@ fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &FaultDefinition, written
 
 /// Rejects fault types and keys that are only valid with `when`.
 fn check_is_timed(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     named: &FaultClause,
-    keys: &FaultKeys,
+    keys: &FaultOptions,
 ) {
     if named.kind.tampers() {
         let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
-        let help = traps::a_message(vocabulary);
+        let help = traps::suggest_message_trigger(vocabulary);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
-        check.error(&named.span, what, help);
+        diagnostics.error(&named.span, what, help);
     }
     if let Some(span) = span(&keys.lasting) {
         let length = given(&keys.lasting).map_or(Duration::from_secs(1), Delay::longest);
         let end = given(&keys.at).and_then(|at| at.as_nanos().checked_add(length.as_nanos()));
         let end = end.map_or(length, Duration::from_nanos);
         let help = set("until", end.to_string()).and(remove("lasting"));
-        check.error(&span, "`lasting` is only allowed together with `when`", help);
+        diagnostics.error(&span, "`lasting` is only allowed together with `when`", help);
     }
 }
 
 fn times(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     fault: &Spanned<FaultSpec>,
-    keys: &FaultKeys,
+    keys: &FaultOptions,
     end: Time,
 ) -> Option<(Time, Option<Time>)> {
     let Some(at_field) = &keys.at else {
         let help = set("at", "2s").or("add a trigger with `when`");
-        check.error(&fault.span, "this fault must specify either `at` or `when`", help);
+        diagnostics.error(&fault.span, "this fault must specify either `at` or `when`", help);
         return None;
     };
-    let until = check.instant(&keys.until);
-    let at = check.instant(&keys.at)?;
+    let until = diagnostics.instant(&keys.until);
+    let at = diagnostics.instant(&keys.at)?;
     if at >= end {
         let what = format!("this fault starts at {at:?}, but the run ends at {end:?}");
-        let help = check.longer(at + Duration::from_secs(10)).or("start the fault earlier");
-        check.error(&at_field.span, what, help);
+        let help = diagnostics
+            .suggest_longer_run(at + Duration::from_secs(10))
+            .or("start the fault earlier");
+        diagnostics.error(&at_field.span, what, help);
     }
     if let (Some(until), Some(field)) = (until, &keys.until)
         && until <= at
@@ -233,12 +247,12 @@ fn times(
         let what = format!("`until` ({until:?}) must be later than `at` ({at:?})");
         let length = until.since(Time::ZERO).max(Duration::from_secs(1));
         let end = (at + length).since(Time::ZERO).to_string();
-        check.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));
+        diagnostics.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));
     }
     Some((at, until))
 }
 
 /// Suggests replacing a trigger with a fixed time.
-pub(super) fn at_a_time(at: &str) -> Suggestion {
+pub(super) fn suggest_fixed_time(at: &str) -> SuggestedFix {
     set("at", at).and(remove("when"))
 }

@@ -9,8 +9,8 @@ use sim_core::id::{Endpoint, Seat};
 use sim_core::trap::{IT, REST, Tampering};
 
 use self::FaultBuilder::{Many, One, Tamper};
-use self::Operand::{All, Length, Link, Nodes, Sides, Sites, Truth};
-use super::fault_entry::FaultEntry;
+use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
+use super::fault_entry::FaultEntryCompiler;
 use crate::remedy::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
@@ -101,13 +101,21 @@ pub(crate) static KINDS: &[FaultDefinition] = &[
     )
     .begins("the disk of {targets} is full")
     .ends("the disk of {targets} has free space again"),
-    FaultDefinition::new(Family::DiskSlow, Nodes, One(|entry| entry.disks(FaultEntry::slowness)))
-        .with(&["fsync"])
-        .begins("the disk of {targets} is slow: an fsync takes {settings}")
-        .ends("the disk of {targets} is back to normal speed"),
-    FaultDefinition::new(Family::DiskRots, Nodes, One(|entry| entry.disks(FaultEntry::rot)))
-        .with(&["place"])
-        .begins("{settings} record on the disk of {targets} is corrupted"),
+    FaultDefinition::new(
+        Family::DiskSlow,
+        Nodes,
+        One(|entry| entry.disks(FaultEntryCompiler::slow_disk)),
+    )
+    .with(&["fsync"])
+    .begins("the disk of {targets} is slow: an fsync takes {settings}")
+    .ends("the disk of {targets} is back to normal speed"),
+    FaultDefinition::new(
+        Family::DiskRots,
+        Nodes,
+        One(|entry| entry.disks(FaultEntryCompiler::disk_corruption)),
+    )
+    .with(&["place"])
+    .begins("{settings} record on the disk of {targets} is corrupted"),
     FaultDefinition::new(
         Family::DiskForgets,
         Nodes,
@@ -136,14 +144,14 @@ pub(crate) static KINDS: &[FaultDefinition] = &[
 ];
 
 /// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
-fn isolate(entry: &mut FaultEntry<'_, '_>) -> Option<FaultKind> {
+fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
     let (seats, topology) = (entry.seats()?, entry.topology);
     let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
     let others = match topology.sizes[..] {
         _ if seats.contains(&REST) => Err(("`rest` cannot be used with `isolate`", write("it"))),
-        // `rest` leaves out the node that triggers the fault.
+        // The placeholder `rest` excludes the triggering node, so list that node too.
         _ if named == 0 => Ok(vec![IT, REST]),
-        // The role or placeholder could resolve to one of the named nodes.
+        // Reject a mix, because the role or placeholder could resolve to one of the named nodes.
         _ if named < seats.len() => Err((
             "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
@@ -169,10 +177,10 @@ fn isolate(entry: &mut FaultEntry<'_, '_>) -> Option<FaultKind> {
 pub struct FaultDefinition {
     /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
-    /// The family of the resulting engine faults.
+    /// The category of the engine faults that this type produces.
     pub(crate) family: Family,
     /// The type of the value under `key`.
-    pub operand: Operand,
+    pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
     pub(super) extra_keys: &'static [&'static str],
     pub(super) build: FaultBuilder,
@@ -184,14 +192,14 @@ pub struct FaultDefinition {
 
 /// The type of a fault's main value, such as the `A` in `crash: A`.
 #[derive(Clone, Copy)]
-pub enum Operand {
+pub enum FaultOperandKind {
     /// The sides of a partition: `A,B | C`.
     Sides,
     /// A directed link: `A -> B`.
     Link,
     /// One or more nodes: `B,C`.
     Nodes,
-    /// The names of buggify sites.
+    /// The names of `buggify` sites, where the protocol can take a legal but unlikely path.
     Sites,
     /// The word `all`.
     All,
@@ -203,14 +211,14 @@ pub enum Operand {
 
 /// A function that converts an entry into engine faults. It may return nothing after recording an error.
 pub(super) enum FaultBuilder {
-    One(fn(&mut FaultEntry<'_, '_>) -> Option<FaultKind>),
-    Many(fn(&mut FaultEntry<'_, '_>) -> Vec<FaultKind>),
-    /// Acts on the message that triggers the fault.
-    Tamper(fn(&mut FaultEntry<'_, '_>) -> Option<Tampering>),
+    One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
+    Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
+    /// Builds an action that drops, delays or duplicates the message that triggers the fault.
+    Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<Tampering>),
 }
 
 impl FaultDefinition {
-    const fn new(family: Family, operand: Operand, build: FaultBuilder) -> Self {
+    const fn new(family: Family, operand: FaultOperandKind, build: FaultBuilder) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
         Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
     }
@@ -232,9 +240,10 @@ impl FaultDefinition {
         KINDS.iter().find(|kind| kind.key == key)
     }
 
-    /// The fault type used to describe an engine fault, regardless of which row built it.
+    /// Returns the definition that is used to describe an engine fault. A fault that was written as `isolate`, for
+    /// example, is described as a `partition`.
     pub fn of(fault: &FaultKind) -> &'static Self {
-        Self::called(fault.name()).expect("each family has a row")
+        Self::called(fault.name()).expect("every fault family has a definition")
     }
 
     pub(super) const fn tampers(&self) -> bool {
@@ -242,7 +251,7 @@ impl FaultDefinition {
     }
 
     /// A noun phrase for error messages, such as "a `crash` fault" or "an `upgrade` fault".
-    pub(super) fn one(&self) -> String {
+    pub(super) fn noun_phrase(&self) -> String {
         let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
         format!("{article} `{}` fault", self.key)
     }

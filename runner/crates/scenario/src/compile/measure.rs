@@ -3,79 +3,83 @@
 use sim_core::engine::Facts;
 
 use super::diagnostics::{Diagnostics, section};
-use super::expect::some_requests;
+use super::expect::suggest_workload;
 use crate::Problem;
 use crate::de::{OneOrMore, Spanned};
 use crate::quantity::{ExpectedRange, QuantityKind};
-use crate::remedy::{cut, meant};
-use crate::schema::{Document, OptionalField};
+use crate::remedy::{cut, did_you_mean};
+use crate::schema::{OptionalField, ScenarioDocument};
 use crate::vocabulary::{COMMON, Vocabulary};
 
 /// The coverage points and quantities to measure, without duplicates.
 pub(super) fn measure(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
     vocabulary: &Vocabulary,
 ) -> Vec<&'static str> {
-    check.names(&document.measure, |check, name| quantity(check, document, vocabulary, name))
+    diagnostics.names(&document.measure, |diagnostics, name| {
+        quantity(diagnostics, document, vocabulary, name)
+    })
 }
 
-/// The expected values under `expect.measured`.
+/// Compiles `expect.measured`, which gives the expected range of each quantity.
 pub(super) fn expected(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
     vocabulary: &Vocabulary,
     facts: &Facts,
 ) -> Vec<ExpectedRange> {
     let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
     let mut expected = Vec::new();
     for (name, values) in entries.map_or(&[][..], |entries| &entries.0) {
-        let quantity = quantity(check, document, vocabulary, name);
+        let quantity = quantity(diagnostics, document, vocabulary, name);
         let Some((name, text)) = quantity.zip(values.value.as_ref()) else { continue };
         match ExpectedRange::read(name, QuantityKind::of(name, facts), &text.0) {
             Ok(values) => expected.push(values),
-            Err(why) => check.problems.push(Problem::from_text(&why).placed(values.span.clone())),
+            Err(why) => {
+                diagnostics.problems.push(Problem::from_text(&why).placed(values.span.clone()))
+            }
         }
     }
     expected
 }
 
-/// The coverage points that end a run early.
+/// Compiles `run.until`, which lists the coverage points that end a run early.
 pub(super) fn until(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
     vocabulary: &Vocabulary,
 ) -> Vec<&'static str> {
     let until: &OptionalField<OneOrMore<Spanned<String>>> =
         section(&document.run).map_or(&None, |run| &run.until);
-    check.names(until, |check, name| {
-        find(check, vocabulary, name, "coverage point", &vocabulary.points)
+    diagnostics.names(until, |diagnostics, name| {
+        find(diagnostics, vocabulary, name, "coverage point", &vocabulary.points)
     })
 }
 
 /// Resolves a coverage point or quantity, and checks that the scenario sends requests if the quantity needs them.
 fn quantity(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
     vocabulary: &Vocabulary,
     name: &Spanned<String>,
 ) -> Option<&'static str> {
     let known: Vec<&'static str> =
         vocabulary.quantities.iter().chain(&vocabulary.points).copied().collect();
-    let found = find(check, vocabulary, name, "coverage point or quantity", &known)?;
+    let found = find(diagnostics, vocabulary, name, "coverage point or quantity", &known)?;
     let has_requests = document.clients.is_some() || document.script.is_some();
     if !has_requests && COMMON.iter().any(|[common, _]| *common == found) {
-        check.error(
+        diagnostics.error(
             &name.span,
             "cannot measure this quantity without client requests",
-            some_requests(),
+            suggest_workload(),
         );
     }
     Some(found)
 }
 
 fn find(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     name: &Spanned<String>,
     sort: &str,
@@ -87,8 +91,12 @@ fn find(
     }
     if vocabulary.always.contains(&text) || vocabulary.eventually.contains(&text) {
         let help = cut().because("to check a property, list it under `expect`");
-        return check.reject(&name.span, format!("`{text}` is a property, not a {sort}"), help);
+        return diagnostics.reject(
+            &name.span,
+            format!("`{text}` is a property, not a {sort}"),
+            help,
+        );
     }
-    let help = meant(text, known.iter().copied(), "The choices are");
-    check.reject(&name.span, format!("unknown {sort} `{text}`"), help)
+    let help = did_you_mean(text, known.iter().copied(), "The choices are");
+    diagnostics.reject(&name.span, format!("unknown {sort} `{text}`"), help)
 }

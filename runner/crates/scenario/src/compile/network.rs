@@ -9,15 +9,15 @@ use sim_core::world::{
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::topology::Topology;
-use crate::remedy::{Suggestion, cut, meant, remove, set, set_at, write};
-use crate::schema::{Document, LinkSpec, NetworkSpec};
+use crate::remedy::{SuggestedFix, cut, did_you_mean, remove, set, set_at, write};
+use crate::schema::{LinkSpec, NetworkSpec, ScenarioDocument};
 use crate::vocabulary::Vocabulary;
 
 pub(super) fn network(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     vocabulary: &Vocabulary,
-    document: &Document,
+    document: &ScenarioDocument,
 ) -> NetworkSettings {
     let mut network = NetworkSettings::default();
     let empty = NetworkSpec::default();
@@ -28,19 +28,20 @@ pub(super) fn network(
         duplicate: given(&spec.duplicate).unwrap_or(network.link.duplicate),
         reorder: given(&spec.reorder).unwrap_or(network.link.reorder),
     };
-    network.regions = regions(check, topology, spec);
+    network.regions = regions(diagnostics, topology, spec);
     for (arrow, link) in section(&spec.links).map_or(&[][..], |links| &links.0) {
         let Some(text) = arrow.value.as_deref() else { continue };
-        let Some((from, to)) = topology.arrow(check, &check.word(&arrow.span, text)) else {
+        let Some((from, to)) = topology.arrow(diagnostics, &diagnostics.word(&arrow.span, text))
+        else {
             continue;
         };
         let (at, Some(link)) = (link, &link.value) else { continue };
         if sets_nothing(link) {
-            check.error(&at.span, "no settings are specified for this link", link_setting());
+            diagnostics.error(&at.span, "no settings are specified for this link", link_setting());
         }
         if from.len() * to.len() > MAX_LINKS {
             let help = "list fewer links: the limit is 1_000_000";
-            check.error(&arrow.span, "too many links", help);
+            diagnostics.error(&arrow.span, "too many links", help);
             continue;
         }
         for from in from {
@@ -52,7 +53,7 @@ pub(super) fn network(
                         topology.name(from),
                         topology.name(to)
                     );
-                    check.error(
+                    diagnostics.error(
                         &arrow.span,
                         what,
                         cut().because("each link can be configured only once"),
@@ -61,13 +62,13 @@ pub(super) fn network(
             }
         }
     }
-    network.scheduler = scheduler(check, vocabulary, spec);
+    network.scheduler = scheduler(diagnostics, vocabulary, spec);
     network
 }
 
-/// The adversarial scheduler, and by how much it delays messages.
+/// Compiles `network.scheduler` into the name of an adversarial scheduler and the delay that it adds to messages.
 fn scheduler(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     spec: &NetworkSpec,
 ) -> Option<(&'static str, Duration)> {
@@ -79,7 +80,7 @@ fn scheduler(
             None => remove("scheduler")
                 .because(format!("`{}` does not define any schedulers", vocabulary.protocol)),
         };
-        return check.reject(&at.span, "`scheduler` must contain exactly one entry", help);
+        return diagnostics.reject(&at.span, "`scheduler` must contain exactly one entry", help);
     };
     let text = name.value.as_deref()?;
     let names = || vocabulary.schedulers.iter().copied();
@@ -87,11 +88,11 @@ fn scheduler(
         let help = match vocabulary.schedulers[..] {
             [] => remove("scheduler")
                 .because(format!("`{}` does not define any schedulers", vocabulary.protocol)),
-            _ => meant(text, names(), "The schedulers are"),
+            _ => did_you_mean(text, names(), "The schedulers are"),
         };
-        return check.reject(&name.span, format!("unknown scheduler `{text}`"), help);
+        return diagnostics.reject(&name.span, format!("unknown scheduler `{text}`"), help);
     };
-    let late_by = check.positive(&Some(late.clone()), "the delay", write("10ms"))?;
+    let late_by = diagnostics.positive(&Some(late.clone()), "the delay", write("10ms"))?;
     Some((known, late_by))
 }
 
@@ -110,7 +111,7 @@ pub(super) fn region(network: &NetworkSettings, end: Endpoint) -> Option<u16> {
     }
 }
 
-/// A link with the given settings changed.
+/// Returns `link` with the settings that `spec` specifies overridden.
 pub(super) fn changed(link: LinkSettings, spec: &LinkSpec) -> LinkSettings {
     LinkSettings {
         latency: given(&spec.latency).unwrap_or(link.latency),
@@ -127,7 +128,7 @@ pub(super) const fn sets_nothing(link: &LinkSpec) -> bool {
         && link.reorder.is_none()
 }
 
-fn regions(check: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
+fn regions(diagnostics: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
     let mut names: Vec<&str> = Vec::new();
     let mut regions = Regions::default();
     for (node, region, _) in &topology.regions {
@@ -142,7 +143,7 @@ fn regions(check: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec)
     let entries = section(&spec.regions).map_or(&[][..], |regions| &regions.0);
     for (arrow, latency) in entries {
         let Some(text) = arrow.value.as_deref() else { continue };
-        let word = check.word(&arrow.span, text);
+        let word = diagnostics.word(&arrow.span, text);
         let Some((from, to)) = word.split_once("->").filter(|(from, _)| !from.text.ends_with('<'))
         else {
             let what = format!("`{text}` is not a pair of regions");
@@ -152,13 +153,13 @@ fn regions(check: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec)
                 "the latency applies in both directions unless the reverse direction has its own \
                  entry",
             );
-            check.error(&arrow.span, what, help);
+            diagnostics.error(&arrow.span, what, help);
             continue;
         };
         let mut find = |name: &str, span: &Range<usize>| {
             let Some(position) = names.iter().position(|known| *known == name) else {
-                let help = meant(name, names.iter().copied(), "The nodes' regions are");
-                return check.reject(span, format!("unknown region `{name}`"), help);
+                let help = did_you_mean(name, names.iter().copied(), "The nodes' regions are");
+                return diagnostics.reject(span, format!("unknown region `{name}`"), help);
             };
             named[position] = true;
             u16::try_from(position).ok()
@@ -179,13 +180,13 @@ fn regions(check: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec)
             let other = names.iter().find(|name| *name != region).copied().unwrap_or(region);
             let pair = format!("{region} -> {other}");
             let help = set_at(["network", "regions", &pair], "80ms..90ms");
-            check.error(span, what, help);
+            diagnostics.error(span, what, help);
         }
     }
     regions
 }
 
-pub(super) fn disk(document: &Document, is_of_service: bool) -> DiskSettings {
+pub(super) fn disk(document: &ScenarioDocument, is_of_service: bool) -> DiskSettings {
     let settings =
         if is_of_service { DiskSettings::of_services() } else { DiskSettings::default() };
     let Some(disk) = section(&document.disk) else { return settings };
@@ -196,7 +197,7 @@ pub(super) fn disk(document: &Document, is_of_service: bool) -> DiskSettings {
     }
 }
 
-pub(super) fn clocks(topology: &Topology, document: &Document) -> ClockSettings {
+pub(super) fn clocks(topology: &Topology, document: &ScenarioDocument) -> ClockSettings {
     let mut settings = ClockSettings { fixed: topology.clocks.clone(), ..ClockSettings::default() };
     if let Some(clock) = section(&document.clock) {
         settings.skew = given(&clock.skew).map_or(settings.skew, |skew| (skew.from, skew.to));
@@ -209,6 +210,6 @@ pub(super) fn clocks(topology: &Topology, document: &Document) -> ClockSettings 
 const MAX_LINKS: usize = 1_000_000;
 
 /// Suggests a setting for an empty link entry.
-pub(super) fn link_setting() -> Suggestion {
+pub(super) fn link_setting() -> SuggestedFix {
     set("loss", "10%").because("a link accepts `latency`, `loss`, `duplicate` and `reorder`")
 }

@@ -1,7 +1,7 @@
 //! Checks that a quorum is up and connected whenever the scenario expects a reply.
 //!
 //! The check is conservative and only rejects impossible expectations. Indirect connections and degraded links both
-//! count as working. It is skipped if the membership can change, or if a swarm or triggered fault decides which nodes
+//! count as working. It is skipped if the membership can change, or if random or triggered faults decide which nodes
 //! are down.
 
 use std::ops::Range;
@@ -13,24 +13,24 @@ use sim_core::time::Time;
 use sim_core::world::{Endpoint, World};
 
 use super::diagnostics::{Diagnostics, section};
-use super::roles::Roles;
+use super::roles::InitialRoles;
 use super::timeline::{FaultEvent, changes};
 use crate::Expect;
 use crate::de::Spanned;
-use crate::schema::{Document, ScriptLine};
+use crate::schema::{ScenarioDocument, ScriptLine};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 
 /// Checks that `needed` nodes are available for the `reply` property and for the script's expected results.
 pub(super) fn quorum(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
-    document: &Document,
+    document: &ScenarioDocument,
     names: &Names,
     world: &World,
     expect: &Expect,
-    (needed, roles): (usize, &dyn Fn() -> Roles),
+    (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
     let unplanned = document.swarm.is_some() || !world.traps.is_empty();
     if needed <= 1 || unplanned || may_change_members(vocabulary, document, world) {
@@ -40,7 +40,7 @@ pub(super) fn quorum(
     let nodes = world.nodes;
     let who = vocabulary.protocol;
     let help = || {
-        let roles = (vocabulary.roles.len() > 1).then(|| roles().told(names)).flatten();
+        let roles = (vocabulary.roles.len() > 1).then(|| roles().describe(names)).flatten();
         let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
         format!(
             "`{who}` requires {needed} of {nodes} nodes to answer a request{roles}; make \
@@ -62,7 +62,7 @@ pub(super) fn quorum(
         && let Some(group) = plan.shortfall(calm, world.end, None)
     {
         let what = format!("no request can be answered: from {calm:?} onwards, {}", shown(&group));
-        check.error(&span, what, help());
+        diagnostics.error(&span, what, help());
     }
     for line in section(&document.script).map_or(&[][..], |lines| lines) {
         let Some((span, at)) = wants_an_answer(line) else { continue };
@@ -74,7 +74,7 @@ pub(super) fn quorum(
                 "this request cannot get the expected reply: from {at:?} to {until:?}, {}",
                 shown(&group)
             );
-            check.error(&span, what, help());
+            diagnostics.error(&span, what, help());
         }
     }
 }
@@ -85,7 +85,7 @@ pub(super) fn remains(world: &World, needed: usize) -> bool {
 }
 
 /// Whether the membership can change, because nodes join or leave or the scenario uses an administrative operation.
-fn may_change_members(vocabulary: &Vocabulary, document: &Document, world: &World) -> bool {
+fn may_change_members(vocabulary: &Vocabulary, document: &ScenarioDocument, world: &World) -> bool {
     let orders = vocabulary.operations.get(vocabulary.usual_operations..).unwrap_or_default();
     let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
@@ -98,7 +98,7 @@ fn may_change_members(vocabulary: &Vocabulary, document: &Document, world: &Worl
 }
 
 /// The source position of the `reply` property.
-fn reply(document: &Document) -> Option<Range<usize>> {
+fn reply(document: &ScenarioDocument) -> Option<Range<usize>> {
     let entries = section(&section(&document.expect)?.eventually)?;
     let mut names = entries.0.iter().map(|(name, _)| name);
     names.find(|name| name.value.as_deref() == Some(builtin::REPLY)).map(|name| name.span.clone())
@@ -113,14 +113,17 @@ fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
     (end == "ok" || end.starts_with("value ")).then(|| (expect.span.clone(), Time::ZERO + at))
 }
 
+/// Determines whether the planned faults leave `needed` nodes up and connected.
 struct QuorumCheck<'a> {
     world: &'a World,
     needed: usize,
 }
 
 impl QuorumCheck<'_> {
-    /// Returns `None` if a quorum exists at any time in this range. Otherwise returns the largest connected group,
-    /// preferring one that contains `of`, because a client at that node cannot reach other groups.
+    /// Returns `None` if a quorum exists at some time between `from` and `until`.
+    ///
+    /// Otherwise returns the largest connected group, for the error message. A group that contains the node `of` is
+    /// preferred, because a client at that node cannot reach the others.
     fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
         let changes = self.world.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
         let changes = changes.flatten().filter(|&change| from < change && change < until);

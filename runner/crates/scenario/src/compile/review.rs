@@ -1,5 +1,5 @@
-//! Reports the protocol's own [review](sim_core::subject::Subject::review) of its config as warnings and errors on the
-//! relevant lines.
+//! Lets the protocol [validate](sim_core::subject::Subject::review) its config, and reports its findings as warnings
+//! and errors on the relevant lines of the scenario.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use sim_yaml::Node;
 
 use super::config::list;
 use super::diagnostics::Diagnostics;
-use super::faults::Upgrade;
+use super::faults::PlannedUpgrade;
 use super::topology::Topology;
 use crate::Configs;
 use crate::remedy::{remove, set, set_at, write};
@@ -22,18 +22,19 @@ pub(super) struct ClusterVariants<'a> {
     pub(super) topology: &'a Topology,
     pub(super) regions: &'a [Option<u16>],
     pub(super) configs: &'a Configs<ConfigId>,
-    /// The configs with each combination of the values that a swarm draws.
+    /// The configs for every combination of the values under `swarm.config`.
     pub(super) drawn: &'a [Configs<ConfigId>],
-    pub(super) upgrades: &'a [Upgrade],
+    pub(super) upgrades: &'a [PlannedUpgrade],
 }
 
 pub(super) fn review(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     tree: &Node,
     terms: &dyn ValueStore,
     all: &ClusterVariants<'_>,
 ) {
-    let mut reporter = Reporter { check, tree, topology: all.topology, seen: BTreeSet::new() };
+    let mut reporter =
+        ConfigFindingReporter { diagnostics, tree, topology: all.topology, seen: BTreeSet::new() };
     let of_swarm = tree.get("swarm").and_then(|swarm| swarm.get("config"));
     let variants = if all.drawn.is_empty() { std::slice::from_ref(all.configs) } else { all.drawn };
     for &size in all.topology.sizes.iter().filter(|&&size| size > 0) {
@@ -47,7 +48,8 @@ pub(super) fn review(
             continue;
         }
         let original = terms.review(&all.configs.cluster(size).with_regions(all.regions));
-        // Nodes differ during any rolling upgrade, so only the values that an upgrade itself sets are of interest.
+        // Nodes always have different configs during a rolling upgrade, so only report problems with the values that
+        // the upgrade itself sets.
         for (upgrade, &config) in all.upgrades.iter().zip(all.configs.upgrades()) {
             let of = |node| if node == upgrade.node { config } else { *all.configs.of(node) };
             let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
@@ -67,17 +69,18 @@ pub(super) fn review(
     }
 }
 
-/// Reports at most one remark per scenario value, even if many nodes share that value.
-struct Reporter<'a, 'text> {
-    check: &'a mut Diagnostics<'text>,
+/// Turns the protocol's findings into diagnostics. Each scenario value is reported once, even if many nodes share it.
+struct ConfigFindingReporter<'a, 'text> {
+    diagnostics: &'a mut Diagnostics<'text>,
     tree: &'a Node,
     topology: &'a Topology,
     /// The source positions that have already been reported.
     seen: BTreeSet<usize>,
 }
 
-impl<'a> Reporter<'a, '_> {
-    /// `inherited` holds the configs that apply if a node does not set a key itself, highest precedence first.
+impl<'a> ConfigFindingReporter<'a, '_> {
+    /// Reports one finding at the scenario value that caused it. `inherited` holds the configs that apply if a node
+    /// does not set a key itself, highest precedence first.
     fn report(
         &mut self,
         remark: &Remark,
@@ -107,14 +110,14 @@ impl<'a> Reporter<'a, '_> {
                 if let Some(value) = own(key).or_else(inherited).filter(|value| self.is_new(value))
                 {
                     let what = format!("`{key}` has no effect");
-                    self.check.warn(&value.span, what, remove(key).because(reason));
+                    self.diagnostics.warn(&value.span, what, remove(key).because(reason));
                 }
             }
             Finding::Differs { key } => {
                 if let Some(value) = own(key).filter(|value| self.is_new(value)) {
                     let what = format!("`{key}` is not the same on all nodes");
                     let help = set_at(["config", key], value.text().unwrap_or("…"));
-                    self.check.warn(&value.span, what, help.because(reason));
+                    self.diagnostics.warn(&value.span, what, help.because(reason));
                 }
             }
             Finding::SetOnce { .. } => {}
@@ -123,7 +126,7 @@ impl<'a> Reporter<'a, '_> {
                     (entry.filter(|value| self.is_new(value)), self.topology.regions.first())
                 {
                     let what = "this node has no `region`, although other nodes have one";
-                    self.check.warn(&entry.span, what, set("region", region).because(reason));
+                    self.diagnostics.warn(&entry.span, what, set("region", region).because(reason));
                 }
             }
             Finding::TooFewNodes { least } => {
@@ -131,18 +134,18 @@ impl<'a> Reporter<'a, '_> {
                 if self.is_new(nodes) {
                     let what = format!("this protocol needs at least {least} nodes");
                     let help = set_at(["nodes"], least.to_string()).because(reason);
-                    self.check.error(&nodes.span, what, help);
+                    self.diagnostics.error(&nodes.span, what, help);
                 }
             }
             Finding::Unusable { key, fix } => {
                 let value =
                     own(key).or_else(|| inherited(key)).or_else(|| self.tree.get("protocol"));
                 if let Some(value) = value.filter(|value| self.is_new(value)) {
-                    self.check.error(&value.span, reason, fix.as_str());
+                    self.diagnostics.error(&value.span, reason, fix.as_str());
                 }
             }
-            // A kind of finding added in a later version of sim-core.
-            _ => self.check.warn(&self.tree.span, reason, "check the values under `config`"),
+            // Report kinds of findings that a later version of `sim-core` adds as general warnings.
+            _ => self.diagnostics.warn(&self.tree.span, reason, "check the values under `config`"),
         }
     }
 
@@ -153,26 +156,27 @@ impl<'a> Reporter<'a, '_> {
                 _ => format!("in runs with {}, ", many(size.into(), "node")),
             };
             let what = format!("{when}`{key}: {used}` is used instead of the value given");
-            // If the value varies between runs, or the limit does, no single value would be right.
+            // Only suggest a replacement if it would be right for every run, which requires a fixed value and cluster
+            // size.
             match when.is_empty() && value.text().is_some() {
-                true => self.check.warn(&value.span, what, write(used).because(reason)),
-                false => self.check.warn(&value.span, what, reason),
+                true => self.diagnostics.warn(&value.span, what, write(used).because(reason)),
+                false => self.diagnostics.warn(&value.span, what, reason),
             }
         }
     }
 
-    /// Refuses an upgrade's `config` if it changes a setting that only applies before the first
-    /// start. `original` holds the remarks about the cluster without the upgrade.
+    /// Reports an error if an upgrade changes a setting that only takes effect before a node's first start. `original`
+    /// holds the findings for the cluster without the upgrade.
     fn check_set_once(&mut self, config: &Node, remark: &Remark, original: &[Remark]) {
         let Finding::SetOnce { key, hash } = remark.finding else { return };
         let is_changed = original.iter().filter(|old| old.node == remark.node).any(|old| {
             matches!(old.finding, Finding::SetOnce { key: k, hash: h } if k == key && h != hash)
         });
-        // The change may be indirect, for example through a template variable.
+        // Point at the whole config if it changes the setting indirectly, for example through a template variable.
         let value = config.get(key).unwrap_or(config);
         if is_changed && self.is_new(value) {
             let what = format!("this upgrade changes `{key}`, which would have no effect");
-            self.check.error(&value.span, what, remark.reason.as_str());
+            self.diagnostics.error(&value.span, what, remark.reason.as_str());
         }
     }
 

@@ -10,15 +10,15 @@ use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
-use crate::remedy::{meant, remove};
+use crate::remedy::{did_you_mean, remove};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::words::{grouped, listed};
 
 /// The role of each node before any message arrives.
-pub struct Roles(Vec<Option<&'static str>>);
+pub struct InitialRoles(Vec<Option<&'static str>>);
 
-impl Roles {
+impl InitialRoles {
     /// Starts the cluster's nodes and queries their roles.
     pub fn of(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
         let mut world = World::calm(cluster.size(), Time::from_nanos(1));
@@ -46,7 +46,7 @@ impl Roles {
     }
 
     /// Describes the roles, as in `A as database; B and C as cache`. Returns `None` if all nodes have the same role.
-    pub fn told(&self, names: &Names) -> Option<String> {
+    pub fn describe(&self, names: &Names) -> Option<String> {
         let told = |role: &&str| {
             let holders = self.holders(role);
             let shown = if holders.len() > NAMED { 1 } else { NAMED };
@@ -74,22 +74,23 @@ fn named(tree: &Node) -> Vec<Option<&Node>> {
 pub(super) fn arranged(
     text: &str,
     tree: &Node,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
     terms: &mut dyn ValueStore,
 ) -> Option<Node> {
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;
-    // Errors are reported when the arranged scenario is compiled.
-    let mut check = Diagnostics {
+    // Discard errors here. They are reported later, when the reordered scenario is compiled.
+    let mut diagnostics = Diagnostics {
         text,
         problems: Vec::new(),
         warnings: Vec::new(),
         chaos: None,
         embedded_messages: &[],
     };
-    let mut reader = ConfigReader { terms: &mut *terms, flaws: &words.flaws };
-    let configs = reader.configs(&mut check, tree, &[])?;
-    let Roles(given) = Roles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));
+    let mut reader = ConfigReader { terms: &mut *terms, flaws: &vocabulary.flaws };
+    let configs = reader.configs(&mut diagnostics, tree, &[])?;
+    let InitialRoles(given) =
+        InitialRoles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));
     let mut arranged = tree.clone();
     let Value::List(nodes) = &mut arranged.get_mut("nodes")?.value else { return None };
     *nodes = order(&wanted, &given).into_iter().map(|node| nodes[node].clone()).collect();
@@ -117,10 +118,10 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
 
 /// Checks that each node starts in the role that it requests.
 pub(super) fn check(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     tree: &Node,
-    (words, names): (&Vocabulary, &Names),
-    roles: impl Fn() -> Roles,
+    (vocabulary, names): (&Vocabulary, &Names),
+    roles: impl Fn() -> InitialRoles,
 ) {
     let named = named(tree);
     if named.iter().all(Option::is_none) {
@@ -132,14 +133,18 @@ pub(super) fn check(
         else {
             continue;
         };
-        let (protocol, distinct) = (words.protocol, roles.distinct());
+        let (protocol, distinct) = (vocabulary.protocol, roles.distinct());
         if !distinct.contains(&role) {
             let what = format!("`{role}` is not an initial role in protocol `{protocol}`");
-            check.error(span, what, meant(role, distinct.iter().copied(), "The initial roles are"));
+            diagnostics.error(
+                span,
+                what,
+                did_you_mean(role, distinct.iter().copied(), "The initial roles are"),
+            );
         } else if *given != Some(role) {
             let what = format!("too many nodes are assigned the initial role `{role}`");
-            let starts = roles.told(names).unwrap_or_default();
-            check.error(
+            let starts = roles.describe(names).unwrap_or_default();
+            diagnostics.error(
                 span,
                 what,
                 remove("role").because(format!("`{protocol}` starts with {starts}")),
@@ -165,7 +170,7 @@ mod tests {
     fn roles_are_described_if_they_differ() {
         let told = |caches| {
             let roles = [vec![Some("database")], vec![Some("cache"); caches]].concat();
-            Roles(roles).told(&Names::letters(10))
+            InitialRoles(roles).describe(&Names::letters(10))
         };
         assert_eq!(told(0), None);
         assert_eq!(told(2).as_deref(), Some("A as database; B and C as cache"));

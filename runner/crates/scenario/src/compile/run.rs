@@ -7,10 +7,11 @@ use sim_core::world::Limits;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::de::Spanned;
-use crate::remedy::{meant, set, set_at, write};
-use crate::schema::{Document, RunSpec};
+use crate::remedy::{did_you_mean, set, set_at, write};
+use crate::schema::{RunSpec, ScenarioDocument};
 
-/// The run's phases and seeds. A field is `None` if it is invalid or does not apply.
+/// The end of the run, the end of its random faults, and its seeds. A field is `None` if it is invalid or does not
+/// apply.
 #[derive(Default)]
 pub(super) struct RunSettings {
     pub(super) end: Option<Time>,
@@ -18,9 +19,9 @@ pub(super) struct RunSettings {
     pub(super) seeds: Option<Range<u64>>,
 }
 
-pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettings {
+pub(super) fn run(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> RunSettings {
     let Some(at) = &document.run else {
-        check.missing("missing required key `run`", set_at(["run"], RUN));
+        diagnostics.missing("missing required key `run`", set_at(["run"], RUN));
         return RunSettings::default();
     };
     let Some(spec) = &at.value else { return RunSettings::default() };
@@ -31,14 +32,14 @@ pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettin
     let swarm = document.swarm.is_some();
     match (swarm, &spec.length, &spec.chaos, &spec.calm) {
         (false, Some(_), None, None) => {
-            let length = check.positive(&spec.length, "`for`", write("20s"));
+            let length = diagnostics.positive(&spec.length, "`for`", write("20s"));
             RunSettings { end: length.map(|length| Time::ZERO + length), chaos: None, seeds }
         }
         (true, None, Some(_), Some(_)) => {
-            let chaos = check.positive(&spec.chaos, "`chaos`", write("60s"));
+            let chaos = diagnostics.positive(&spec.chaos, "`chaos`", write("60s"));
             let help =
                 write("10s").because("liveness properties are checked during the calm phase");
-            let calm = check.positive(&spec.calm, "`calm`", help);
+            let calm = diagnostics.positive(&spec.calm, "`calm`", help);
             let chaos = chaos.map(|chaos| Time::ZERO + chaos);
             let end = chaos.zip(calm).map(|(chaos, calm)| chaos + calm);
             RunSettings { end, chaos, seeds }
@@ -46,16 +47,19 @@ pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettin
         (true, ..) => {
             let wrong = spec.length.as_ref().map_or(&at.span, |length| &length.span);
             let written = |at: &Option<Spanned<Duration>>| {
-                Some(check.text[at.as_ref()?.span.clone()].to_owned())
+                Some(diagnostics.text[at.as_ref()?.span.clone()].to_owned())
             };
             let chaos = written(&spec.chaos).or_else(|| written(&spec.length));
             let chaos = chaos.unwrap_or_else(|| "60s".into());
             let calm = written(&spec.calm).unwrap_or_else(|| "10s".into());
             let help = set_at(
                 ["run"],
-                format!("{{ chaos: {chaos}, calm: {calm}, seeds: {} }}", seeds_of(check, spec)),
+                format!(
+                    "{{ chaos: {chaos}, calm: {calm}, seeds: {} }}",
+                    seeds_of(diagnostics, spec)
+                ),
             );
-            check.error(
+            diagnostics.error(
                 wrong,
                 "`run` must specify `chaos` and `calm` when the scenario contains a `swarm`",
                 help,
@@ -65,7 +69,7 @@ pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettin
         (false, length, chaos, calm) => {
             let wrong = chaos.as_ref().or(calm.as_ref()).map_or(&at.span, |at| &at.span);
             if length.is_none() && chaos.is_none() && calm.is_none() {
-                check.error(
+                diagnostics.error(
                     wrong,
                     "`run` is missing the required key `for`, the length of a run",
                     set("for", "20s"),
@@ -75,9 +79,11 @@ pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettin
             let given = [length, chaos, calm].into_iter().filter_map(given);
             let whole = Duration::from_nanos(given.map(Duration::as_nanos).sum());
             let whole = if whole.is_zero() { Duration::from_secs(20) } else { whole };
-            let help =
-                set_at(["run"], format!("{{ for: {whole}, seeds: {} }}", seeds_of(check, spec)));
-            check.error(
+            let help = set_at(
+                ["run"],
+                format!("{{ for: {whole}, seeds: {} }}", seeds_of(diagnostics, spec)),
+            );
+            diagnostics.error(
                 wrong,
                 "`chaos` and `calm` can only be used in a scenario that contains a `swarm`",
                 help,
@@ -88,27 +94,27 @@ pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettin
 }
 
 /// The source text of `seeds`, or an example if it is missing or invalid.
-fn seeds_of(check: &Diagnostics<'_>, spec: &RunSpec) -> String {
+fn seeds_of(diagnostics: &Diagnostics<'_>, spec: &RunSpec) -> String {
     let written = spec.seeds.as_ref().filter(|at| at.value.is_some());
-    written.map_or("0..1_000", |at| &check.text[at.span.clone()]).to_owned()
+    written.map_or("0..1_000", |at| &diagnostics.text[at.span.clone()]).to_owned()
 }
 
-/// The default seeds.
+/// The seeds to run if the scenario does not specify any.
 const SEEDS: Range<u64> = 0..1_000;
 
 /// An example value for `run`, used in suggested fixes.
 const RUN: &str = "{ for: 20s, seeds: 0..1_000 }";
 
-pub(super) fn seeded_ties(check: &mut Diagnostics<'_>, document: &Document) -> bool {
+pub(super) fn seeded_ties(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> bool {
     let Some(Spanned { span, value: Some(text) }) = &document.ties else { return false };
     if !["seeded", "arrival"].contains(&text.as_str()) {
-        let help = meant(text, ["seeded", "arrival"], "The choices are");
-        check.error(span, format!("`{text}` is not a valid value here"), help);
+        let help = did_you_mean(text, ["seeded", "arrival"], "The choices are");
+        diagnostics.error(span, format!("`{text}` is not a valid value here"), help);
     }
     text == "seeded"
 }
 
-pub(super) fn limits(check: &mut Diagnostics<'_>, document: &Document) -> Limits {
+pub(super) fn limits(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> Limits {
     let mut limits = Limits::default();
     let Some(spec) = section(&document.limits) else { return limits };
     limits.events = given(&spec.events).unwrap_or(limits.events);
@@ -119,7 +125,7 @@ pub(super) fn limits(check: &mut Diagnostics<'_>, document: &Document) -> Limits
         spec.events_at_one_instant.as_ref().filter(|at| at.value == Some(0)).map(|at| &at.span),
     ];
     for span in zero.into_iter().flatten() {
-        check.error(span, "the event limit must be at least 1", write("1"));
+        diagnostics.error(span, "the event limit must be at least 1", write("1"));
     }
     limits
 }

@@ -2,45 +2,45 @@
 
 use super::diagnostics::Diagnostics;
 use crate::de::{OneOrMore, Spanned};
-use crate::remedy::{Suggestion, meant, remove, write};
-use crate::schema::{OptionalField, SwarmFaults};
+use crate::remedy::{SuggestedFix, did_you_mean, remove, write};
+use crate::schema::{OptionalField, RandomFaultsSpec};
 
-/// The sites that a swarm may enable, given as a list of names or as `all`.
-pub(super) fn drawn(
-    check: &mut Diagnostics<'_>,
+/// Compiles `swarm.faults.buggify`, the sites that a run may enable at random. It is a list of names, or `all`.
+pub(super) fn random_sites(
+    diagnostics: &mut Diagnostics<'_>,
     sites: &[&'static str],
-    faults: Option<&SwarmFaults>,
+    faults: Option<&RandomFaultsSpec>,
 ) -> Vec<&'static str> {
     let Some(faults) = faults else { return Vec::new() };
     let names = faults.buggify.as_ref().and_then(|field| field.value.as_ref());
     let all = names.is_some_and(|names| {
         matches!(&names.0[..], [one] if one.value.as_deref() == Some(ALL)) && !sites.is_empty()
     });
-    if all { sites.to_vec() } else { named(check, sites, &faults.buggify, remove("buggify")) }
+    if all { sites.to_vec() } else { named(diagnostics, sites, &faults.buggify, remove("buggify")) }
 }
 
 /// Resolves a list of site names. `without` is the fix to suggest if the protocol has no sites.
 pub(super) fn named(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     sites: &[&'static str],
     field: &OptionalField<OneOrMore<Spanned<String>>>,
-    without: Suggestion,
+    without: SuggestedFix,
 ) -> Vec<&'static str> {
     if let Some(Spanned { span, value: Some(names) }) = field
         && names.0.is_empty()
     {
         let help = sites.first().map_or_else(|| "remove it".into(), |site| write(*site));
-        check.error(span, "expected the name of a buggify site", help);
+        diagnostics.error(span, "expected the name of a buggify site", help);
     }
-    check.names(field, |check, name| {
+    diagnostics.names(field, |diagnostics, name| {
         let text = name.value.as_deref()?;
         let found = sites.iter().find(|site| **site == text).copied();
         if found.is_none() {
             let help = match sites {
                 [] => without.clone().because("this protocol does not define any buggify sites"),
-                _ => meant(text, sites.iter().copied(), "The sites are"),
+                _ => did_you_mean(text, sites.iter().copied(), "The sites are"),
             };
-            check.error(&name.span, format!("unknown buggify site `{text}`"), help);
+            diagnostics.error(&name.span, format!("unknown buggify site `{text}`"), help);
         }
         found
     })

@@ -12,29 +12,29 @@ use sim_yaml::Node;
 use super::diagnostics::{Diagnostics, given, section, span_of};
 use crate::de::{OneOrMore, Spanned};
 use crate::error::Problem;
-use crate::remedy::{meant, remove_at, set, set_at, write};
+use crate::remedy::{did_you_mean, remove_at, set, set_at, write};
 use crate::schema::{
-    Document, OptionalField, SwarmClients, SwarmDataLoss, SwarmDisk, SwarmFaults, SwarmPause,
-    SwarmPriorities, SwarmSpec,
+    MessagePrioritiesSpec, OptionalField, RandomDataLossSpec, RandomDiskSpec, RandomFaultsSpec,
+    RandomOutageSpec, RandomWorkloadSpec, ScenarioDocument, SwarmSpec,
 };
 use crate::shape::keys_of;
 use crate::swarm_all::{ALL, EXTENDS};
 
 pub(super) fn swarm(
-    check: &mut Diagnostics<'_>,
-    (tree, document): (&Node, &Document),
+    diagnostics: &mut Diagnostics<'_>,
+    (tree, document): (&Node, &ScenarioDocument),
     corrupt: Option<ByzantineNodes>,
     chaos: Option<Time>,
 ) -> Option<Swarm> {
     let at = document.swarm.as_ref()?;
     let spec = at.value.as_ref()?;
-    let keep_each = keep_each(check, at, spec);
+    let keep_each = keep_each(diagnostics, at, spec);
     if let (Some(startup), None) = (&spec.startup, &spec.extends) {
         let what = "`startup` only applies to a swarm that extends `all`";
-        check.error(&startup.span, what, "add `extends: all`, or remove this key");
+        diagnostics.error(&startup.span, what, "add `extends: all`, or remove this key");
     }
     let network = section(&spec.network);
-    let none = SwarmFaults::default();
+    let none = RandomFaultsSpec::default();
     let faults = section(&spec.faults).unwrap_or(&none);
     let clock = section(&spec.clock);
     let chaos = chaos.unwrap_or(Time::ZERO);
@@ -51,18 +51,19 @@ pub(super) fn swarm(
         drift_ppm: clock
             .and_then(|clock| given(&clock.drift))
             .map(|drift| (drift.from.0, drift.to.0)),
-        partition: partitions(check, faults, chaos),
-        crash: crashes(check, faults, chaos),
-        pause: pauses(check, "pause", &faults.pause, chaos),
-        clog: clogs(check, faults, chaos),
-        clock_stops: pauses(check, "clock_stops", &faults.clock_stops, chaos),
-        disks: disks(check, section(&spec.disk), faults, chaos),
+        partition: partitions(diagnostics, faults, chaos),
+        crash: crashes(diagnostics, faults, chaos),
+        pause: pauses(diagnostics, "pause", &faults.pause, chaos),
+        clog: clogs(diagnostics, faults, chaos),
+        clock_stops: pauses(diagnostics, "clock_stops", &faults.clock_stops, chaos),
+        disks: disks(diagnostics, section(&spec.disk), faults, chaos),
         corrupt,
         traps: None,
-        priorities: section(&spec.priorities).and_then(|value| priorities(check, spec, value)),
-        think: section(&spec.clients).and_then(|clients| think(check, document, clients)),
-        keys: section(&spec.clients).map_or_else(Vec::new, |clients| keys(check, clients)),
-        some_operations: section(&spec.clients).is_some_and(|clients| mix(check, clients)),
+        priorities: section(&spec.priorities)
+            .and_then(|value| priorities(diagnostics, spec, value)),
+        think: section(&spec.clients).and_then(|clients| think(diagnostics, document, clients)),
+        keys: section(&spec.clients).map_or_else(Vec::new, |clients| keys(diagnostics, clients)),
+        some_operations: section(&spec.clients).is_some_and(|clients| mix(diagnostics, clients)),
         sites: Vec::new(),
         remains: given(&spec.majority_remains).unwrap_or(Chance::NEVER),
         excess: given(&spec.beyond_budget).unwrap_or(Chance::NEVER),
@@ -71,12 +72,12 @@ pub(super) fn swarm(
     if draws_nothing(spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
         let help = help.or("add ranges under `node_count`, `disk`, `clock`, `clients` or `faults`");
-        check.error(&at.span, "`swarm` does not specify anything to randomise", help);
+        diagnostics.error(&at.span, "`swarm` does not specify anything to randomise", help);
     }
     Some(swarm)
 }
 
-/// Returns an error if the scenario uses or extends a named swarm other than `all`.
+/// Returns an error if `swarm` or `swarm.extends` names an unknown preset. The only preset is `all`.
 pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
     let swarm = tree.get("swarm")?;
     let word = swarm.get(EXTENDS).unwrap_or(swarm);
@@ -85,17 +86,21 @@ pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
     Some(Problem::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
 }
 
-fn keep_each(check: &mut Diagnostics<'_>, at: &Spanned<SwarmSpec>, spec: &SwarmSpec) -> Chance {
+fn keep_each(
+    diagnostics: &mut Diagnostics<'_>,
+    at: &Spanned<SwarmSpec>,
+    spec: &SwarmSpec,
+) -> Chance {
     match &spec.keep_each {
         None => {
             let help = set("keep_each", "50%").because(
                 "`keep_each` is the probability that each setting or fault is enabled in a \
                  run",
             );
-            check.error(&at.span, "`swarm` is missing the required key `keep_each`", help);
+            diagnostics.error(&at.span, "`swarm` is missing the required key `keep_each`", help);
         }
         Some(keep) if keep.value.is_some_and(Chance::is_never) => {
-            check.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
+            diagnostics.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
         }
         Some(_) => {}
     }
@@ -105,7 +110,7 @@ fn keep_each(check: &mut Diagnostics<'_>, at: &Spanned<SwarmSpec>, spec: &SwarmS
 fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
     let faults = tree.get("swarm").and_then(|swarm| swarm.get("faults"));
     let is_given = |key| faults.is_some_and(|faults| span_of(faults, key).is_some());
-    let faults_too = !keys_of::<SwarmFaults>().any(is_given);
+    let faults_too = !keys_of::<RandomFaultsSpec>().any(is_given);
     let strengths = spec.node_count.is_none()
         && spec.network.is_none()
         && spec.disk.is_none()
@@ -118,29 +123,30 @@ fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
 }
 
 fn partitions(
-    check: &mut Diagnostics<'_>,
-    faults: &SwarmFaults,
+    diagnostics: &mut Diagnostics<'_>,
+    faults: &RandomFaultsSpec,
     chaos: Time,
 ) -> Option<Partitions> {
     let at = faults.partition.as_ref()?;
     let spec = at.value.as_ref()?;
-    let timing = timing(check, "partition", at, (&spec.every, &spec.lasting), chaos);
+    let timing = timing(diagnostics, "partition", at, (&spec.every, &spec.lasting), chaos);
     if spec.shape.is_none() {
-        check.error(
+        diagnostics.error(
             &at.span,
             "`partition` is missing the required key `shape`",
             set("shape", listed(&Shape::ALL)),
         );
     }
     let unknown = |text: &str| format!("unknown partition shape `{text}`");
-    let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
+    let shapes =
+        choices(diagnostics, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
     let (every, lasting) = timing?;
     Some(Partitions { every, lasting, shapes })
 }
 
 /// Resolves a list of names, which must not be empty.
 fn choices<T: Copy>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     (key, list): (&str, &OptionalField<OneOrMore<Spanned<String>>>),
     all: &[(&'static str, T)],
     they_are: &str,
@@ -148,9 +154,9 @@ fn choices<T: Copy>(
 ) -> Vec<T> {
     let Some(Spanned { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
     if names.is_empty() {
-        check.error(span, format!("`{key}` must not be empty"), write(listed(all)));
+        diagnostics.error(span, format!("`{key}` must not be empty"), write(listed(all)));
     }
-    names.iter().filter_map(|name| named(check, name, all, they_are, &unknown)).collect()
+    names.iter().filter_map(|name| named(diagnostics, name, all, they_are, &unknown)).collect()
 }
 
 /// Formats all names in a lookup table as a YAML list.
@@ -160,7 +166,7 @@ fn listed<T>(all: &[(&str, T)]) -> String {
 
 /// Looks up a name in a table, and reports an error if it is unknown.
 fn named<T: Copy>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     name: &Spanned<String>,
     all: &[(&'static str, T)],
     they_are: &str,
@@ -169,43 +175,49 @@ fn named<T: Copy>(
     let text = name.value.as_deref()?;
     let known = all.iter().find(|(known, _)| *known == text);
     if known.is_none() {
-        let help = meant(text, all.iter().map(|(known, _)| *known), they_are);
-        check.error(&name.span, unknown(text), help);
+        let help = did_you_mean(text, all.iter().map(|(known, _)| *known), they_are);
+        diagnostics.error(&name.span, unknown(text), help);
     }
     known.map(|(_, meant)| *meant)
 }
 
-fn crashes(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Outages> {
+fn crashes(
+    diagnostics: &mut Diagnostics<'_>,
+    faults: &RandomFaultsSpec,
+    chaos: Time,
+) -> Option<Outages> {
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
-    let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
+    let outages =
+        outages(diagnostics, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
     let unknown = |text: &str| format!("unknown crash target `{text}`");
-    let aims = choices(check, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
+    let aims =
+        choices(diagnostics, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
     Some(Outages { mid_step, aims, for_ever, ..outages? })
 }
 
 fn disks(
-    check: &mut Diagnostics<'_>,
-    disk: Option<&SwarmDisk>,
-    faults: &SwarmFaults,
+    diagnostics: &mut Diagnostics<'_>,
+    disk: Option<&RandomDiskSpec>,
+    faults: &RandomFaultsSpec,
     chaos: Time,
 ) -> Disks {
     let mut disks = Disks {
         torn_write: disk.and_then(|disk| span(&disk.torn_write)),
         lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
-        fails: pauses(check, "disk_fails", &faults.disk_fails, chaos),
-        full: pauses(check, "disk_full", &faults.disk_full, chaos),
-        rots: decay(check, "disk_rots", &faults.disk_rots, chaos),
-        forgets: decay(check, "disk_forgets", &faults.disk_forgets, chaos),
+        fails: pauses(diagnostics, "disk_fails", &faults.disk_fails, chaos),
+        full: pauses(diagnostics, "disk_full", &faults.disk_full, chaos),
+        rots: data_loss(diagnostics, "disk_rots", &faults.disk_rots, chaos),
+        forgets: data_loss(diagnostics, "disk_forgets", &faults.disk_forgets, chaos),
         ..Disks::healthy()
     };
     if let Some(at @ Spanned { value: Some(spec), .. }) = &faults.disk_slow {
         let timing = (&spec.every, &spec.lasting);
-        disks.slow = outages(check, "disk_slow", at, timing, &spec.at_most, chaos);
+        disks.slow = outages(diagnostics, "disk_slow", at, timing, &spec.at_most, chaos);
         if spec.fsync.is_none() {
-            check.error(
+            diagnostics.error(
                 &at.span,
                 "`disk_slow` is missing the required key `fsync`",
                 set("fsync", "20ms..200ms"),
@@ -216,48 +228,52 @@ fn disks(
     disks
 }
 
-fn decay(
-    check: &mut Diagnostics<'_>,
+fn data_loss(
+    diagnostics: &mut Diagnostics<'_>,
     what: &str,
-    field: &OptionalField<SwarmDataLoss>,
+    field: &OptionalField<RandomDataLossSpec>,
     chaos: Time,
 ) -> Option<DataLoss> {
     let (at, spec) = (field.as_ref()?, section(field)?);
-    let every = how_often(check, what, at, &spec.every, chaos);
-    let at_most = at_most(check, at, &spec.at_most);
+    let every = interval(diagnostics, what, at, &spec.every, chaos);
+    let at_most = at_most(diagnostics, at, &spec.at_most);
     Some(DataLoss { every: every?, at_most: at_most? })
 }
 
-fn clogs(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {
+fn clogs(
+    diagnostics: &mut Diagnostics<'_>,
+    faults: &RandomFaultsSpec,
+    chaos: Time,
+) -> Option<Clogs> {
     let at = faults.clog.as_ref()?;
     let spec = at.value.as_ref()?;
-    let (every, lasting) = timing(check, "clog", at, (&spec.every, &spec.lasting), chaos)?;
+    let (every, lasting) = timing(diagnostics, "clog", at, (&spec.every, &spec.lasting), chaos)?;
     let swizzle = given(&spec.swizzle).unwrap_or(Chance::NEVER);
     Some(Clogs { every, lasting, swizzle })
 }
 
 fn priorities(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     spec: &SwarmSpec,
-    priorities: &SwarmPriorities,
+    priorities: &MessagePrioritiesSpec,
 ) -> Option<Priorities> {
     let at = spec.priorities.as_ref()?;
-    let SwarmPriorities { latency, changes } = priorities;
+    let MessagePrioritiesSpec { latency, changes } = priorities;
     if latency.is_none() {
         let help = set("latency", "1ms..400ms")
             .because("the two bounds are the latencies at the highest and the lowest priority");
-        check.error(&at.span, "`priorities` is missing the required key `latency`", help);
+        diagnostics.error(&at.span, "`priorities` is missing the required key `latency`", help);
     }
     let Some(changes) = changes else {
         let help =
             set("changes", "2").because("`changes` is the number of priority changes in a run");
-        check.error(&at.span, "`priorities` is missing the required key `changes`", help);
+        diagnostics.error(&at.span, "`priorities` is missing the required key `changes`", help);
         return None;
     };
     if changes.value.is_some_and(|changes| changes > MAX_CHANGES) {
         let help = write("10")
             .because(format!("the limit is {MAX_CHANGES}, and a small number is usually enough"));
-        check.error(&changes.span, "`changes` is too large", help);
+        diagnostics.error(&changes.span, "`changes` is too large", help);
         return None;
     }
     Some(Priorities { latency: span(latency)?, changes: changes.value? })
@@ -265,70 +281,71 @@ fn priorities(
 
 const MAX_CHANGES: u32 = 1_000;
 
-/// The range of the clients' think time, if they have one.
+/// Compiles the range of the clients' think time, which is their pause between a reply and the next request.
 fn think(
-    check: &mut Diagnostics<'_>,
-    document: &Document,
-    spec: &SwarmClients,
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    spec: &RandomWorkloadSpec,
 ) -> Option<Span<Duration>> {
     let at = spec.think.as_ref()?;
     if section(&document.clients).is_none_or(|clients| clients.think.is_none()) {
         let help = set_at(["clients", "think"], "10ms..20ms").and(remove_at(["clients", "rate"]));
-        check.error(&at.span, "cannot vary `think`: it is not set under `clients`", help);
+        diagnostics.error(&at.span, "cannot vary `think`: it is not set under `clients`", help);
     }
     span(&spec.think)
 }
 
 /// The possible sizes of the clients' key space.
-fn keys(check: &mut Diagnostics<'_>, spec: &SwarmClients) -> Vec<u32> {
+fn keys(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
-        check.error(&zero.span, "`keys` must be at least 1", write("1"));
+        diagnostics.error(&zero.span, "`keys` must be at least 1", write("1"));
     }
     list.iter().filter_map(|count| count.value).filter(|count| *count > 0).collect()
 }
 
 /// Whether each seed uses a random subset of the operations.
-fn mix(check: &mut Diagnostics<'_>, spec: &SwarmClients) -> bool {
+fn mix(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> bool {
     let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();
-    mix.and_then(|mix| named(check, mix, &[("some", true)], "The only choice is", unknown))
+    mix.and_then(|mix| named(diagnostics, mix, &[("some", true)], "The only choice is", unknown))
         .unwrap_or(false)
 }
 
 /// Compiles outages that have no extra settings: pauses, stopped clocks and temporary disk failures.
 fn pauses(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     what: &str,
-    field: &OptionalField<SwarmPause>,
+    field: &OptionalField<RandomOutageSpec>,
     chaos: Time,
 ) -> Option<Outages> {
-    let SwarmPause { every, lasting, at_most } = section(field)?;
-    outages(check, what, field.as_ref()?, (every, lasting), at_most, chaos)
+    let RandomOutageSpec { every, lasting, at_most } = section(field)?;
+    outages(diagnostics, what, field.as_ref()?, (every, lasting), at_most, chaos)
 }
 
 fn outages<T>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     what: &str,
     at: &Spanned<T>,
     times: FaultTiming<'_>,
     most: &OptionalField<String>,
     chaos: Time,
 ) -> Option<Outages> {
-    let (timing, at_most) = (timing(check, what, at, times, chaos), at_most(check, at, most));
+    let (timing, at_most) =
+        (timing(diagnostics, what, at, times, chaos), at_most(diagnostics, at, most));
     let (every, lasting) = timing?;
     let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
     Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
 }
 
 fn at_most<T>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<T>,
     field: &OptionalField<String>,
 ) -> Option<AtMost> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
-        check.error(
+        diagnostics.error(
             &at.span,
             "this fault is missing the key `at_most`, the maximum number of nodes affected at once",
             help,
@@ -336,22 +353,22 @@ fn at_most<T>(
         return None;
     };
     let unknown = |text: &str| format!("`{text}` is not a valid value here");
-    named(check, given, &AtMost::ALL, "The choices are", unknown)
+    named(diagnostics, given, &AtMost::ALL, "The choices are", unknown)
 }
 
 type FaultTiming<'a> = (&'a OptionalField<Between<Duration>>, &'a OptionalField<Between<Duration>>);
 
 /// Compiles the interval between faults and the duration of each.
 fn timing<T>(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     what: &str,
     at: &Spanned<T>,
     (every, lasting): FaultTiming<'_>,
     chaos: Time,
 ) -> Option<(Span<Duration>, Span<Duration>)> {
-    let every = how_often(check, what, at, every, chaos);
+    let every = interval(diagnostics, what, at, every, chaos);
     if lasting.is_none() {
-        check.error(
+        diagnostics.error(
             &at.span,
             format!("`{what}` is missing the required key `lasting`"),
             set("lasting", "50ms..5s"),
@@ -362,15 +379,15 @@ fn timing<T>(
 
 /// Compiles the interval between faults. Tiny intervals are rejected, because generating that many faults would exhaust
 /// memory.
-fn how_often<T>(
-    check: &mut Diagnostics<'_>,
+fn interval<T>(
+    diagnostics: &mut Diagnostics<'_>,
     what: &str,
     at: &Spanned<T>,
     every: &OptionalField<Between<Duration>>,
     chaos: Time,
 ) -> Option<Span<Duration>> {
     let Some(field) = every else {
-        check.error(
+        diagnostics.error(
             &at.span,
             format!("`{what}` is missing the required key `every`"),
             set("every", "1s..10s"),
@@ -382,7 +399,7 @@ fn how_often<T>(
     if most < chaos.as_nanos() || range.from.is_zero() {
         let what =
             format!("a fault every {} would produce too many faults in {chaos:?}", range.from);
-        check.error(
+        diagnostics.error(
             &field.span,
             what,
             write("1s..10s").because("the limit is 100_000 faults of each kind"),

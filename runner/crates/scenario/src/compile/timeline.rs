@@ -8,7 +8,7 @@ use sim_core::time::Time;
 use super::diagnostics::Diagnostics;
 use super::faults::SpannedFault;
 use super::topology::Topology;
-use crate::remedy::{APPENDED, Suggestion, cut_entry, set, set_at};
+use crate::remedy::{APPENDED, SuggestedFix, cut_entry, set, set_at};
 
 /// The state of a node according to the fault schedule.
 #[derive(Clone, Copy)]
@@ -40,10 +40,12 @@ pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Fa
     changes
 }
 
-/// Checks the fault schedule. If a swarm or a failing disk can also stop nodes (`unplanned`), a restart or resume does
-/// not need a matching earlier fault.
+/// Checks that each planned fault is possible in the state that its node is in at that time.
+///
+/// `unplanned` means that random or triggered faults can also stop nodes. A restart or resume then needs no matching
+/// earlier fault.
 pub(super) fn timeline(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     faults: &[SpannedFault],
     unplanned: bool,
@@ -70,7 +72,7 @@ pub(super) fn timeline(
                     let name = topology.names.node(NodeId(seat.0));
                     let (verb, at) = (verb(fault.kind.family()), change.time);
                     let what = format!("cannot {verb} `{name}` at {at:?}: the node {what}");
-                    check.error(span, what, help);
+                    diagnostics.error(span, what, help);
                 }
             }
         }
@@ -85,7 +87,7 @@ pub(super) fn timeline(
         let start = format!("{{ start: {name}, at: 1s }}");
         let help =
             set_at(["faults", APPENDED], &*start).in_words(format!("add the fault `{start}`"));
-        check.missing(&what, help);
+        diagnostics.missing(&what, help);
     }
 }
 
@@ -107,7 +109,7 @@ fn begin(
     state: NodeState,
     fault: &Fault,
     unplanned: bool,
-) -> Result<NodeState, (String, Suggestion)> {
+) -> Result<NodeState, (String, SuggestedFix)> {
     let wrong = |what: &str, or: &str| Err((what.to_owned(), cut_entry().because(or)));
     let overlap =
         || set("regardless", "true").because("this allows outages of the same node to overlap");

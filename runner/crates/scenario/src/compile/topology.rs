@@ -10,8 +10,10 @@ use sim_core::world::{ClockError, Endpoint};
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
 use crate::de::Spanned;
-use crate::remedy::{Suggestion, choose, cut, limit, meant, set, set_at, write};
-use crate::schema::{CommaSeparatedNames, Document, NodeList, NodeSettings, NodeSpec, Nodes};
+use crate::remedy::{SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write};
+use crate::schema::{
+    CommaSeparatedNames, NodeList, NodeSettings, NodeSpec, NodesSpec, ScenarioDocument,
+};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
@@ -22,9 +24,9 @@ pub(super) struct Topology {
     pub(super) names: Names,
     /// The number of nodes declared under `nodes`.
     pub(super) count: u32,
-    /// The possible sizes of the cluster: those that a swarm draws from, or the scenario's own.
+    /// The possible sizes of the cluster: the values of `swarm.node_count`, or else just the declared size.
     pub(super) sizes: Vec<u32>,
-    /// The smallest possible size.
+    /// The smallest cluster size that any run can have.
     fewest: u32,
     groups: BTreeMap<String, Vec<NodeId>>,
     /// The number of workload clients, plus one for each node that the script submits requests to.
@@ -37,27 +39,27 @@ pub(super) struct Topology {
     /// The region of each node that has one.
     pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
     pub(super) clocks: BTreeMap<Seat, ClockError>,
-    /// The node placeholders that are valid in the current fault, if any.
-    placeholders: Option<Placeholders>,
+    /// The placeholders, such as `it` and `rest`, that may replace node names in the fault being compiled.
+    placeholders: Option<NodePlaceholders>,
     /// The roles that the protocol defines.
     pub(super) roles: &'static [&'static str],
 }
 
-/// The node placeholders available in a triggered fault.
+/// The state needed to resolve placeholders, such as `it` and `another`, in a triggered fault.
 #[derive(Clone)]
-struct Placeholders {
+struct NodePlaceholders {
     has_receiver: bool,
-    /// How many times `another` has been used so far.
+    /// How many times the placeholder `another` has been used. Each use refers to a different node.
     others: Cell<u32>,
-    /// The role name that refers to whichever node currently holds the role.
+    /// The role that the fault targets, if any. Its name stands for whichever node holds the role.
     role: Option<&'static str>,
 }
 
 impl Topology {
     pub(super) fn new(
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         words: &Vocabulary,
-        document: &Document,
+        document: &ScenarioDocument,
     ) -> Self {
         let mut topology = Self {
             names: Names::new(Vec::new()),
@@ -74,49 +76,53 @@ impl Topology {
             placeholders: None,
             roles: words.roles,
         };
-        topology.add_nodes(check, document);
-        let drawn = drawn_counts(check, document);
+        topology.add_nodes(diagnostics, document);
+        let drawn = random_cluster_sizes(diagnostics, document);
         topology.fewest = drawn.iter().copied().min().unwrap_or(topology.count).min(topology.count);
         let most = drawn.iter().copied().max().unwrap_or(0).max(topology.count);
         topology.names = topology.names.continued(most);
         topology.sizes = if drawn.is_empty() { vec![topology.count] } else { drawn };
-        topology.add_groups(check, document);
+        topology.add_groups(diagnostics, document);
         topology
     }
 
-    fn add_nodes(&mut self, check: &mut Diagnostics<'_>, document: &Document) {
+    fn add_nodes(&mut self, diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) {
         let Some(nodes) = &document.nodes else {
             let help = set_at(["nodes"], "[A, B, C]").or(set_at(["nodes"], "3"));
-            return check.missing("missing required key `nodes`", help);
+            return diagnostics.missing("missing required key `nodes`", help);
         };
         match &nodes.value {
             None => {}
-            Some(Nodes::Count(0)) => {
-                check.error(&nodes.span, "a cluster must contain at least one node", write("3"));
+            Some(NodesSpec::Count(0)) => {
+                diagnostics.error(
+                    &nodes.span,
+                    "a cluster must contain at least one node",
+                    write("3"),
+                );
             }
-            Some(Nodes::Count(count)) if *count > MAX_NODES => {
-                check.error(&nodes.span, format!("too many nodes: {count}"), most_nodes());
+            Some(NodesSpec::Count(count)) if *count > MAX_NODES => {
+                diagnostics.error(&nodes.span, format!("too many nodes: {count}"), most_nodes());
             }
-            Some(Nodes::Count(count)) => {
+            Some(NodesSpec::Count(count)) => {
                 self.count = *count;
                 self.names = Names::letters(*count);
             }
-            Some(Nodes::List(list)) if list.is_empty() => {
-                check.error(
+            Some(NodesSpec::List(list)) if list.is_empty() => {
+                diagnostics.error(
                     &nodes.span,
                     "a cluster must contain at least one node",
                     write("[A, B, C]"),
                 );
             }
-            Some(Nodes::List(list)) => self.add_named(check, list),
+            Some(NodesSpec::List(list)) => self.add_named(diagnostics, list),
         }
     }
 
-    fn add_named(&mut self, check: &mut Diagnostics<'_>, list: &[Spanned<NodeSpec>]) {
+    fn add_named(&mut self, diagnostics: &mut Diagnostics<'_>, list: &[Spanned<NodeSpec>]) {
         let mut names: Vec<String> = Vec::new();
         for (node, index) in list.iter().zip(0..) {
             // An invalid node gets an empty name, so that later nodes keep their indices.
-            let name = self.add_node(check, NodeId(index), node, &names);
+            let name = self.add_node(diagnostics, NodeId(index), node, &names);
             names.push(name.unwrap_or_default().to_owned());
         }
         self.count = u32::try_from(names.len()).unwrap_or(u32::MAX);
@@ -126,7 +132,7 @@ impl Topology {
     /// Records a node's settings. Returns its name, unless that is missing or a duplicate.
     fn add_node<'n>(
         &mut self,
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         id: NodeId,
         node: &'n Spanned<NodeSpec>,
         before: &[String],
@@ -134,10 +140,10 @@ impl Topology {
         let (name, span) = match node.value.as_ref()? {
             NodeSpec::Name(name) => (name, &node.span),
             NodeSpec::Full(full) => {
-                self.add_details(check, id, full);
+                self.add_details(diagnostics, id, full);
                 let Some(name) = &full.name else {
                     let help = set("name", unused(before));
-                    return check.reject(
+                    return diagnostics.reject(
                         &node.span,
                         "this node is missing the required key `name`",
                         help,
@@ -149,22 +155,27 @@ impl Topology {
         if name.is_empty() {
             return None;
         }
-        check_name(check, name, span);
+        check_name(diagnostics, name, span);
         if before.contains(name) {
             let help = write(unused(before)).because("node names must be unique");
-            return check.reject(span, format!("duplicate node name `{name}`"), help);
+            return diagnostics.reject(span, format!("duplicate node name `{name}`"), help);
         }
         Some(name)
     }
 
-    fn add_details(&mut self, check: &mut Diagnostics<'_>, node: NodeId, full: &NodeSettings) {
+    fn add_details(
+        &mut self,
+        diagnostics: &mut Diagnostics<'_>,
+        node: NodeId,
+        full: &NodeSettings,
+    ) {
         if let Some(Spanned { span, value: Some(text) }) = &full.start {
             if text == "later" {
                 self.late.push(node);
             } else {
                 let what = format!("`{text}` is not a valid value for `start`");
                 let help = write("later").because("the node then waits for a `start` fault");
-                check.error(span, what, help);
+                diagnostics.error(span, what, help);
             }
         }
         if let Some(Spanned { span, value: Some(region) }) = &full.region {
@@ -182,17 +193,17 @@ impl Topology {
         }
     }
 
-    fn add_groups(&mut self, check: &mut Diagnostics<'_>, document: &Document) {
+    fn add_groups(&mut self, diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) {
         for (name, members) in section(&document.groups).map_or(&[][..], |entries| &entries.0) {
             let Some(text) = name.value.as_deref() else { continue };
-            check_name(check, text, &name.span);
+            check_name(diagnostics, text, &name.span);
             if self.names.find(text).is_some() {
                 let what = format!("`{text}` is already the name of a node");
                 let help = write(format!("group_{text}"))
                     .because("a group cannot have the same name as a node");
-                check.error(&name.span, what, help);
+                diagnostics.error(&name.span, what, help);
             }
-            let nodes = members.value.as_ref().map(|list| self.nodes(check, list));
+            let nodes = members.value.as_ref().map(|list| self.nodes(diagnostics, list));
             self.groups.insert(text.to_owned(), nodes.unwrap_or_default());
         }
     }
@@ -200,7 +211,7 @@ impl Topology {
     /// Returns a copy that also resolves the placeholders of a triggered fault: `it` (the triggering node), `receiver`
     /// (the receiver of the message), `another` (one other node) and `rest` (all other nodes).
     pub(super) fn with_placeholders(&self, has_receiver: bool) -> Self {
-        let placeholders = Placeholders { has_receiver, others: Cell::new(0), role: None };
+        let placeholders = NodePlaceholders { has_receiver, others: Cell::new(0), role: None };
         Self { placeholders: Some(placeholders), ..self.clone() }
     }
 
@@ -212,7 +223,7 @@ impl Topology {
             self.roles.iter().copied().find(|role| *role == word && !self.has(word))
         })?;
         let placeholders =
-            Placeholders { has_receiver: false, others: Cell::new(0), role: Some(role) };
+            NodePlaceholders { has_receiver: false, others: Cell::new(0), role: Some(role) };
         Some((Self { placeholders: Some(placeholders), ..self.clone() }, role))
     }
 
@@ -240,22 +251,22 @@ impl Topology {
     }
 
     /// Resolves a list of nodes and reports duplicates.
-    pub(super) fn nodes(&self, check: &mut Diagnostics<'_>, list: &NodeList) -> Vec<NodeId> {
+    pub(super) fn nodes(&self, diagnostics: &mut Diagnostics<'_>, list: &NodeList) -> Vec<NodeId> {
         let mut nodes = Vec::new();
         for item in &list.0 {
             let Some(CommaSeparatedNames(text)) = &item.value else { continue };
-            for word in check.word(&item.span, text).split(",") {
-                let Some(ends) = self.ends(check, &word) else { continue };
+            for word in diagnostics.word(&item.span, text).split(",") {
+                let Some(ends) = self.ends(diagnostics, &word) else { continue };
                 for end in ends {
                     match end {
                         Endpoint::Client(_) => {
                             let what = format!("`{}` is a client, not a node", word.text);
-                            check.error(&word.span, what, self.known());
+                            diagnostics.error(&word.span, what, self.known());
                         }
                         Endpoint::Seat(seat) if nodes.contains(&NodeId(seat.0)) => {
                             let name = self.name(end);
                             let what = format!("`{name}` is listed twice");
-                            check.error(&word.span, what, cut());
+                            diagnostics.error(&word.span, what, cut());
                         }
                         Endpoint::Seat(seat) => nodes.push(NodeId(seat.0)),
                     }
@@ -266,26 +277,34 @@ impl Topology {
     }
 
     /// Resolves a name that must refer to exactly one node.
-    pub(super) fn node(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<NodeId> {
-        let ends = if word.text.contains(',') { Vec::new() } else { self.ends(check, word)? };
+    pub(super) fn node(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        word: &Token<'_>,
+    ) -> Option<NodeId> {
+        let ends = if word.text.contains(',') { Vec::new() } else { self.ends(diagnostics, word)? };
         match ends[..] {
             [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
             _ => {
                 let what = format!("expected a single node, found `{}`", word.text);
-                check.reject(&word.span, what, self.known())
+                diagnostics.reject(&word.span, what, self.known())
             }
         }
     }
 
     /// Resolves the name of a workload client.
-    pub(super) fn client(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<ClientId> {
+    pub(super) fn client(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        word: &Token<'_>,
+    ) -> Option<ClientId> {
         let number = client_number(word.text).filter(|number| (1..=self.workload).contains(number));
         if number.is_none() {
             let help = match self.workload {
                 0 => set_at(["clients"], "{ count: 1, timeout: 1s }"),
                 count => one_client(count),
             };
-            check.error(&word.span, format!("unknown client `{}`", word.text), help);
+            diagnostics.error(&word.span, format!("unknown client `{}`", word.text), help);
         }
         number.map(|number| ClientId(number - 1))
     }
@@ -297,13 +316,17 @@ impl Topology {
     }
 
     /// Resolves a comma-separated list of nodes and clients, and reports duplicates.
-    pub(super) fn endpoints(&self, check: &mut Diagnostics<'_>, list: &Token<'_>) -> Vec<Endpoint> {
+    pub(super) fn endpoints(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        list: &Token<'_>,
+    ) -> Vec<Endpoint> {
         let mut all = Vec::new();
         for word in list.split(",") {
-            for end in self.ends(check, &word).unwrap_or_default() {
+            for end in self.ends(diagnostics, &word).unwrap_or_default() {
                 if all.contains(&end) {
                     let what = format!("`{}` is listed twice", self.name(end));
-                    check.error(&word.span, what, cut());
+                    diagnostics.error(&word.span, what, cut());
                 } else {
                     all.push(end);
                 }
@@ -315,7 +338,7 @@ impl Topology {
     /// Resolves both ends of a link such as `A,B -> C`.
     pub(super) fn arrow(
         &self,
-        check: &mut Diagnostics<'_>,
+        diagnostics: &mut Diagnostics<'_>,
         word: &Token<'_>,
     ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let sides = word.split("->");
@@ -327,28 +350,28 @@ impl Topology {
                 [from, to] => write(format!("{from} -> {to}")),
                 _ => "write a link as `A -> B`, or in quotes `\"A,B -> C\"`".into(),
             };
-            return check.reject(&word.span, what, help);
+            return diagnostics.reject(&word.span, what, help);
         };
         if from.text.ends_with('<') {
             let what = "a link can have only one direction";
             let help = write(word.text.replace("<->", "->"));
-            return check.reject(
+            return diagnostics.reject(
                 &word.span,
                 what,
                 help.because("use a separate entry for the reverse direction"),
             );
         }
-        let (from, to) = (self.endpoints(check, from), self.endpoints(check, to));
+        let (from, to) = (self.endpoints(diagnostics, from), self.endpoints(diagnostics, to));
         if let Some(both) = from.iter().find(|end| to.contains(end)) {
             let what = format!("`{}` appears at both ends of the link", self.name(*both));
-            return check.reject(&word.span, what, "a link must connect two different nodes");
+            return diagnostics.reject(&word.span, what, "a link must connect two different nodes");
         }
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
     }
 
-    fn ends(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<Vec<Endpoint>> {
+    fn ends(&self, diagnostics: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<Vec<Endpoint>> {
         if word.text.is_empty() {
-            return check.reject(&word.span, "expected a node name here", self.known());
+            return diagnostics.reject(&word.span, "expected a node name here", self.known());
         }
         if let Some(seat) = self.placeholder(word.text) {
             return Some(vec![Endpoint::Seat(seat)]);
@@ -361,15 +384,15 @@ impl Topology {
                 "a fault can target only one role, and this fault already targets `{first}`"
             );
             let help = write("rest").or(format!("add a separate fault for the {}", word.text));
-            return check.reject(&word.span, what, help);
+            return diagnostics.reject(&word.span, what, help);
         }
         if let Some(group) = self.groups.get(word.text) {
-            let exists = group.iter().all(|&node| self.check_exists(check, word, node));
+            let exists = group.iter().all(|&node| self.check_exists(diagnostics, word, node));
             let seats = group.iter().map(|node| Endpoint::Seat(Seat(node.0)));
             return exists.then(|| seats.collect());
         }
         if let Some(node) = self.names.find(word.text) {
-            let exists = self.check_exists(check, word, node);
+            let exists = self.check_exists(diagnostics, word, node);
             return exists.then(|| vec![Endpoint::Seat(Seat(node.0))]);
         }
         if let Some(number) = client_number(word.text) {
@@ -381,18 +404,23 @@ impl Topology {
                 0 => set_at(["clients"], "{ count: 1, rate: 10/s }"),
                 count => one_client(count),
             };
-            return check.reject(&word.span, what, help);
+            return diagnostics.reject(&word.span, what, help);
         }
-        // If the scenario has no nodes, that has already been reported.
+        // Stay silent if the scenario has no nodes at all, because that error has already been reported.
         if self.count > 0 {
             let what = format!("unknown node `{}`", word.text);
-            check.error(&word.span, what, self.meant(word.text));
+            diagnostics.error(&word.span, what, self.suggest_name(word.text));
         }
         None
     }
 
-    /// Rejects a node that a swarm's smallest cluster does not have.
-    fn check_exists(&self, check: &mut Diagnostics<'_>, word: &Token<'_>, node: NodeId) -> bool {
+    /// Reports an error if the cluster size varies between runs, and the smallest cluster does not include this node.
+    fn check_exists(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        word: &Token<'_>,
+        node: NodeId,
+    ) -> bool {
         let exists = node.0 < self.fewest;
         if !exists {
             let name = self.names.node(node);
@@ -400,7 +428,7 @@ impl Topology {
             let fewest =
                 format!("`node_count` can produce clusters with as few as {} nodes", self.fewest);
             let help = write(self.first()).because(fewest);
-            check.error(&word.span, what, help);
+            diagnostics.error(&word.span, what, help);
         }
         exists
     }
@@ -416,7 +444,7 @@ impl Topology {
         }
     }
 
-    /// The names of the nodes, without the empty ones of rejected entries.
+    /// The names of the nodes, skipping invalid entries, whose names are empty.
     fn named(&self) -> impl Iterator<Item = &str> + Clone {
         self.names.iter().filter(|name| !name.is_empty())
     }
@@ -434,11 +462,11 @@ impl Topology {
         if others.is_empty() { self.first().into() } else { others.join(",") }
     }
 
-    fn known(&self) -> Suggestion {
+    fn known(&self) -> SuggestedFix {
         choose(self.named(), format!("the nodes are {}", suggest::list(self.named(), "and")))
     }
 
-    fn meant(&self, word: &str) -> Suggestion {
+    fn suggest_name(&self, word: &str) -> SuggestedFix {
         let words = ["it", "another", "rest", "receiver"];
         if self.roles.contains(&word) && self.placeholders.is_some() {
             let help = format!(
@@ -475,23 +503,28 @@ impl Topology {
         let groups = self.groups.keys().map(String::as_str);
         match suggest::closest(word, groups) {
             Some(group) => write(group).in_words(format!("did you mean the group `{group}`?")),
-            None => meant(word, self.named(), "The nodes are"),
+            None => did_you_mean(word, self.named(), "The nodes are"),
         }
     }
 }
 
-/// The cluster sizes that a swarm may draw.
-fn drawn_counts(check: &mut Diagnostics<'_>, document: &Document) -> Vec<u32> {
+/// Compiles `swarm.node_count`, the cluster sizes from which each seed chooses.
+fn random_cluster_sizes(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+) -> Vec<u32> {
     let Some(swarm) = section(&document.swarm) else { return Vec::new() };
     let counts = section(&swarm.node_count).map_or(&[][..], |counts| &counts.0);
     let mut drawn = Vec::new();
     for count in counts {
         match count.value {
-            Some(0) => {
-                check.error(&count.span, "a cluster must contain at least one node", write("3"))
-            }
+            Some(0) => diagnostics.error(
+                &count.span,
+                "a cluster must contain at least one node",
+                write("3"),
+            ),
             Some(many) if many > MAX_NODES => {
-                check.error(&count.span, format!("too many nodes: {many}"), most_nodes());
+                diagnostics.error(&count.span, format!("too many nodes: {many}"), most_nodes());
             }
             Some(number) => drawn.push(number),
             None => {}
@@ -500,25 +533,25 @@ fn drawn_counts(check: &mut Diagnostics<'_>, document: &Document) -> Vec<u32> {
     if counts.is_empty()
         && let Some(span) = span(&swarm.node_count)
     {
-        check.error(&span, "`node_count` must not be empty", write("[3, 5, 7]"));
+        diagnostics.error(&span, "`node_count` must not be empty", write("[3, 5, 7]"));
     }
     drawn
 }
 
-fn workload(document: &Document) -> u32 {
+fn workload(document: &ScenarioDocument) -> u32 {
     let count = section(&document.clients).and_then(|clients| given(&clients.count)).unwrap_or(0);
-    // A larger count is rejected where it is read. The bound here avoids allocating for it.
+    // Cap the count to avoid a huge allocation. The `clients` pass reports the error.
     count.min(MAX_CLIENTS)
 }
 
-fn clients(document: &Document) -> u32 {
+fn clients(document: &ScenarioDocument) -> u32 {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     let through: BTreeSet<&String> =
         lines.iter().filter_map(|line| section(&line.value.as_ref()?.through)).collect();
     workload(document).saturating_add(u32::try_from(through.len()).unwrap_or(u32::MAX))
 }
 
-fn check_name(check: &mut Diagnostics<'_>, name: &str, span: &Range<usize>) {
+fn check_name(diagnostics: &mut Diagnostics<'_>, name: &str, span: &Range<usize>) {
     let letter = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
     if name.is_empty() || !name.chars().all(letter) || name.starts_with('-') {
         let parts: Vec<&str> = name.split(|c| !letter(c)).filter(|part| !part.is_empty()).collect();
@@ -527,14 +560,14 @@ fn check_name(check: &mut Diagnostics<'_>, name: &str, span: &Range<usize>) {
         let near = if near.is_empty() { "A" } else { near };
         let help =
             write(near).because("a name may contain only letters, digits, underscores and hyphens");
-        check.error(span, format!("`{name}` is not a valid name"), help);
+        diagnostics.error(span, format!("`{name}` is not a valid name"), help);
     } else if client_number(name).is_some() {
         let help = write(format!("node{}", &name[1..]));
-        check.error(span, format!("the name `{name}` is reserved for a client"), help);
+        diagnostics.error(span, format!("the name `{name}` is reserved for a client"), help);
     } else if name.chars().count() > LONGEST_NAME {
         let help = write(name.chars().take(LONGEST_NAME).collect::<String>());
         let help = help.because("names must fit in the columns of a trace");
-        check.error(span, "this name is too long", help);
+        diagnostics.error(span, "this name is too long", help);
     }
 }
 
@@ -544,7 +577,7 @@ fn unused(names: &[String]) -> String {
     letter.unwrap_or_else(|| format!("node{}", names.len()))
 }
 
-fn one_client(count: u32) -> Suggestion {
+fn one_client(count: u32) -> SuggestedFix {
     let known = if count == 1 {
         "the only client is c1".into()
     } else {
@@ -553,7 +586,7 @@ fn one_client(count: u32) -> Suggestion {
     choose(["c1"], known)
 }
 
-fn most_nodes() -> Suggestion {
+fn most_nodes() -> SuggestedFix {
     limit("100_000")
 }
 

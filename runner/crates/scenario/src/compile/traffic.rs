@@ -6,14 +6,18 @@ use sim_core::world::{Traffic, World};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::remedy::{remove, set, write};
-use crate::schema::Document;
+use crate::schema::ScenarioDocument;
 
-pub(super) fn traffic(check: &mut Diagnostics<'_>, document: &Document, world: &World) -> Traffic {
+pub(super) fn traffic(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    world: &World,
+) -> Traffic {
     let mut traffic = Traffic::default();
     let Some(spec) = section(&document.network) else { return traffic };
     traffic.bandwidth = given(&spec.bandwidth);
     traffic.ordered = given(&spec.ordered).unwrap_or(traffic.ordered);
-    let mut positive = |field, what| check.positive(field, what, write("200ms"));
+    let mut positive = |field, what| diagnostics.positive(field, what, write("200ms"));
     traffic.bursts = positive(&spec.bursts, "`bursts`");
     traffic.resets = positive(&spec.resets, "`resets`");
     traffic.processing = given(&spec.processing).unwrap_or(traffic.processing);
@@ -22,11 +26,11 @@ pub(super) fn traffic(check: &mut Diagnostics<'_>, document: &Document, world: &
     {
         let help =
             set("loss", "5%").because("`bursts` only controls how lost messages are grouped");
-        check.error(&at, "`bursts` has no effect, because no message is lost", help);
+        diagnostics.error(&at, "`bursts` has no effect, because no message is lost", help);
     }
     if let (Some(at), Some(_)) = (span(&spec.processing), &world.network.scheduler) {
         let help = remove("processing").or(remove("scheduler"));
-        check.error(
+        diagnostics.error(
             &at,
             "`processing` cannot be combined with `scheduler`, which already decides when a node \
              receives a message",
@@ -37,7 +41,7 @@ pub(super) fn traffic(check: &mut Diagnostics<'_>, document: &Document, world: &
 }
 
 /// Whether any link can drop messages at random.
-fn may_lose(document: &Document, world: &World) -> bool {
+fn may_lose(document: &ScenarioDocument, world: &World) -> bool {
     let network = &world.network;
     let loses = |loss: Chance| loss > Chance::NEVER;
     let by_fault = world.faults.iter().any(|fault| match &fault.kind {

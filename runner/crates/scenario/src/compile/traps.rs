@@ -12,26 +12,28 @@ use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, Token, given, section,
     span,
 };
-use super::faults::at_a_time;
+use super::faults::suggest_fixed_time;
 use super::{schedule, swarm};
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultSpec};
-use crate::remedy::{Suggestion, limit, meant, remove, set, write};
-use crate::schema::{FaultKeys, OptionalField, SwarmFaults, SwarmTraps, TriggerSpec};
+use crate::remedy::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::schema::{
+    FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
+};
 use crate::vocabulary::Vocabulary;
 
-/// Builds the trap for a fault with `when`. The caller fills in its action.
+/// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.
 pub(super) fn trap(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     named: &FaultClause,
-    (fault, keys): (&Spanned<FaultSpec>, &FaultKeys),
+    (fault, keys): (&Spanned<FaultSpec>, &FaultOptions),
     end: Time,
 ) -> Option<Trap> {
     if let Some(span) = span(&keys.regardless) {
         let help = remove("regardless")
             .because("a fault with `when` is always allowed to overlap other faults");
-        check.warn(&span, "`regardless` has no effect together with `when`", help);
+        diagnostics.warn(&span, "`regardless` has no effect together with `when`", help);
     }
     let (kind, at) = (named.kind, keys.when.as_ref()?);
     let when = at.value.as_ref()?;
@@ -40,45 +42,46 @@ pub(super) fn trap(
             let what = format!("a fault with `when` does not accept the key `{key}`");
             let help = "the fault starts when it is triggered; to set its duration, use `lasting: \
                  50ms..400ms`";
-            check.error(&span, what, remove(key).because(help));
+            diagnostics.error(&span, what, remove(key).because(help));
         }
     }
     if !kind.family.may_wait() {
         let what = format!("`{}` does not support `when`", kind.key);
-        check.error(&named.span, what, at_a_time("2s"));
+        diagnostics.error(&named.span, what, suggest_fixed_time("2s"));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
-        let what = format!("{} does not accept the key `lasting`", kind.one());
-        check.error(&span, what, remove("lasting").because("this fault is instantaneous"));
+        let what = format!("{} does not accept the key `lasting`", kind.noun_phrase());
+        diagnostics.error(&span, what, remove("lasting").because("this fault is instantaneous"));
     }
-    let trigger = trigger(check, vocabulary, at, when);
+    let trigger = trigger(diagnostics, vocabulary, at, when);
     if kind.tampers() {
-        check_tampering(check, vocabulary, named, when);
+        check_tampering(diagnostics, vocabulary, named, when);
     }
-    let nth = nth(check, when);
-    let chance = chance(check, when);
-    let times = times(check, when);
-    let (from, until) = window(check, fault, when, end)?;
-    let rest = check.length(&when.every).unwrap_or(Duration::ZERO);
-    let (after, lasting) = (bounded_delay(check, &when.after), bounded_delay(check, &keys.lasting));
+    let nth = nth(diagnostics, when);
+    let chance = chance(diagnostics, when);
+    let times = times(diagnostics, when);
+    let (from, until) = window(diagnostics, fault, when, end)?;
+    let rest = diagnostics.length(&when.every).unwrap_or(Duration::ZERO);
+    let (after, lasting) =
+        (bounded_delay(diagnostics, &when.after), bounded_delay(diagnostics, &keys.lasting));
     let after = after.unwrap_or(Delay::NONE);
-    warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
+    warn_if_cut_short(diagnostics, when, (from, until), after, (&keys.lasting, lasting));
     // A placeholder that the caller replaces.
     let blow = TrapAction::CutStep;
     Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
 }
 
-/// The maximum number of traps per run. Every trap is checked at every step.
+/// The maximum number of triggered faults per run. It is limited because each trigger is tested after every step.
 const MAX_TRAPS: u32 = 100;
 
-/// Compiles `swarm.faults.traps`.
-pub(super) fn drawn(
-    check: &mut Diagnostics<'_>,
+/// Compiles `swarm.faults.traps`, the settings for random faults that are triggered by protocol events.
+pub(super) fn random_traps(
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
-    faults: &SwarmFaults,
+    faults: &RandomFaultsSpec,
 ) -> Option<Traps> {
     let at = faults.traps.as_ref()?;
-    let SwarmTraps { at: moments, count, after, lasting } = at.value.as_ref()?;
+    let TriggeredFaultsSpec { at: moments, count, after, lasting } = at.value.as_ref()?;
     let missing = [
         (
             moments.is_none(),
@@ -102,21 +105,21 @@ pub(super) fn drawn(
     ];
     for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         let help = set(key, example).because(why);
-        check.error(&at.span, format!("`traps` is missing the required key `{key}`"), help);
+        diagnostics.error(&at.span, format!("`traps` is missing the required key `{key}`"), help);
     }
     if let Some(Spanned { value: Some(number), span }) = count {
         match *number {
-            0 => check.error(span, "`traps.count` must be at least 1", write("1")),
+            0 => diagnostics.error(span, "`traps.count` must be at least 1", write("1")),
             1..=MAX_TRAPS => {}
             many => {
                 let help = limit(MAX_TRAPS.to_string());
-                check.error(span, format!("`traps.count` is too large: {many}"), help);
+                diagnostics.error(span, format!("`traps.count` is too large: {many}"), help);
             }
         }
     }
     let names = section(moments).map_or(&[][..], |names| &names.0);
     let moments: Vec<Vec<Trigger>> =
-        names.iter().map(|name| triggers_for(check, vocabulary, name)).collect();
+        names.iter().map(|name| triggers_for(diagnostics, vocabulary, name)).collect();
     // Make each name equally likely, regardless of how many triggers it expands to.
     let most = moments.iter().map(Vec::len).max().unwrap_or_default();
     let at: Vec<Trigger> =
@@ -128,7 +131,7 @@ pub(super) fn drawn(
 
 /// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
 fn triggers_for(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     name: &Spanned<String>,
 ) -> Vec<Trigger> {
@@ -145,8 +148,8 @@ fn triggers_for(
     let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
     if known.is_none() {
         let all = vocabulary.roles.iter().chain(&vocabulary.points).copied().chain([MESSAGES]);
-        let help = meant(text, all, "The possible triggers are");
-        check.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
+        let help = did_you_mean(text, all, "The possible triggers are");
+        diagnostics.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
     }
     known.into_iter().collect()
 }
@@ -154,14 +157,17 @@ fn triggers_for(
 /// The name that stands for every kind of message.
 const MESSAGES: &str = "messages";
 
-/// Builds the trap for a fault that targets a role. It hits the node that holds the role at `at`, or else the next node
-/// to take the role before `until` (or within a second, if the fault has no end).
+/// Builds a triggered fault for an entry that targets a role, such as `crash: leader`.
+///
+/// It affects the node that holds the role at time `at`. If there is none, it affects the next node to take the role
+/// before `until`, or within a second if the fault has no end.
 pub(super) fn for_role(
     role: &'static str,
     kind: FaultKind,
     (at, until): (Time, Option<Time>),
 ) -> Trap {
-    // A triggered fault starts one nanosecond after its trigger, and ends one nanosecond before its trap expires.
+    // A triggered fault starts one nanosecond after its trigger, and ends one nanosecond before the trigger expires.
+    // Compensate for both, so that the fault ends exactly at `until`.
     const MOMENT: Duration = Duration::from_nanos(1);
     let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
     let lasting = until.map(|until| until.since(at + MOMENT).into());
@@ -170,27 +176,27 @@ pub(super) fn for_role(
 }
 
 /// Suggests an example of a message trigger.
-pub(super) fn a_message(vocabulary: &Vocabulary) -> Suggestion {
+pub(super) fn suggest_message_trigger(vocabulary: &Vocabulary) -> SuggestedFix {
     let message = vocabulary.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
 }
 
 fn check_tampering(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     named: &FaultClause,
     when: &TriggerSpec,
 ) {
     if when.message.is_none() {
-        check.error(
+        diagnostics.error(
             &named.span,
             format!("`{}` requires `when` with a `message` key", named.kind.key),
-            a_message(vocabulary),
+            suggest_message_trigger(vocabulary),
         );
     }
     if let Some(span) = span(&when.after) {
-        let what = format!("{} does not accept the key `after`", named.kind.one());
-        check.error(
+        let what = format!("{} does not accept the key `after`", named.kind.noun_phrase());
+        diagnostics.error(
             &span,
             what,
             remove("after").because("this fault acts directly on the message that triggers it"),
@@ -199,7 +205,7 @@ fn check_tampering(
 }
 
 fn trigger(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     at: &Spanned<TriggerSpec>,
     spec: &TriggerSpec,
@@ -212,27 +218,26 @@ fn trigger(
     ];
     let mut said = keys.into_iter().filter_map(|(key, field)| Some((key, field.as_ref()?)));
     let Some((key, field)) = said.next() else {
-        if !check.has_error_in(&at.span) {
+        if !diagnostics.has_error_in(&at.span) {
             let role = vocabulary.roles.first().copied().unwrap_or("…");
             let help = set("role", role).or("add `reached`, `message` or `step`");
-            check.error(&at.span, "`when` does not specify a trigger", help);
+            diagnostics.error(&at.span, "`when` does not specify a trigger", help);
         }
         return None;
     };
     if let Some((second, field)) = said.next() {
         let what = format!("one fault cannot be triggered by both `{key}` and `{second}`");
-        check.error(&field.span, what, remove(second).or("start a separate entry"));
+        diagnostics.error(&field.span, what, remove(second).or("start a separate entry"));
     }
     let text = field.value.as_deref()?;
-    let word = check.word(&field.span, text);
+    let word = diagnostics.word(&field.span, text);
     match key {
-        "role" => named(check, field, text, vocabulary.roles, "role").map(Trigger::Role),
-        "reached" => {
-            named(check, field, text, &vocabulary.points, "coverage point").map(Trigger::Reached)
-        }
-        "message" => message_kind(check, vocabulary, &word).map(Trigger::Message),
+        "role" => named(diagnostics, field, text, vocabulary.roles, "role").map(Trigger::Role),
+        "reached" => named(diagnostics, field, text, &vocabulary.points, "coverage point")
+            .map(Trigger::Reached),
+        "message" => message_kind(diagnostics, vocabulary, &word).map(Trigger::Message),
         _ if text == "persisted" => Some(Trigger::Persisted),
-        _ => match schedule::step_name(check, vocabulary, &word, &["persisted"])? {
+        _ => match schedule::step_name(diagnostics, vocabulary, &word, &["persisted"])? {
             StepName::Timer(name) => Some(Trigger::Step(StepName::Timer(name))),
             step => Some(Trigger::Step(step)),
         },
@@ -241,22 +246,26 @@ fn trigger(
 
 /// Resolves a message type, which may belong to an embedded protocol.
 fn message_kind(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     word: &Token<'_>,
 ) -> Option<Kind> {
-    let embedded = check.embedded_messages.iter().map(String::as_str);
+    let embedded = diagnostics.embedded_messages.iter().map(String::as_str);
     let names = vocabulary.messages.iter().copied().chain(embedded);
     let Some(kind) = names.clone().position(|known| known == word.text) else {
-        let help = meant(word.text, names, "The message types are");
-        return check.reject(&word.span, format!("unknown message type `{}`", word.text), help);
+        let help = did_you_mean(word.text, names, "The message types are");
+        return diagnostics.reject(
+            &word.span,
+            format!("unknown message type `{}`", word.text),
+            help,
+        );
     };
     u8::try_from(kind).ok().map(Kind)
 }
 
 /// Finds `text` in `known`, and reports an error if it is not there.
 fn named(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     field: &Spanned<String>,
     text: &str,
     known: &[&'static str],
@@ -264,53 +273,54 @@ fn named(
 ) -> Option<&'static str> {
     let found = known.iter().copied().find(|known| *known == text);
     if found.is_none() {
-        let help = meant(text, known.iter().copied(), &format!("The {what}s are"));
-        check.error(&field.span, format!("unknown {what} `{text}`"), help);
+        let help = did_you_mean(text, known.iter().copied(), &format!("The {what}s are"));
+        diagnostics.error(&field.span, format!("unknown {what} `{text}`"), help);
     }
     found
 }
 
-fn nth(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> Option<u64> {
+fn nth(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> Option<u64> {
     let at = when.nth.as_ref()?;
     if at.value == Some(0) {
-        check.error(&at.span, "`nth` must be at least 1", write("1"));
+        diagnostics.error(&at.span, "`nth` must be at least 1", write("1"));
     }
     if let Some(span) = span(&when.times) {
         let help = remove("times").or(remove("nth")).because("`nth` triggers the fault only once");
-        check.error(&span, "cannot specify both `nth` and `times`", help);
+        diagnostics.error(&span, "cannot specify both `nth` and `times`", help);
     }
     at.value
 }
 
-fn chance(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> Chance {
+fn chance(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> Chance {
     let Some(at) = &when.chance else { return Chance::ALWAYS };
     if at.value.is_some_and(Chance::is_never) {
-        check.error(&at.span, "`chance` must be greater than 0%", write("80%"));
+        diagnostics.error(&at.span, "`chance` must be greater than 0%", write("80%"));
     }
     at.value.unwrap_or(Chance::ALWAYS)
 }
 
-fn times(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> u32 {
+fn times(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> u32 {
     let Some(at) = &when.times else { return MOST_TIMES };
     match at.value {
-        Some(0) => check.error(&at.span, "`times` must be at least 1", write("1")),
+        Some(0) => diagnostics.error(&at.span, "`times` must be at least 1", write("1")),
         Some(times) if times > MOST_TIMES => {
-            check.error(&at.span, "`times` is too large", limit("10_000"));
+            diagnostics.error(&at.span, "`times` is too large", limit("10_000"));
         }
         _ => {}
     }
     at.value.unwrap_or(MOST_TIMES)
 }
 
-/// The interval during which a trap is armed. By default it lasts from the start of the run until the calm phase.
+/// Returns the interval during which a fault can be triggered. It defaults to the time from the start of the run until
+/// `end`.
 fn window(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     fault: &Spanned<FaultSpec>,
     when: &TriggerSpec,
     end: Time,
 ) -> Option<(Time, Time)> {
-    let from = check.instant(&when.from).unwrap_or(Time::ZERO);
-    let until = check.instant(&when.until).unwrap_or(end);
+    let from = diagnostics.instant(&when.from).unwrap_or(Time::ZERO);
+    let until = diagnostics.instant(&when.until).unwrap_or(end);
     if from >= until {
         let at = when.from.as_ref().or(when.until.as_ref()).map_or(&fault.span, |at| &at.span);
         let what = format!(
@@ -321,17 +331,17 @@ fn window(
         let later = (from + length).since(Time::ZERO).to_string();
         let help = match when.until {
             Some(_) => set("until", later).because(COUNTS_FROM_THE_BEGINNING),
-            None => check.longer(from + Duration::from_secs(10)),
+            None => diagnostics.suggest_longer_run(from + Duration::from_secs(10)),
         };
-        check.error(at, what, help);
+        diagnostics.error(at, what, help);
         return None;
     }
     Some((from, until))
 }
 
-/// Warns if `until`, which also ends a trap's active faults, always comes before `lasting` has elapsed.
+/// Warns if a triggered fault can never last as long as `lasting` specifies, because `when.until` always ends it first.
 fn warn_if_cut_short(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     when: &TriggerSpec,
     (from, until): (Time, Time),
     after: Delay,
@@ -344,17 +354,17 @@ fn warn_if_cut_short(
         let help = set("until", (ends + Duration::from_millis(1)).since(Time::ZERO).to_string());
         let help = help
             .because("`until` also ends the fault; to trigger the fault only once, use `times: 1`");
-        check.warn(&at.span, what, help);
+        diagnostics.warn(&at.span, what, help);
     }
 }
 
 pub(super) fn bounded_delay(
-    check: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
     field: &OptionalField<Delay>,
 ) -> Option<Delay> {
     let delay = given(field)?;
     if let Some(at) = field.as_ref().filter(|_| delay.longest() > MAX_DURATION) {
-        check.error(&at.span, "this duration is too long", limit(MAX_DURATION_TEXT));
+        diagnostics.error(&at.span, "this duration is too long", limit(MAX_DURATION_TEXT));
     }
     Some(delay)
 }

@@ -5,10 +5,10 @@ use std::fmt;
 use serde::de::{self, Expected, Unexpected};
 
 use crate::error::Problem;
-use crate::remedy::{Suggestion, meant};
+use crate::remedy::{SuggestedFix, did_you_mean};
 
-/// An error that propagates to the enclosing [`Spanned`](super::Spanned), where it is recorded. Its `Display` output can be
-/// parsed by [`Problem::from_text`].
+/// An error that propagates to the enclosing [`Spanned`](super::Spanned), where it is recorded. Its `Display` output
+/// can be parsed by [`Problem::from_text`].
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.text())]
 pub(super) struct ReadError(pub(super) Box<Problem>);
@@ -30,7 +30,7 @@ impl de::Error for ReadError {
             Unexpected::Float(number) => format!("`{number}` is not a valid value here"),
             other => format!("{other} is not allowed here"),
         };
-        let help = Suggestion::from_text(&format!("expected {}", in_words(expected)));
+        let help = SuggestedFix::from_text(&format!("expected {}", in_words(expected)));
         Self(Box::new(Problem::new(found).help(help)))
     }
 
@@ -40,12 +40,12 @@ impl de::Error for ReadError {
 
     fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
         let known = expected.iter().copied();
-        let help = meant(variant, known, "The choices are");
+        let help = did_you_mean(variant, known, "The choices are");
         Self(Box::new(Problem::new(format!("`{variant}` is not a valid value here")).help(help)))
     }
 
     fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
-        let help = meant(field, expected.iter().copied(), "The valid keys are");
+        let help = did_you_mean(field, expected.iter().copied(), "The valid keys are");
         Self(Box::new(Problem::new(format!("unknown key `{field}`")).help(help)))
     }
 

@@ -48,7 +48,7 @@ impl ScenarioErrors {
 }
 
 fn show_help(f: &mut fmt::Formatter<'_>, problem: &Problem, long: LongWordPolicy) -> fmt::Result {
-    match &problem.remedy {
+    match &problem.suggestion {
         Some(help) => write!(f, "\n  {}", wrap(words(&format!("help: {help}"), long), 2, 8)),
         None => Ok(()),
     }
@@ -123,6 +123,7 @@ fn excerpt(place: &SourceLine<'_>, room: usize) -> (String, String) {
     (line, format!("{}{}", " ".repeat(from.saturating_sub(left)), "^".repeat(carets)))
 }
 
+/// One character of a source line, with its byte offset and its appearance in a terminal.
 struct DisplayChar {
     byte: usize,
     shown: String,

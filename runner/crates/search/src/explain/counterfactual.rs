@@ -1,53 +1,56 @@
 //! Finds the nearest run that does not fail: the same run with one decision changed, as late as possible.
 //!
-//! A decision only gets values that the scenario can draw for it. Any other value, such as an election timeout outside
-//! its range, would prevent many failures and explain none.
+//! A decision is only changed to values that the scenario could have generated. An impossible value, such as an
+//! election timeout outside its range, might prevent the failure but would not explain it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::decide::{Sent, TrafficKind};
 use sim_core::rng::Key;
-use sim_core::schedule::{Chosen, ScheduledFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
 use super::{Counterfactual, Divergence, EventSummary, FailingRun};
 use crate::threads::in_parallel;
-use sim_record::chronicle::lines::Line;
+use sim_record::chronicle::lines::SourceLocation;
 use sim_record::chronicle::{EventId, RunTrace};
 use sim_record::variation::{Decision, Variation};
 
-/// The maximum number of instants at which decisions are changed, counting back from the violation.
+/// The maximum number of points in time whose decisions are varied, counting back from the violation.
 const MAX_INSTANTS: usize = 200;
-/// The number of instants that are prepared at a time.
+/// The number of points in time for which alternative decisions are generated in one parallel batch.
 const BATCH: usize = 10;
-/// How often the decisions of an instant are drawn again, to find the values that they can have.
+/// The number of other seeds used to sample alternative outcomes for the decisions at one point in time.
 const REDRAWS: u64 = 8;
 
 /// A decision together with an alternative outcome to try.
-struct Candidate<'a> {
+struct AlternativeDecision<'a> {
     decision: &'a Decision,
-    alternative: Chosen,
+    alternative: ScheduledDecision,
 }
 
 /// Finds the most similar run that passes or, if none does, the one that violates the property latest. Also returns the
 /// source lines that it executes.
-pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet<Line>)> {
+pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet<SourceLocation>)> {
     let FailingRun { ref workers, run, violated_at, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
     let mut instants: BTreeMap<Time, Vec<&Decision>> = BTreeMap::new();
-    for decision in case.relevant_decisions().rev().filter(|it| it.time <= violated_at) {
+    for decision in case.relevant_decisions().rev().filter(|decision| decision.time <= violated_at)
+    {
         instants.entry(decision.time).or_default().push(decision);
     }
     let instants: Vec<Vec<&Decision>> = instants.into_values().rev().take(MAX_INSTANTS).collect();
     let (mut candidates, mut results) = (Vec::new(), Vec::new());
     for batch in instants.chunks(BATCH) {
-        let redraw = |number: usize| Some(redrawn(workers, &batch[number]));
+        let redraw = |number: usize| Some(sample_alternatives(workers, &batch[number]));
         let drawn = in_parallel(workers.jobs, batch.len(), || redraw, |_| false);
-        let drawn: Vec<Candidate<'_>> = drawn.into_iter().flatten().flatten().collect();
-        let variations: Vec<Variation> =
-            drawn.iter().map(|it| Variation::choosing(it.alternative.clone())).collect();
+        let drawn: Vec<AlternativeDecision<'_>> = drawn.into_iter().flatten().flatten().collect();
+        let variations: Vec<Variation> = drawn
+            .iter()
+            .map(|candidate| Variation::choosing(candidate.alternative.clone()))
+            .collect();
         results.extend(attempt_until_prevented(case, &variations));
         candidates.extend(drawn);
         if results.last() == Some(&RunResult::Passed) || workers.deadline.is_over() {
@@ -84,12 +87,12 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
         event,
         is_threshold,
         breaks_ns: breaks,
-        parting: parting(run, &other),
+        parting: first_divergence(run, &other),
     };
     Some((sibling, lines.iter().map(|(_, line)| line).collect()))
 }
 
-/// The results of the variations, up to the first that prevents the violation.
+/// Runs the variations in order until one prevents the violation, and returns their results.
 fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[Variation]) -> Vec<RunResult> {
     let mut results: Vec<RunResult> = Vec::new();
     loop {
@@ -109,45 +112,61 @@ fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[Variation]) -> V
     }
 }
 
-/// Whether a passing variation still answers the operations that the violation names. If one of them gets no reply, the
-/// variation only hides the violation.
+/// Whether a passing variation really prevents the violation. If one of the offending operations simply gets no reply,
+/// the variation only hides it.
 fn prevents(case: &FailingRun<'_>, variation: &Variation) -> bool {
-    let mut blamed = case.run.operations.iter().filter(|it| it.is_blamed && it.is_ok).peekable();
+    let mut blamed = case
+        .run
+        .operations
+        .iter()
+        .filter(|operation| operation.is_blamed && operation.is_ok)
+        .peekable();
     if blamed.peek().is_none() {
         return true;
     }
     let (other, _) =
         case.workers.scenario.chronicle_with_lines(case.workers.seed, variation, false);
-    blamed.all(|one| other.operations.iter().any(|it| it.id == one.id && it.is_ok))
+    blamed.all(|one| {
+        other.operations.iter().any(|operation| operation.id == one.id && operation.is_ok)
+    })
 }
 
-/// Finds alternative outcomes for the decisions of one instant, by drawing them again from other seeds.
-fn redrawn<'a>(workers: &VariationRunner<'_>, decisions: &[&'a Decision]) -> Vec<Candidate<'a>> {
+/// Finds alternative outcomes for decisions that were made at the same time, by repeating them with other seeds.
+fn sample_alternatives<'a>(
+    workers: &VariationRunner<'_>,
+    decisions: &[&'a Decision],
+) -> Vec<AlternativeDecision<'a>> {
     let at = decisions[0].time;
-    let mut drawn: Vec<Chosen> = Vec::new();
+    let mut drawn: Vec<ScheduledDecision> = Vec::new();
     for number in (0..REDRAWS).take_while(|_| !workers.deadline.is_over()) {
         let reseeds = vec![Reseed { at, seed: Key::new(workers.seed).about(number).word() }];
         let until = Some(at.saturating_add(Duration::from_nanos(1)));
         let variation = Variation { reseeds, until, ..Variation::default() };
         let made = workers.scenario.decisions(workers.seed, &variation).into_iter();
-        drawn.extend(made.filter(|it| it.time == at).map(|it| it.chosen));
+        drawn.extend(made.filter(|decision| decision.time == at).map(|decision| decision.chosen));
     }
     let candidates = |&decision: &&'a Decision| {
         let others = alternatives(&decision.chosen, &drawn).into_iter();
-        others.map(move |alternative| Candidate { decision, alternative })
+        others.map(move |alternative| AlternativeDecision { decision, alternative })
     };
     decisions.iter().flat_map(candidates).collect()
 }
 
-/// Selects the drawn outcomes that differ most from the original: the longest and shortest durations, and all outcomes
-/// that are not durations.
-fn alternatives(original: &Chosen, drawn: &[Chosen]) -> Vec<Chosen> {
-    let others = drawn.iter().filter(|it| *it != original && is_same_decision(it, original));
-    let others: Vec<&Chosen> = others.filter(|it| !hides_the_violation(it)).collect();
-    let lengths = || others.iter().copied().filter(|it| length(it).is_some());
-    let extremes = [lengths().max_by_key(|it| length(it)), lengths().min_by_key(|it| length(it))];
-    let without_length = others.iter().copied().filter(|it| length(it).is_none());
-    let mut alternatives: Vec<Chosen> = Vec::new();
+/// Selects the sampled outcomes that are worth trying: the longest and shortest durations, and all outcomes that are
+/// not durations.
+fn alternatives(
+    original: &ScheduledDecision,
+    drawn: &[ScheduledDecision],
+) -> Vec<ScheduledDecision> {
+    let others =
+        drawn.iter().filter(|other| *other != original && is_same_decision(other, original));
+    let others: Vec<&ScheduledDecision> =
+        others.filter(|other| !hides_the_violation(other)).collect();
+    let lengths = || others.iter().copied().filter(|other| length(other).is_some());
+    let extremes =
+        [lengths().max_by_key(|other| length(other)), lengths().min_by_key(|other| length(other))];
+    let without_length = others.iter().copied().filter(|other| length(other).is_none());
+    let mut alternatives: Vec<ScheduledDecision> = Vec::new();
     for other in extremes.into_iter().flatten().chain(without_length) {
         if !alternatives.contains(other) {
             alternatives.push(other.clone());
@@ -156,8 +175,8 @@ fn alternatives(original: &Chosen, drawn: &[Chosen]) -> Vec<Chosen> {
     alternatives
 }
 
-fn is_same_decision(one: &Chosen, other: &Chosen) -> bool {
-    use Chosen::{Choice, Message, Sync, Timer};
+fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool {
+    use ScheduledDecision::{Choice, Message, Sync, Timer};
     match (one, other) {
         (Message { sent, nth, .. }, Message { sent: same, nth: n, .. }) => (sent, nth) == (same, n),
         (Timer { seat, timer, nth, .. }, Timer { seat: s, timer: t, nth: n, .. }) => {
@@ -169,12 +188,13 @@ fn is_same_decision(one: &Chosen, other: &Chosen) -> bool {
     }
 }
 
-/// A late or lost reply, or a lost request, would only keep the client from seeing the violation.
-const fn hides_the_violation(chosen: &Chosen) -> bool {
+/// Whether a decision affects a reply or drops a request. Such a change would only keep the client from observing the
+/// violation.
+const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
     matches!(
         chosen,
-        Chosen::Message { sent: Sent { what: TrafficKind::Reply, .. }, .. }
-            | Chosen::Message {
+        ScheduledDecision::Message { sent: Sent { what: TrafficKind::Reply, .. }, .. }
+            | ScheduledDecision::Message {
                 sent: Sent { what: TrafficKind::Request, .. },
                 fate: ScheduledFate::Lost,
                 ..
@@ -186,9 +206,9 @@ const fn hides_the_violation(chosen: &Chosen) -> bool {
 /// threshold was found.
 fn least_change(
     workers: &VariationRunner<'_>,
-    candidate: &Candidate<'_>,
+    candidate: &AlternativeDecision<'_>,
     result: RunResult,
-) -> (Chosen, bool) {
+) -> (ScheduledDecision, bool) {
     let as_found = || (candidate.alternative.clone(), false);
     if result != RunResult::Passed {
         return as_found();
@@ -213,7 +233,7 @@ fn least_change(
         true => passes.next_multiple_of(ROUND_NS),
         false => passes - passes % ROUND_NS,
     };
-    // Do not round past the drawn value, because that could leave the configured range.
+    // Do not round past the sampled value, because the result could be outside the configured range.
     let rounded = rounded.clamp(drawn.min(passes), drawn.max(passes));
     let rounded = with_length(&candidate.alternative, rounded);
     match workers.attempt(&Variation::choosing(rounded.clone())) {
@@ -226,29 +246,34 @@ const PRECISION_NS: u64 = 1_000;
 const ROUND_NS: u64 = 10_000;
 
 /// The duration that a decision sets, in nanoseconds.
-const fn length(chosen: &Chosen) -> Option<u64> {
+const fn length(chosen: &ScheduledDecision) -> Option<u64> {
     match chosen {
-        Chosen::Message { fate: ScheduledFate::Arrives { after: Some(after), .. }, .. } => {
-            Some(after.as_nanos())
+        ScheduledDecision::Message {
+            fate: ScheduledFate::Arrives { after: Some(after), .. },
+            ..
+        } => Some(after.as_nanos()),
+        ScheduledDecision::Timer { is, .. } | ScheduledDecision::Sync { is, .. } => {
+            Some(is.as_nanos())
         }
-        Chosen::Timer { is, .. } | Chosen::Sync { is, .. } => Some(is.as_nanos()),
         _ => None,
     }
 }
 
-fn with_length(chosen: &Chosen, nanos: u64) -> Chosen {
+fn with_length(chosen: &ScheduledDecision, nanos: u64) -> ScheduledDecision {
     let mut other = chosen.clone();
     let length = Duration::from_nanos(nanos);
     match &mut other {
-        Chosen::Message { fate: ScheduledFate::Arrives { after, .. }, .. } => *after = Some(length),
-        Chosen::Timer { is, .. } | Chosen::Sync { is, .. } => *is = length,
+        ScheduledDecision::Message { fate: ScheduledFate::Arrives { after, .. }, .. } => {
+            *after = Some(length)
+        }
+        ScheduledDecision::Timer { is, .. } | ScheduledDecision::Sync { is, .. } => *is = length,
         _ => {}
     }
     other
 }
 
 /// The first event in which two runs differ.
-fn parting(run: &RunTrace, other: &RunTrace) -> Option<Divergence> {
+fn first_divergence(run: &RunTrace, other: &RunTrace) -> Option<Divergence> {
     let shown = |run: &RunTrace, id: EventId| {
         run.events.get(id.0).map(|event| (event.time, event.place, run.headline(id)))
     };

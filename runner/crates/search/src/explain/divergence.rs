@@ -1,7 +1,7 @@
-//! Finds the first step in which the failing implementation behaves differently from its control.
+//! Finds the first step in which the failing implementation behaves differently from a correct one (the control).
 //!
-//! If the control is the same code with the bug switched off, both runs are identical until a step takes the faulty
-//! branch and that has an effect.
+//! If the control is the same code with the bug switched off, the two runs are identical until the buggy code first has
+//! a visible effect.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +11,8 @@ use super::evidence::step_start;
 
 /// The first step of `run` whose effects or state differ from those of `control`.
 pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<EventId> {
-    // State fields that already differ at startup hold the configuration, including the bug's switch, so they are
-    // ignored.
+    // Ignore state fields that already differ at startup. They hold the configuration, including the setting that
+    // enables the bug.
     let mut configuration = BTreeSet::new();
     let violation = run.violation?;
     for id in (0..violation.0).map(EventId) {
@@ -35,19 +35,19 @@ pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<Eve
             return Some(step_start(run, id));
         }
     }
-    // The state was wrong from the start, and only an invariant shows it.
+    // No step differed, so the state must have been wrong from the start. Report the step that violated the invariant.
     let violated = run.event(violation);
     let step = violated.cause.or(violated.before).filter(|_| control.violation.is_none())?;
     Some(step_start(run, step))
 }
 
-/// The paths of the changes that only one of two steps makes.
+/// Returns the paths of the state fields that two steps change differently.
 fn differing_parts<'a>(one: &'a [Part], other: &'a [Part]) -> impl Iterator<Item = &'a str> {
     let set = |parts: &'a [Part]| -> BTreeSet<(&'a str, Option<&'a str>)> {
         parts.iter().map(|part| (&*part.path, part.is.as_deref())).collect()
     };
     let differing: Vec<_> = set(one).symmetric_difference(&set(other)).copied().collect();
-    // State that is created after startup may also hold a copy of the `flaw` setting.
+    // Ignore fields that mention the `flaw` setting, because state created after startup may hold a copy of it.
     let is_switch = |text: &str| text.contains("flaw");
     let others = move |(path, value): &(&str, Option<&str>)| {
         !is_switch(path) && !value.is_some_and(is_switch)

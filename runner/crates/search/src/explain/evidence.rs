@@ -4,8 +4,8 @@
 //! that it shares with the violation message, such as requests, values and versions. The best steps are then
 //! [ranked](ranking), and each is shown by its most informative input or effect.
 //!
-//! A node that loses data or stops working sends no message about it. We therefore look separately for [restarts],
-//! stopped [timers] and the last [exchange] with a lagging node.
+//! Data loss and stalls do not show up as messages, so there are separate searches for [restarts], stopped [timers] and
+//! the last [exchange] of messages with a lagging node.
 
 #![expect(
     clippy::float_arithmetic,
@@ -27,15 +27,15 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 use sim_core::Time;
 
-use self::describer::{Description, StepDescriber};
-pub use self::exchange::PeerView;
+use self::describer::{RowDescription, StepDescriber};
+pub use self::exchange::StateAboutPeer;
 pub(super) use self::focus::step_start;
-use self::focus::{Focus, triggering_line};
+use self::focus::{ViolationContext, triggering_line};
 pub(super) use self::shapes::shapes;
-use self::terms::{Term, TermIndex};
+use self::terms::{TermId, TermIndex};
 use super::passing::PassingRuns;
-use sim_record::chronicle::lines::{self, Line};
-use sim_record::chronicle::{Effect, EventId, EventKind, Lines, RunTrace};
+use sim_record::chronicle::lines::{self, SourceLocation};
+use sim_record::chronicle::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
 /// A step of the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
@@ -49,13 +49,14 @@ pub struct Step {
     pub rank: usize,
     /// A description of the step's input, or of one of its effects.
     pub what: String,
-    /// The relevance to the violation of each space-separated word in `what`.
+    /// For each space-separated word in `what`, a score of how relevant it is to the violation.
     #[serde(skip)]
     pub weights: Vec<f64>,
-    /// The state changes that the input caused, most relevant first. Empty unless they add information.
+    /// The state changes that the input caused, most relevant first. Empty if they would not help to explain the
+    /// violation.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<String>,
-    /// The relevance to the violation of each word in the first change.
+    /// For each word in the first entry of `changes`, a score of how relevant it is to the violation.
     #[serde(skip)]
     pub weights_of_change: Vec<f64>,
     /// The source line that caused this input or effect, such as `protocols/crates/raft/src/election.rs:211`.
@@ -63,13 +64,13 @@ pub struct Step {
     /// The source line in short form, such as `election.rs:211`.
     #[serde(skip)]
     pub short: Option<String>,
-    /// Whether the most similar passing run never executes that source line.
+    /// Whether this step's source line is never executed in the most similar passing run.
     pub is_only_here: bool,
     /// The index of the event in which the step began. A step that waits for the disk spans several events.
     pub(crate) step: usize,
-    /// For the last messages exchanged with a lagging node: what the sender knows about the receiver.
+    /// What the sender's state says about the receiver. Only set for the last messages exchanged with a lagging node.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub view: Option<PeerView>,
+    pub view: Option<StateAboutPeer>,
     /// Whether this is the first step that behaves differently with the bug switched off.
     pub is_first_difference: bool,
 }
@@ -83,10 +84,10 @@ impl Step {
 
 /// The number of top-scoring rows that are used to find related version numbers and restarts.
 const TOP_ROWS: usize = 8;
-/// The maximum number of values from a liveness violation's message to focus on.
+/// The maximum number of data values in a liveness violation's message that are traced through the run.
 const MAX_VALUES: usize = 2;
 
-/// The input of a step or one of its effects, as a line of the evidence.
+/// A candidate line of the explanation, which describes either the input of a step or one of its effects.
 #[derive(Clone)]
 struct EvidenceRow {
     event: EventId,
@@ -94,27 +95,27 @@ struct EvidenceRow {
     place: Option<usize>,
     what: String,
     /// The description without node names, so that the same effect compares equal across nodes.
-    gist: String,
-    terms: Vec<Term>,
-    /// For an input, the terms in the state changes that it caused.
-    changed: Vec<Term>,
-    line: Option<Line>,
-    /// How informative this kind of row is.
+    anonymous_text: String,
+    terms: Vec<TermId>,
+    /// For an input, the search terms that appear in the state changes that it caused.
+    changed: Vec<TermId>,
+    line: Option<SourceLocation>,
+    /// A weight that reflects how informative this kind of input or effect usually is.
     importance: f64,
-    view: Option<PeerView>,
+    view: Option<StateAboutPeer>,
 }
 
 impl EvidenceRow {
-    /// Creates a row whose terms have not been extracted yet.
+    /// Creates a row without search terms, which the caller fills in.
     fn new(
         event: EventId,
         place: Option<usize>,
-        description: Description,
-        line: Option<Line>,
+        description: RowDescription,
+        line: Option<SourceLocation>,
     ) -> Self {
-        let Description { what, gist, importance } = description;
+        let RowDescription { what, anonymous_text, importance } = description;
         let (terms, changed) = (Vec::new(), Vec::new());
-        Self { event, place, what, gist, terms, changed, line, importance, view: None }
+        Self { event, place, what, anonymous_text, terms, changed, line, importance, view: None }
     }
 
     fn effect<'a>(&self, run: &'a RunTrace) -> Option<&'a Effect> {
@@ -126,24 +127,29 @@ impl EvidenceRow {
     }
 }
 
-/// The steps of a failing run that may be evidence.
-pub(super) struct Evidence<'a> {
+/// Scores the steps of a failing run, and selects those that best explain its violation.
+pub(super) struct EvidenceSelector<'a> {
     run: &'a RunTrace,
     describer: StepDescriber<'a>,
-    focus: Focus,
+    focus: ViolationContext,
     terms: TermIndex,
-    /// The rows of all steps, in chronological order.
+    /// A row for the input and for each effect of every step, in chronological order.
     rows: Vec<EvidenceRow>,
-    /// For a liveness violation or a missing reply: the timers that stopped, and the last messages exchanged.
+    /// Rows that show why progress stopped: timers that were never set again, and the last messages exchanged.
     stuck: Vec<EvidenceRow>,
 }
 
-impl<'a> Evidence<'a> {
+impl<'a> EvidenceSelector<'a> {
     /// Collects the candidate steps of a run. Returns `None` if the run has no violation.
-    pub(super) fn of(run: &'a RunTrace, lines: &Lines, past: &BTreeSet<EventId>) -> Option<Self> {
+    pub(super) fn of(
+        run: &'a RunTrace,
+        lines: &EffectSourceLocations,
+        past: &BTreeSet<EventId>,
+    ) -> Option<Self> {
         let violation = run.violation?;
         let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
-        let (describer, focus) = (StepDescriber::of(run), Focus::of(run, violation, past));
+        let (describer, focus) =
+            (StepDescriber::of(run), ViolationContext::of(run, violation, past));
         let (terms, rows, stuck) = (TermIndex::default(), Vec::new(), Vec::new());
         let mut evidence = Self { run, describer, focus, terms, rows, stuck };
         (0..violation.0).for_each(|event| evidence.read(EventId(event), lines));
@@ -156,13 +162,13 @@ impl<'a> Evidence<'a> {
     }
 
     /// Adds a row for the input and for each effect of an event, and counts the terms in them.
-    fn read(&mut self, event: EventId, lines: &Lines) {
+    fn read(&mut self, event: EventId, lines: &EffectSourceLocations) {
         let input = self.describer.input(event).map(|description| (None, description));
         let effects =
             self.describer.effects(event).map(|(place, description)| (Some(place), description));
         let mut mentioned = BTreeSet::new();
         for (place, description) in input.into_iter().chain(effects) {
-            let terms = self.terms.read(&description.gist);
+            let terms = self.terms.read(&description.anonymous_text);
             mentioned.extend(&terms);
             let (line, changed) = match place {
                 Some(place) => (lines.of(event, place), Vec::new()),
@@ -180,12 +186,13 @@ impl<'a> Evidence<'a> {
         self.terms.count(mentioned);
     }
 
-    /// How much these terms have in common with the violation.
-    fn relevance(&self, terms: &[Term]) -> f64 {
+    /// Scores how closely these search terms match the violation message.
+    fn relevance(&self, terms: &[TermId]) -> f64 {
         terms.iter().map(|term| self.terms.weight(*term)).sum()
     }
 
-    /// Makes the version numbers in the most relevant rows count as relevant terms too.
+    /// Adds the version numbers found in the most relevant rows to the search terms, so that other steps that handle
+    /// the same versions score higher.
     fn follow_versions(&mut self) {
         let causes = self.rows.iter().filter(|row| self.focus.is_cause(row.event));
         let weight =
@@ -197,20 +204,20 @@ impl<'a> Evidence<'a> {
         }
     }
 
-    /// A cluster that violates a liveness property got stuck long before its deadline. If the violation message names
-    /// values, this moves the focus to the steps in which they first and last appear.
+    /// For a liveness violation, favours the steps in which the values in its message first and last appear. The last
+    /// steps of the run say little, because the cluster got stuck long before the deadline.
     fn focus_on_values(&mut self) {
         if !self.focus.is_liveness {
             return;
         }
-        let ends = |value: Term| {
+        let ends = |value: TermId| {
             let mentions =
-                |it: &&EvidenceRow| it.terms.contains(&value) || it.changed.contains(&value);
+                |row: &&EvidenceRow| row.terms.contains(&value) || row.changed.contains(&value);
             [self.rows.iter().find(mentions), self.rows.iter().rfind(mentions)]
         };
         let values = self.terms.rarest_values(MAX_VALUES);
         let events: Vec<EventId> =
-            values.into_iter().flat_map(ends).flatten().map(|it| it.event).collect();
+            values.into_iter().flat_map(ends).flatten().map(|row| row.event).collect();
         self.focus.move_to(&events);
     }
 
@@ -228,15 +235,17 @@ impl<'a> Evidence<'a> {
             let is_first_difference = Some(step_start(self.run, row.event)) == first_difference;
             let changes = self.relevant_changes(row, is_first_difference);
             let EvidenceRow { event, what, line, view, .. } = row.clone();
-            let own = line.filter(|line| lines::is_own(line));
+            let own = line.filter(|line| lines::is_under_test(line));
             Step {
                 event: event.0,
                 time_ns: self.run.event(event).time.as_nanos(),
                 who: self.run.whose(event),
                 rank,
-                weights: self.terms.of_parts(&what),
+                weights: self.terms.word_weights(&what),
                 what,
-                weights_of_change: self.terms.of_parts(changes.first().map_or("", String::as_str)),
+                weights_of_change: self
+                    .terms
+                    .word_weights(changes.first().map_or("", String::as_str)),
                 changes,
                 line: own.map(|line| format!("{}:{}", line.file(), line.line())),
                 short: own.map(lines::short),
@@ -249,17 +258,18 @@ impl<'a> Evidence<'a> {
         chosen.into_iter().map(step).collect()
     }
 
-    /// Returns the state changes to show for an input, most relevant first. They are shown only for the violating step,
-    /// for the first step that differs from the control, and for a step that stores a value from the violation message
-    /// without showing it in any effect.
+    /// Returns the state changes to show for an input, most relevant first. Changes are only shown for:
+    /// - the step that violated the property,
+    /// - the first step that behaves differently with the bug switched off, and
+    /// - a step that stores a value from the violation message without showing it in any effect.
     fn relevant_changes(&self, input: &EvidenceRow, is_first_difference: bool) -> Vec<String> {
-        let is_of_the_step = |it: &&EvidenceRow| {
-            it.event >= input.event && step_start(self.run, it.event) == input.event
+        let is_of_the_step = |row: &&EvidenceRow| {
+            row.event >= input.event && step_start(self.run, row.event) == input.event
         };
-        let shown: BTreeSet<&Term> =
-            self.rows.iter().filter(is_of_the_step).flat_map(|it| &it.terms).collect();
-        let is_hidden = |it: &Term| {
-            self.terms.weight(*it) > 0.0 && self.terms.is_value(*it) && !shown.contains(it)
+        let shown: BTreeSet<&TermId> =
+            self.rows.iter().filter(is_of_the_step).flat_map(|row| &row.terms).collect();
+        let is_hidden = |term: &TermId| {
+            self.terms.weight(*term) > 0.0 && self.terms.is_value(*term) && !shown.contains(term)
         };
         let is_violating = self.focus.violating_step(self.run) == Some(input.event);
         let is_decisive = is_violating || is_first_difference;
@@ -267,7 +277,7 @@ impl<'a> Evidence<'a> {
             return Vec::new();
         }
         let mut changes: Vec<String> = self.describer.changes(input.event).collect();
-        let weight = |text: &str| self.terms.of_parts(text).into_iter().sum::<f64>();
+        let weight = |text: &str| self.terms.word_weights(text).into_iter().sum::<f64>();
         changes.sort_by(|one, other| weight(other).total_cmp(&weight(one)));
         changes
     }

@@ -8,13 +8,14 @@ use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
-use super::{CurvePoint, DecisiveInterval, EventSummary, FailingRun, FailureCurve};
+use super::{EventSummary, FailingRun, FailureCurve, FailureRateSample, SteepestRiseInterval};
 use sim_record::chronicle::EventId;
 use sim_record::variation::Variation;
 
-/// The number of continuations per point in time.
+/// The number of reruns with fresh random choices for each point on the curve.
 const RUNS_PER_POINT: u64 = 40;
-/// The number of evenly spaced points, and the number of bisection steps within the steepest rise.
+/// The curve is first measured at `EVEN_POINTS` evenly spaced times. Its steepest rise is then bisected up to
+/// `BISECTIONS` times.
 const EVEN_POINTS: u64 = 14;
 const BISECTIONS: usize = 12;
 /// The smallest rise in the failure count that is unlikely to be noise.
@@ -28,10 +29,10 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureCurve> {
     workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
     // Reseeding only takes effect at the next random choice, so only the times of those choices need testing.
     let drawn: BTreeSet<Time> =
-        decisions.iter().map(|it| it.time).filter(|at| *at <= violated_at).collect();
+        decisions.iter().map(|decision| decision.time).filter(|at| *at <= violated_at).collect();
     let drawn: Vec<Time> = drawn.into_iter().collect();
     let last = drawn.len().checked_sub(1)?;
-    // A violation that happens a little later counts too.
+    // Let the reruns continue 10% longer than the original, so that a slightly later violation counts too.
     let slack = Duration::from_nanos(violated_at.as_nanos() / 10);
     let until = violated_at.saturating_add(slack).min(run.world.end);
     let mut shares: BTreeMap<usize, u64> = BTreeMap::new();
@@ -56,16 +57,23 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureCurve> {
             let time = run.event(*id).time;
             since <= time && time < until && past.contains(id)
         });
-        let made = case.relevant_decisions().filter(|it| since <= it.time && it.time < until);
-        DecisiveInterval {
+        let made = case
+            .relevant_decisions()
+            .filter(|decision| since <= decision.time && decision.time < until);
+        SteepestRiseInterval {
             point: point.expect("the steepest rise ends at a measured point"),
             events: happened.take(MAX_EVENTS).map(|id| EventSummary::of(run, id)).collect(),
-            decisions: made.take(MAX_EVENTS).map(|it| workers.scenario.entry(&it.chosen)).collect(),
+            decisions: made
+                .take(MAX_EVENTS)
+                .map(|decision| workers.scenario.entry(&decision.chosen))
+                .collect(),
         }
     });
     let points = shares.iter();
-    let points = points
-        .map(|(place, failing)| CurvePoint { at_ns: drawn[*place].as_nanos(), failing: *failing });
+    let points = points.map(|(place, failing)| FailureRateSample {
+        at_ns: drawn[*place].as_nanos(),
+        failing: *failing,
+    });
     Some(FailureCurve {
         of_each: RUNS_PER_POINT,
         until_ns: until.as_nanos(),

@@ -1,4 +1,4 @@
-//! An event of a run, as an explanation shows it.
+//! Summarises single events for display in an explanation.
 
 use serde::Serialize;
 use sim_core::{Duration, Time};

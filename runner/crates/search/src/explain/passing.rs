@@ -4,26 +4,26 @@ use std::collections::BTreeSet;
 
 use super::evidence::shapes;
 use super::workers::VariationRunner;
-use sim_record::chronicle::lines::{self, Line};
+use sim_record::chronicle::lines::{self, SourceLocation};
 use sim_record::outcome::Verdict;
 use sim_record::variation::Variation;
 
-/// The number of other seeds to try, and the maximum number of passing ones to record.
+/// Up to `SEEDS` other seeds are tried, and at most `MAX_RECORDED` of those that pass are recorded.
 const SEEDS: u64 = 16;
 const MAX_RECORDED: usize = 4;
 
-/// The source lines and step shapes seen in passing runs.
+/// The source lines and kinds of steps that occur in passing runs.
 #[derive(Default)]
 pub(super) struct PassingRuns {
     /// The source lines executed by the most similar passing run.
-    pub(super) lines: Option<BTreeSet<Line>>,
-    /// The shapes of the steps in the runs of other seeds.
+    pub(super) lines: Option<BTreeSet<SourceLocation>>,
+    /// A summary of each distinct kind of step (its role, input and effects) in the passing runs of other seeds.
     shapes: BTreeSet<String>,
 }
 
 impl PassingRuns {
-    /// Records other seeds of the scenario that pass, if there are any. A shape includes the changes of the state, so
-    /// the failing run must have been recorded with its states too.
+    /// Runs other seeds, and remembers the kinds of steps in those that pass. Steps are also compared by their state
+    /// changes, so only call this if the failing run was recorded with states.
     pub(super) fn add_other_seeds(&mut self, workers: &VariationRunner<'_>) {
         let mut worker = workers.scenario.worker();
         let seeds = (1..=SEEDS).map(|offset| workers.seed.wrapping_add(offset));
@@ -35,12 +35,13 @@ impl PassingRuns {
         }
     }
 
-    /// Whether a line of the code under test is not executed in the most similar run that passes.
-    pub(super) fn lacks_line(&self, line: Line) -> bool {
-        lines::is_own(line) && self.lines.as_ref().is_some_and(|lines| !lines.contains(&line))
+    /// Whether `line` is in the code under test, and the most similar passing run never executes it.
+    pub(super) fn lacks_line(&self, line: SourceLocation) -> bool {
+        lines::is_under_test(line)
+            && self.lines.as_ref().is_some_and(|lines| !lines.contains(&line))
     }
 
-    /// Whether other seeds pass, and none of their steps has this shape.
+    /// Whether no passing run contains this kind of step. Returns false if no passing run was found.
     pub(super) fn lacks_shape(&self, shape: &str) -> bool {
         !self.shapes.is_empty() && !self.shapes.contains(shape)
     }

@@ -1,11 +1,11 @@
-//! Records the failing run within the budget.
+//! Records a trace of the failing run, in as much detail as the time limit allows.
 
 use std::ops::ControlFlow;
 
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::chronicle::{Lines, RunTrace};
+use sim_record::chronicle::{EffectSourceLocations, RunTrace};
 use sim_record::outcome::Outcome;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
@@ -14,7 +14,7 @@ use sim_record::variation::Variation;
 /// The events of the failing run, and the source lines that it executed.
 pub(super) struct RecordedRun {
     pub(super) run: RunTrace,
-    pub(super) lines: Lines,
+    pub(super) lines: EffectSourceLocations,
     /// Whether there was time to record the states of processes.
     pub(super) has_states: bool,
 }

@@ -26,6 +26,6 @@ pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: T
     if times.last().is_none_or(|last| !violates(*last)) {
         return seen;
     }
-    // Once the budget is spent, `violates` always returns false, so the search may find nothing.
+    // Fall back to the detection time if the bisection finds nothing, which can happen when the time limit expires.
     times.get(times.partition_point(|time| !violates(*time))).copied().unwrap_or(seen)
 }

@@ -1,4 +1,4 @@
-//! Runs one seed with variations, on all cores.
+//! Reruns one seed with small changes, in parallel.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -12,7 +12,7 @@ use sim_record::outcome::Verdict;
 use sim_record::run::prepared::{PreparedScenario, Worker};
 use sim_record::variation::Variation;
 
-/// Reruns the failing seed with variations.
+/// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {
     pub(super) scenario: &'a dyn PreparedScenario,
     pub(super) seed: u64,
@@ -25,7 +25,7 @@ pub(super) struct VariationRunner<'a> {
     pub(super) progress: &'a Spinner,
 }
 
-/// The result of a run.
+/// How a modified run ended, compared with the original failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum RunResult {
     /// The run passed.
@@ -43,7 +43,7 @@ impl<'a> VariationRunner<'a> {
         Self { scenario, seed, property, jobs, deadline, runs: AtomicU64::new(0), progress }
     }
 
-    /// Runs one variation; `None` if the search must end.
+    /// Runs one variation. Returns `None` if the time has run out or the user has interrupted the analysis.
     pub(super) fn attempt(&self, variation: &Variation) -> Option<RunResult> {
         (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
     }
@@ -71,7 +71,9 @@ impl<'a> VariationRunner<'a> {
         self.progress.tried(runs, self.deadline.elapsed());
         match &outcome.verdict {
             Verdict::Passed => RunResult::Passed,
-            Verdict::Violated(it) if it.property == self.property => RunResult::Violated(it.time),
+            Verdict::Violated(violation) if violation.property == self.property => {
+                RunResult::Violated(violation.time)
+            }
             Verdict::Violated(_) | Verdict::Inconclusive { .. } => RunResult::Other,
         }
     }

@@ -2,22 +2,22 @@
 
 use crate::budget::Deadline;
 
-/// The maximum number of runs reserved for rounding the result.
+/// The maximum number of runs that are set aside for rounding the numbers in the final scenario.
 const MAX_RESERVED: u64 = 500;
 
-/// The limits of a search, and what it has used.
-pub(super) struct Budget<'a> {
+/// The time and number of runs that shrinking may use, and the runs that it has used so far.
+pub(super) struct ShrinkBudget<'a> {
     pub(super) deadline: Deadline<'a>,
     /// The number of runs that may be used.
     runs: u64,
-    /// Additional runs reserved for rounding the result.
+    /// Additional runs that are set aside for rounding the numbers in the final scenario.
     reserve: u64,
     spent: u64,
-    /// The number of runs at which the current pass ends, if it has a limit of its own.
+    /// The value of `spent` at which the current pass must stop, or `u64::MAX` if the pass has no limit.
     pass_ends: u64,
 }
 
-impl<'a> Budget<'a> {
+impl<'a> ShrinkBudget<'a> {
     pub(super) const fn new(deadline: Deadline<'a>, runs: u64) -> Self {
         let reserve = if runs / 10 < MAX_RESERVED { runs / 10 } else { MAX_RESERVED };
         Self { deadline, runs: runs - reserve, reserve, spent: 0, pass_ends: u64::MAX }
@@ -29,7 +29,7 @@ impl<'a> Budget<'a> {
         *self = Self { deadline, runs: self.runs + self.reserve, reserve: 0, spent, ..*self };
     }
 
-    /// Ends the current pass after about this many further runs, or removes that limit.
+    /// Limits the current pass to about `runs` more runs. `None` removes the limit.
     pub(super) fn limit_pass(&mut self, runs: Option<u64>) {
         self.pass_ends = runs.map_or(u64::MAX, |runs| self.spent.saturating_add(runs));
     }

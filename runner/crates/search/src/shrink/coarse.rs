@@ -1,26 +1,26 @@
 //! The first pass, which removes as much as it can in few runs.
 //!
-//! A run of a real program can take a second, so the whole search may get only a hundred of them. This pass tries the
-//! largest cuts first, and only on the failing seed.
+//! A run of a real program can take a second, so the whole search may have time for only a hundred runs. This pass
+//! therefore tries the largest removals first, and only on the failing seed.
 
 use std::collections::BTreeSet;
 
 use sim_yaml::Node;
 
-use super::draft::{Draft, length};
-use super::search::Search;
+use super::draft::{CandidateScenario, length};
+use super::search::Shrinker;
 use super::{lists, nodes, requests, times};
 
-/// A way to divide the requests of a script into groups; `None` for a request that is in no group.
-type Grouping = fn(&Node) -> Option<&str>;
+/// A function that assigns a scripted request to a group, such as its key or client. It returns `None` for no group.
+type RequestGroupingFn = fn(&Node) -> Option<&str>;
 
 /// Removes faults, then requests by key, operation, client and time range, and then nodes.
 ///
 /// Returns whether the result is worth refining. If many requests are left, the failure depends on their exact timing,
-/// and a shorter run of another seed is the better start.
-pub(super) fn remove_most(search: &mut Search<'_>) -> bool {
+/// and it is better to start again from a shorter run with another seed.
+pub(super) fn remove_most(search: &mut Shrinker<'_>) -> bool {
     const FEW_REQUESTS: u64 = 6;
-    /// Where the large cuts work at all, they take fewer runs than this.
+    /// The limit for this pass. When large removals succeed at all, they need fewer runs than this.
     const MAX_RUNS: u64 = 100;
     search.budget.limit_pass(Some(MAX_RUNS));
     cut(search);
@@ -28,7 +28,7 @@ pub(super) fn remove_most(search: &mut Search<'_>) -> bool {
     search.outcome.operations.count() <= FEW_REQUESTS
 }
 
-fn cut(search: &mut Search<'_>) {
+fn cut(search: &mut Shrinker<'_>) {
     times::trim_end(search);
     requests::drop_workload(search);
     let without_faults = search.best.without_faults();
@@ -47,14 +47,15 @@ fn cut(search: &mut Search<'_>) {
     }
 }
 
-/// Writes the workload out as a script, and removes whole keys, operations and clients from it.
-pub(super) fn drop_request_groups(search: &mut Search<'_>) {
-    if requests::spell_out(search) {
+/// Converts the random workload into a script, then tries to remove all requests for one key, operation or client at a
+/// time.
+pub(super) fn drop_request_groups(search: &mut Shrinker<'_>) {
+    if requests::convert_to_script(search) {
         let mut script = search.best.list("script").to_vec();
         script.sort_by_key(|line| length(line.get("at")));
         search.try_candidate(search.best.with_list("script", script));
     }
-    let groupings: [Grouping; 3] = [key, operation, client];
+    let groupings: [RequestGroupingFn; 3] = [key, operation, client];
     for grouping in groupings {
         drop_groups(search, grouping);
     }
@@ -64,7 +65,7 @@ fn operation(line: &Node) -> Option<&str> {
     line.get("do")?.text()?.split([' ', '(']).next()
 }
 
-/// By convention, the key is the first argument of an operation.
+/// Returns the key that a client's request accesses, which by convention is the operation's first argument.
 fn key(line: &Node) -> Option<&str> {
     line.get("by")?;
     line.get("do")?.text()?.split(' ').nth(1)
@@ -74,9 +75,9 @@ fn client(line: &Node) -> Option<&str> {
     line.get("by")?.text()
 }
 
-/// Keeps only one group of requests or, if none is enough, removes the groups that are not needed.
-fn drop_groups(search: &mut Search<'_>, grouping: Grouping) {
-    /// With more groups, halving the script takes fewer runs.
+/// Tries to keep just one group of requests. If no single group reproduces the failure, removes groups one at a time.
+fn drop_groups(search: &mut Shrinker<'_>, grouping: RequestGroupingFn) {
+    /// The maximum number of groups to try. Beyond this, repeatedly halving the script takes fewer runs.
     const MAX_GROUPS: usize = 8;
     let script = search.best.list("script").to_vec();
     let groups: BTreeSet<&str> = script.iter().filter_map(grouping).collect();
@@ -84,7 +85,7 @@ fn drop_groups(search: &mut Search<'_>, grouping: Grouping) {
     if groups.len() < 2 || groups.len() > MAX_GROUPS || script.len() < 2 * groups.len() {
         return;
     }
-    let keeping = |draft: &Draft, keep: &dyn Fn(&str) -> bool| {
+    let keeping = |draft: &CandidateScenario, keep: &dyn Fn(&str) -> bool| {
         let lines = draft.list("script").iter().filter(|line| grouping(line).is_none_or(keep));
         draft.with_list("script", lines.cloned().collect())
     };

@@ -1,15 +1,15 @@
-//! A scenario while it is being shrunk.
+//! An editable representation of the scenario that is being shrunk.
 
 use std::collections::BTreeMap;
 
 use sim_core::Duration;
 use sim_yaml::{Node, Value, document, list, scalar};
 
-use sim_scenario::{place, tree_of};
+use sim_scenario::{key_order, tree_of};
 
 /// A scenario that is being shrunk: its YAML tree and a seed.
 #[derive(Clone, Debug)]
-pub(super) struct Draft {
+pub(super) struct CandidateScenario {
     tree: Node,
     /// The seed to run.
     pub(super) seed: u64,
@@ -20,16 +20,16 @@ pub(super) struct Draft {
 pub(super) const PAUSE: &str = "needs_pause";
 
 /// The path to a value: keys, and indices of lists.
-pub(super) type Path = Vec<Segment>;
+pub(super) type YamlPath = Vec<PathSegment>;
 
 /// One segment of a path: a map key or a list index.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Segment {
+pub(super) enum PathSegment {
     Key(String),
     Entry(usize),
 }
 
-impl Draft {
+impl CandidateScenario {
     /// Parses scenario text that is already known to be valid.
     pub(super) fn new(text: &str, seed: u64) -> Self {
         let mut tree = tree_of(text);
@@ -52,7 +52,7 @@ impl Draft {
         if let Some(run) = tree.get_mut("run") {
             run.set("seeds", Some(scalar(seeds)));
         }
-        if let Some(Value::List(lines)) = tree.get_mut("script").map(|it| &mut it.value) {
+        if let Some(Value::List(lines)) = tree.get_mut("script").map(|node| &mut node.value) {
             lines.iter_mut().for_each(|line| line.set(PAUSE, None));
         }
         document(tree.entries())
@@ -85,38 +85,38 @@ impl Draft {
         self.with(key, (!items.is_empty()).then(|| list(items)))
     }
 
-    /// The value at a path.
-    pub(super) fn at(&self, path: &[Segment]) -> Option<&Node> {
+    /// Looks up a value by its path of map keys and list indices.
+    pub(super) fn at(&self, path: &[PathSegment]) -> Option<&Node> {
         path.iter().try_fold(&self.tree, |node, step| match step {
-            Segment::Key(key) => node.get(key),
-            Segment::Entry(entry) => node.items().get(*entry),
+            PathSegment::Key(key) => node.get(key),
+            PathSegment::Entry(entry) => node.items().get(*entry),
         })
     }
 
-    /// The text at a path.
-    pub(super) fn text_at(&self, path: &[Segment]) -> Option<&str> {
+    /// Returns the text of the scalar at `path`, if there is one.
+    pub(super) fn text_at(&self, path: &[PathSegment]) -> Option<&str> {
         self.at(path).and_then(Node::text)
     }
 
     /// Returns a copy with the value at `path` replaced or removed. A map that becomes empty is removed too.
-    pub(super) fn with_at(&self, path: &[Segment], value: Option<Node>) -> Self {
+    pub(super) fn with_at(&self, path: &[PathSegment], value: Option<Node>) -> Self {
         let mut draft = self.clone();
         put(&mut draft.tree, path, value);
         draft
     }
 
     /// Returns a copy with the scalar at `path` replaced.
-    pub(super) fn with_text(&self, path: &[Segment], text: impl Into<String>) -> Self {
+    pub(super) fn with_text(&self, path: &[PathSegment], text: impl Into<String>) -> Self {
         self.with_at(path, Some(scalar(text)))
     }
 
     /// Replaces the scalar at a path. Unlike [`with_text`](Self::with_text), it does not copy the scenario.
-    pub(super) fn set_text(&mut self, path: &[Segment], text: impl Into<String>) {
+    pub(super) fn set_text(&mut self, path: &[PathSegment], text: impl Into<String>) {
         put(&mut self.tree, path, Some(scalar(text)));
     }
 
-    /// Every scalar below a key, with its path.
-    pub(super) fn scalars(&self, key: &str) -> Vec<(Path, String)> {
+    /// Returns every scalar nested under a top-level key, with its path.
+    pub(super) fn scalars(&self, key: &str) -> Vec<(YamlPath, String)> {
         let mut found = Vec::new();
         self.walk(key, &mut |path, node| {
             found.extend(node.text().map(|text| (path.clone(), text.to_owned())));
@@ -126,9 +126,9 @@ impl Draft {
     }
 
     /// Visits the value of a top-level key and its descendants. `visit` returns whether to descend further.
-    pub(super) fn walk(&self, key: &str, visit: &mut impl FnMut(&Path, &Node) -> bool) {
+    pub(super) fn walk(&self, key: &str, visit: &mut impl FnMut(&YamlPath, &Node) -> bool) {
         if let Some(node) = self.get(key) {
-            walk(node, &mut vec![Segment::Key(key.into())], visit);
+            walk(node, &mut vec![PathSegment::Key(key.into())], visit);
         }
     }
 
@@ -142,12 +142,12 @@ impl Draft {
         self.with_text(&path(&["run", "for"]), length.to_string())
     }
 
-    /// The same scenario without its flaw, if it has one.
+    /// Returns a copy with `config.flaw` removed, or `None` if the scenario switches on no known bug.
     pub(super) fn without_flaw(&self) -> Option<Self> {
         self.flaw().map(|_| self.with_at(&path(&["config", "flaw"]), None))
     }
 
-    /// The same scenario without faults and decisions.
+    /// Returns a copy without the `faults` and `schedule` sections.
     pub(super) fn without_faults(&self) -> Self {
         self.with("faults", None).with("schedule", None)
     }
@@ -158,7 +158,7 @@ impl Draft {
         goals.is_some_and(|goals| goals.get(property).is_some())
     }
 
-    /// The flaw that the scenario switches on.
+    /// The name of the known bug that the scenario switches on, if any.
     pub(super) fn flaw(&self) -> Option<&str> {
         self.text_at(&path(&["config", "flaw"])).filter(|flaw| *flaw != "none")
     }
@@ -178,7 +178,7 @@ impl Draft {
         });
         tidy = tidy.with_list("nodes", nodes.collect());
         if let Value::Map(entries) = &mut tidy.tree.value {
-            entries.sort_by_key(|(key, _)| place(key));
+            entries.sort_by_key(|(key, _)| key_order(key));
         }
         tidy
     }
@@ -196,7 +196,7 @@ impl Draft {
     pub(super) fn renamed(&self, names: &BTreeMap<String, String>) -> Self {
         fn words(text: &str, names: &BTreeMap<String, String>) -> String {
             let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
-            // `->` is not part of a name, though `-` may be.
+            // Temporarily replace `->`, so that its hyphen is not taken as part of a name.
             let text = text.replace("->", "\u{1}");
             let mut renamed = String::new();
             let mut rest = text.as_str();
@@ -222,7 +222,7 @@ impl Draft {
             }
         }
         for (section, key) in [("expect", "core"), ("network", "links")] {
-            if let Some(node) = draft.tree.get_mut(section).and_then(|it| it.get_mut(key)) {
+            if let Some(node) = draft.tree.get_mut(section).and_then(|node| node.get_mut(key)) {
                 each_node(node, &mut rename);
             }
         }
@@ -230,7 +230,8 @@ impl Draft {
     }
 }
 
-/// Whether a request is written as the arguments that generate it, so that its text cannot be changed.
+/// Whether a script line holds the inputs of a random request generator rather than a literal request. The text of such
+/// a line must not be edited.
 pub(super) fn is_generated(request: &str) -> bool {
     request.contains(" [drawn ")
 }
@@ -252,7 +253,7 @@ fn each_node(node: &mut Node, change: &mut impl FnMut(&mut Node)) {
 fn resolve_alias(node: &mut Node) {
     (node.borrowed, node.span) = (false, 0..0);
     if let Value::Scalar { text, quoted } = &mut node.value {
-        // The writer restores the quotes that are needed.
+        // Drop unnecessary quotes. The YAML writer adds back any that the syntax requires.
         *quoted &= !is_a_word(text);
     }
 }
@@ -263,13 +264,13 @@ pub(super) fn length(node: Option<&Node>) -> Option<Duration> {
 }
 
 /// Builds a path from map keys.
-pub(super) fn path(keys: &[&str]) -> Path {
-    keys.iter().map(|key| Segment::Key((*key).into())).collect()
+pub(super) fn path(keys: &[&str]) -> YamlPath {
+    keys.iter().map(|key| PathSegment::Key((*key).into())).collect()
 }
 
 /// Builds the path `list[number].key`.
-pub(super) fn entry(list: &str, number: usize, key: &str) -> Path {
-    vec![Segment::Key(list.into()), Segment::Entry(number), Segment::Key(key.into())]
+pub(super) fn entry(list: &str, number: usize, key: &str) -> YamlPath {
+    vec![PathSegment::Key(list.into()), PathSegment::Entry(number), PathSegment::Key(key.into())]
 }
 
 /// Whether every YAML parser reads this text as a string even without quotes.
@@ -279,24 +280,24 @@ fn is_a_word(text: &str) -> bool {
         && !others.contains(&text.to_ascii_lowercase().as_str())
 }
 
-fn walk(node: &Node, path: &mut Path, visit: &mut impl FnMut(&Path, &Node) -> bool) {
+fn walk(node: &Node, path: &mut YamlPath, visit: &mut impl FnMut(&YamlPath, &Node) -> bool) {
     if !visit(path, node) {
         return;
     }
-    let mut below = |step: Segment, node: &Node| {
+    let mut below = |step: PathSegment, node: &Node| {
         path.push(step);
         walk(node, path, visit);
         path.pop();
     };
     for (number, item) in node.items().iter().enumerate() {
-        below(Segment::Entry(number), item);
+        below(PathSegment::Entry(number), item);
     }
     for (key, value) in node.entries() {
-        below(Segment::Key(key.text().unwrap_or_default().into()), value);
+        below(PathSegment::Key(key.text().unwrap_or_default().into()), value);
     }
 }
 
-fn put(node: &mut Node, path: &[Segment], value: Option<Node>) {
+fn put(node: &mut Node, path: &[PathSegment], value: Option<Node>) {
     let [step, rest @ ..] = path else {
         if let Some(value) = value {
             *node = value;
@@ -304,15 +305,15 @@ fn put(node: &mut Node, path: &[Segment], value: Option<Node>) {
         return;
     };
     match (step, &mut node.value) {
-        (Segment::Key(key), Value::Map(_)) if rest.is_empty() => node.set(key, value),
-        (Segment::Key(key), Value::Map(_)) => {
+        (PathSegment::Key(key), Value::Map(_)) if rest.is_empty() => node.set(key, value),
+        (PathSegment::Key(key), Value::Map(_)) => {
             let Some(below) = node.get_mut(key) else { return };
             put(below, rest, value);
             if below.entries().is_empty() && matches!(below.value, Value::Map(_)) {
                 node.set(key, None);
             }
         }
-        (Segment::Entry(entry), Value::List(items)) if *entry < items.len() => match value {
+        (PathSegment::Entry(entry), Value::List(items)) if *entry < items.len() => match value {
             None if rest.is_empty() => drop(items.remove(*entry)),
             value => put(&mut items[*entry], rest, value),
         },
@@ -326,7 +327,7 @@ mod tests {
 
     #[test]
     fn removing_the_last_key_removes_the_map() {
-        let draft = Draft::new("a: { b: { c: 1 } }\nd: [{ e: 1, f: 2 }]\n", 0);
+        let draft = CandidateScenario::new("a: { b: { c: 1 } }\nd: [{ e: 1, f: 2 }]\n", 0);
         assert!(!draft.with_at(&path(&["a", "b", "c"]), None).has("a"));
         let without = draft.with_at(&entry("d", 0, "e"), None);
         assert_eq!(without.text(), "a: { b: { c: 1 } }\nd:\n  - f: 2\n");
@@ -342,14 +343,14 @@ mod tests {
         let text = "nodes: [A, C]\nschedule:\n  - { message: A->C CAB#1, drop: true }\n";
         let names = [("A", "B"), ("C", "A"), ("c1", "c2")];
         let names = names.map(|(was, is)| (was.to_owned(), is.to_owned())).into();
-        let renamed = Draft::new(text, 0).renamed(&names).text();
+        let renamed = CandidateScenario::new(text, 0).renamed(&names).text();
         assert!(renamed.starts_with("nodes: [B, A]\n"), "{renamed}");
         assert!(renamed.contains("message: B->A CAB#1"), "{renamed}");
     }
 
     #[test]
     fn only_necessary_quotes_are_kept() {
-        let draft = Draft::new("a: 'B | C'\nb: 'true'\nc: '7'\nd: 'x: y'\n", 0);
+        let draft = CandidateScenario::new("a: 'B | C'\nb: 'true'\nc: '7'\nd: 'x: y'\n", 0);
         assert_eq!(draft.text(), "a: B | C\nb: 'true'\nc: '7'\nd: 'x: y'\n");
     }
 }

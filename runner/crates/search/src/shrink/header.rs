@@ -1,10 +1,10 @@
-//! The comment at the top of a shrunk scenario: what it shows, how it was obtained, and the line that replays it.
+//! Writes the comment at the top of a shrunk scenario, which describes the failure, its origin and how to replay it.
 
 use sim_core::subject::Flaw;
 
 use sim_text::words::wrapped;
 
-use super::size::Size;
+use super::size::CounterexampleSize;
 use super::{SAMPLE, ShrinkResult, StopReason};
 
 /// The information for the header comment of a shrunk scenario.
@@ -13,9 +13,9 @@ pub struct ScenarioHeader<'a> {
     pub property: &'a str,
     /// The checker's description of the violation.
     pub message: &'a str,
-    /// The flaw that the scenario switches on.
+    /// The known bug that the scenario switches on, if any.
     pub flaw: Option<&'a Flaw>,
-    /// The original scenario.
+    /// The name of the scenario that was shrunk.
     pub from: &'a str,
     /// The overrides of the original scenario, as `key=value`.
     pub overrides: &'a [String],
@@ -37,11 +37,11 @@ pub enum Origin {
     },
 }
 
-/// The width of the comment.
+/// The column at which the header comment is wrapped.
 const WIDTH: usize = 98;
 
 impl ScenarioHeader<'_> {
-    /// The description of the scenario.
+    /// Returns the text for the shrunk scenario's `about` key.
     pub fn about(&self) -> String {
         let property = self.property;
         match self.flaw {
@@ -57,7 +57,7 @@ impl ScenarioHeader<'_> {
         }
     }
 
-    /// The first line of the violation, and its indented details.
+    /// Splits the violation message into its first line and the indented detail lines that follow.
     fn split_message(&self) -> (String, Vec<String>) {
         let mut lines = self.message.lines();
         let first = lines.next().unwrap_or_default().trim_end_matches('.');
@@ -67,7 +67,7 @@ impl ScenarioHeader<'_> {
         (format!("{first}{stop}"), details)
     }
 
-    /// The text of the comment.
+    /// Renders the header as a YAML comment.
     pub fn comment(&self, shrunk: &ShrinkResult) -> String {
         let under =
             self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
@@ -86,7 +86,8 @@ impl ScenarioHeader<'_> {
                 )
             }
         };
-        let size = |label: &str, size: &Size| format!("  {label} {}", size.in_a_line());
+        let size =
+            |label: &str, size: &CounterexampleSize| format!("  {label} {}", size.in_a_line());
         let (how, sizes) = match self.origin {
             Origin::Seed(seed) => {
                 let less = match shrunk.ending {

@@ -2,22 +2,22 @@
 //! (the greedy form of delta debugging: Zeller and Hildebrandt, 2002, `ddmin`).
 
 use super::recount::MidStepCrashes;
-use super::search::Search;
+use super::search::Shrinker;
 
 /// Removes entries from a list of the scenario; returns whether any could be removed.
-pub(super) fn drop_entries(search: &mut Search<'_>, key: &str) -> bool {
+pub(super) fn drop_entries(search: &mut Shrinker<'_>, key: &str) -> bool {
     drop_ranges(search, key) | drop_pairs(search, key)
 }
 
 /// Removes ranges of consecutive entries, the longest first.
-pub(super) fn drop_ranges(search: &mut Search<'_>, key: &str) -> bool {
+pub(super) fn drop_ranges(search: &mut Shrinker<'_>, key: &str) -> bool {
     let mut size = search.best.list(key).len();
     let mut changed = false;
     while size > 0 && !search.is_over() {
         let dropped = drop_chunks(search, key, size);
         changed |= dropped;
         size = match size {
-            // An entry may become superfluous when another one is gone.
+            // Repeat after a successful removal, which may have made another entry unnecessary.
             1 if dropped => 1,
             1 => break,
             size => size.div_ceil(2),
@@ -27,8 +27,8 @@ pub(super) fn drop_ranges(search: &mut Search<'_>, key: &str) -> bool {
     changed
 }
 
-/// Removes chunks of one size, from the first entry to the last.
-fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
+/// Tries to remove each chunk of `size` consecutive entries, and returns whether any was removed.
+fn drop_chunks(search: &mut Shrinker<'_>, key: &str, size: usize) -> bool {
     let (mut from, mut changed) = (0, false);
     loop {
         let items = search.best.list(key).to_vec();
@@ -47,7 +47,7 @@ fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
             left.drain(start..end);
             let fewer = best.with_list(key, left);
             match &crashes {
-                Some(crashes) if number % ways > 0 => crashes.recounted(oracle, &fewer),
+                Some(crashes) if number % ways > 0 => crashes.renumbered(oracle, &fewer),
                 _ => Some(fewer),
             }
         });
@@ -57,9 +57,9 @@ fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
     }
 }
 
-/// Removes two entries at once, because some only make sense together: a crash and its restart.
-fn drop_pairs(search: &mut Search<'_>, key: &str) -> bool {
-    /// A longer list has too many pairs.
+/// Tries to remove pairs of entries, because some, such as a crash and its restart, can only be removed together.
+fn drop_pairs(search: &mut Shrinker<'_>, key: &str) -> bool {
+    /// The longest list for which all pairs are tried.
     const MAX_ENTRIES: usize = 12;
     let mut changed = false;
     loop {

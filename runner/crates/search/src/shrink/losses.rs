@@ -1,5 +1,5 @@
-//! Replaces a list of lost messages by the partition or the cut link that loses them, which is easier to read and still
-//! works when the protocol's messages change.
+//! Replaces individually dropped messages with an equivalent partition or cut link. A fault is easier to read, and
+//! still applies when the protocol's messages change.
 
 use sim_core::decide::Sent;
 use sim_core::id::Endpoint;
@@ -9,12 +9,12 @@ use sim_core::{Duration, Time};
 use sim_record::variation::Variation;
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::Draft;
-use super::search::Search;
+use super::draft::CandidateScenario;
+use super::search::Shrinker;
 
 /// The minimum number of lost messages worth replacing with a fault.
 const MIN_LOSSES: usize = 3;
-/// A larger cluster has too many partitions to try.
+/// The largest cluster for which all possible partitions are tried.
 const MAX_NODES: usize = 7;
 
 /// A message between two nodes that the schedule drops.
@@ -26,12 +26,12 @@ struct LostMessage {
     at: Time,
 }
 
-/// Replaces the losses between two sets of nodes by a partition, or those on one link by a cut; returns whether it did.
-pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
+/// Tries to replace scheduled message drops with a single partition or cut link, and returns whether it succeeded.
+pub(super) fn replace_by_fault(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let (losses, nodes) = (losses(search, &best), best.nodes());
     let mut candidates = Vec::new();
-    // Enumerate the partitions as bit masks. The last node is always outside, which avoids mirror images.
+    // Enumerate the partitions as bit masks. The last node is always on the second side, so that none is tried twice.
     let sides = if nodes.len() <= MAX_NODES { 1_usize << nodes.len().saturating_sub(1) } else { 0 };
     for side in 1..sides {
         let is_inside = |name: &str| {
@@ -45,14 +45,15 @@ pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
     }
     for (from, to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (from, to))) {
         let fault = ("cut", format!("{from} -> {to}"));
-        candidates.extend(replaced(&best, &losses, fault, |it| it.from == *from && it.to == *to));
+        candidates
+            .extend(replaced(&best, &losses, fault, |loss| loss.from == *from && loss.to == *to));
     }
     candidates.sort_by_key(|draft| draft.list("schedule").len());
     search.first_of(search.seeds, &candidates).is_some()
 }
 
 /// Returns the messages that the schedule drops, in chronological order.
-fn losses(search: &Search<'_>, draft: &Draft) -> Vec<LostMessage> {
+fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> {
     let schedule = draft.list("schedule");
     if schedule.iter().filter(|entry| entry.get("drop").is_some()).count() < MIN_LOSSES {
         return Vec::new();
@@ -75,20 +76,21 @@ fn losses(search: &Search<'_>, draft: &Draft) -> Vec<LostMessage> {
         };
         let (key, message) = scenario.entry(&decision.chosen).into_iter().next()?;
         let entry = schedule.iter().position(|entry| {
-            entry.get(key).and_then(|it| it.text()).is_some_and(|it| it == message)
+            entry.get(key).and_then(|value| value.text()).is_some_and(|value| value == message)
         })?;
         Some(LostMessage { entry, from: name(from)?, to: name(to)?, at: decision.time })
     });
     losses.collect()
 }
 
-/// The scenario with a fault in place of the losses that it causes, if there are enough of them.
+/// Returns a copy of the scenario in which `fault` replaces the message drops that it would cause. Returns `None` if
+/// there are too few of them.
 fn replaced(
-    draft: &Draft,
+    draft: &CandidateScenario,
     losses: &[LostMessage],
     fault: (&'static str, String),
     is_caused: impl Fn(&LostMessage) -> bool,
-) -> Option<Draft> {
+) -> Option<CandidateScenario> {
     let caused: Vec<&LostMessage> = losses.iter().filter(|loss| is_caused(loss)).collect();
     let (first, last) = (caused.first()?, caused.get(MIN_LOSSES - 1..)?.last()?);
     let time = |at: Time| at.since(Time::ZERO).to_string();
@@ -111,7 +113,7 @@ mod tests {
     use sim_record::run::catalogue::Catalogue;
     use sim_scenario::Source;
 
-    /// Each half of the cluster elects a leader, because its vote requests do not reach the other half.
+    /// A scenario in which both halves of the cluster elect a leader, because vote requests between them are dropped.
     const HALVES: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
@@ -148,7 +150,7 @@ expect: { always: [one_leader_per_term] }
             progress: &Spinner::new(true, ""),
             known: &BestSoFar::default(),
         };
-        let mut search = Search::of(&options);
+        let mut search = Shrinker::of(&options);
         assert!(replace_by_fault(&mut search));
         let text = search.best.text();
         assert!(text.contains("partition: A,B | C,D") && !text.contains("drop"), "{text}");

@@ -6,12 +6,12 @@ use sim_core::Duration;
 use sim_core::id::Endpoint;
 use sim_yaml::{Node, Value, map, scalar};
 
-use sim_scenario::{FaultDefinition, Operand};
+use sim_scenario::{FaultDefinition, FaultOperandKind};
 use sim_text::names::Names;
 
-use super::draft::Draft;
-use super::oracle::Oracle;
-use super::search::Search;
+use super::draft::CandidateScenario;
+use super::oracle::CandidateTester;
+use super::search::Shrinker;
 use super::times::ending_at;
 
 /// How many nodes are removed at a time.
@@ -23,8 +23,9 @@ pub(super) enum RemovalMode {
 }
 
 /// Removes nodes; returns whether any could be removed.
-pub(super) fn drop_nodes(search: &mut Search<'_>, removal: RemovalMode) -> bool {
-    // A smaller cluster may lack a role, or the spare nodes that it needs to make progress despite the faults.
+pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> bool {
+    // Keep all nodes if the property requires progress. A smaller cluster might lack a role, or enough spare nodes to
+    // tolerate the faults.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -48,10 +49,11 @@ pub(super) fn drop_nodes(search: &mut Search<'_>, removal: RemovalMode) -> bool 
         let roles = first_roles(&oracle, &best);
         let has_distinct_roles = roles.values().any(|role| Some(role) != roles.values().next());
         let without = |group: usize| {
-            let less = groups[group].iter().try_fold(best.clone(), |it, name| drop_node(&it, name));
-            // Some protocols assign roles by position. Reject removals that shift them, because a store named `Manager`
-            // would confuse the reader.
-            let keeps_roles = |less: &Draft| {
+            let less =
+                groups[group].iter().try_fold(best.clone(), |draft, name| drop_node(&draft, name));
+            // Some protocols assign roles by position. Reject removals that change any node's role, because its name,
+            // such as `Manager`, would then be misleading.
+            let keeps_roles = |less: &CandidateScenario| {
                 let left = first_roles(&oracle, less);
                 left.iter().all(|(name, role)| roles.get(name) == Some(role))
             };
@@ -64,9 +66,9 @@ pub(super) fn drop_nodes(search: &mut Search<'_>, removal: RemovalMode) -> bool 
     }
 }
 
-/// Whether the script has a request outside the default workload. It may need other nodes, for example to take over
-/// from one that leaves.
-fn has_special_request(search: &Search<'_>) -> bool {
+/// Whether the script contains an administrative request, such as a membership change. Such a request may need nodes
+/// that it does not mention, for example to take over from one that leaves.
+fn has_special_request(search: &Shrinker<'_>) -> bool {
     let Some(scenario) = search.oracle.load(&search.best) else { return false };
     let words = scenario.expectations().words;
     let special = &words.operations[words.usual_operations..];
@@ -75,7 +77,10 @@ fn has_special_request(search: &Search<'_>) -> bool {
 }
 
 /// The role in which each node starts.
-fn first_roles(oracle: &Oracle<'_>, draft: &Draft) -> BTreeMap<String, &'static str> {
+fn first_roles(
+    oracle: &CandidateTester<'_>,
+    draft: &CandidateScenario,
+) -> BTreeMap<String, &'static str> {
     let start = ending_at(&draft.without_faults(), Duration::from_nanos(1))
         .with("clients", None)
         .with("expect", Some(map([("always", scalar("all"))])));
@@ -90,7 +95,7 @@ fn first_roles(oracle: &Oracle<'_>, draft: &Draft) -> BTreeMap<String, &'static 
 }
 
 /// Renames the remaining nodes to A, B, C.
-pub(super) fn rename_nodes(search: &mut Search<'_>) -> bool {
+pub(super) fn rename_nodes(search: &mut Shrinker<'_>) -> bool {
     let names = search.best.nodes();
     let letters = Names::letters(u32::try_from(names.len()).unwrap_or(u32::MAX));
     let letters: Vec<String> = letters.iter().map(str::to_owned).collect();
@@ -105,7 +110,7 @@ pub(super) fn rename_nodes(search: &mut Search<'_>) -> bool {
 const MAX_NODES: usize = 20;
 
 /// Returns a copy of the scenario without the named node, and without the entries that concern only that node.
-fn drop_node(draft: &Draft, name: &str) -> Option<Draft> {
+fn drop_node(draft: &CandidateScenario, name: &str) -> Option<CandidateScenario> {
     let place = draft.nodes().iter().position(|known| known == name)?;
     let mut nodes = draft.list("nodes").to_vec();
     nodes.remove(place);
@@ -152,9 +157,9 @@ fn without(entry: &Node, name: &str, is_fault: bool) -> Option<Node> {
         let key = key.text().unwrap_or_default();
         let operand = FaultDefinition::called(key).filter(|_| is_fault).map(|kind| kind.operand);
         let changed = match (operand, key) {
-            (Some(Operand::Sides), _) => sides(text, name),
-            (Some(Operand::Link), _) if text != "all" => arrow(text, name),
-            (Some(Operand::Nodes), _) | (_, "towards") => names(text, name),
+            (Some(FaultOperandKind::Sides), _) => sides(text, name),
+            (Some(FaultOperandKind::Link), _) if text != "all" => arrow(text, name),
+            (Some(FaultOperandKind::Nodes), _) | (_, "towards") => names(text, name),
             (_, "message" | "choice" | "sync" | "left" | "crash") if mentions(text, name) => None,
             _ => continue,
         };
@@ -190,7 +195,7 @@ mod tests {
     use crate::budget::Deadline;
     use crate::shrink::control::Control;
     use crate::shrink::preconditions::Preconditions;
-    use crate::shrink::signature::FailureSignature;
+    use crate::shrink::signature::FailureMatcher;
     use sim_record::run::catalogue::Catalogue;
 
     const TEXT: &str = "\
@@ -230,7 +235,7 @@ schedule:
 
     #[test]
     fn removing_a_node_removes_references_to_it() {
-        let draft = Draft::new(TEXT, 0);
+        let draft = CandidateScenario::new(TEXT, 0);
         assert_eq!(drop_node(&draft, "B").expect("the node exists").text(), LEFT);
         assert!(drop_node(&draft, "E").is_none());
     }
@@ -239,13 +244,13 @@ schedule:
     fn without_its_first_node_a_cluster_has_other_roles() {
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let stop = AtomicBool::new(false);
-        let oracle = Oracle {
+        let oracle = CandidateTester {
             catalogue: &catalogue,
             property: "no_circle",
-            signature: FailureSignature::NONE,
+            signature: FailureMatcher::NONE,
             control: &Control::None,
             preconditions: Preconditions::waived("no_circle"),
-            control_seeds: 0,
+            fault_free_attempts: 0,
             needs_faults: false,
             needs_a_reply: false,
             original_length: Duration::ZERO,
@@ -253,8 +258,10 @@ schedule:
             deadline: Deadline::new(Duration::MAX, &stop),
         };
         let text = "{ protocol: lock_manager, nodes: [M, S, W], run: { for: 1s, seeds: 1 } }";
-        let whole = Draft::new(text, 0);
-        let roles = |draft: &Draft| first_roles(&oracle, draft).into_values().collect::<Vec<_>>();
+        let whole = CandidateScenario::new(text, 0);
+        let roles = |draft: &CandidateScenario| {
+            first_roles(&oracle, draft).into_values().collect::<Vec<_>>()
+        };
         assert_eq!(roles(&whole), ["manager", "store", "worker"]);
         assert_eq!(roles(&drop_node(&whole, "M").expect("the node exists")), ["manager", "store"]);
     }

@@ -1,4 +1,5 @@
-//! Tests whether a candidate reproduces the failure: it must violate the same property, and the control must pass it.
+//! Tests whether a candidate scenario reproduces the failure. It must violate the same property, and a correct
+//! implementation must pass it.
 
 use std::cell::OnceCell;
 
@@ -13,10 +14,10 @@ use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
 use sim_scenario::Source;
 
 use super::control::{Control, ControlResult};
-use super::draft::Draft;
+use super::draft::CandidateScenario;
 use super::preconditions::Preconditions;
 use super::recovery;
-use super::signature::{FailureSignature, Strictness};
+use super::signature::{FailureMatcher, MatchStrictness};
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -36,23 +37,24 @@ pub(super) enum SeedPolicy {
     Every(u64),
 }
 
-/// The maximum number of seeds to try without faults, because a run can also miss a deadline by chance.
+/// The maximum number of seeds to try when testing that a scenario passes without its faults. One is not enough,
+/// because a run can also miss a deadline by chance.
 const MAX_FAULT_FREE_SEEDS: u64 = 8;
 
 /// Decides whether a candidate scenario reproduces the original failure.
 #[derive(Clone, Copy)]
-pub(super) struct Oracle<'a> {
+pub(super) struct CandidateTester<'a> {
     pub(super) catalogue: &'a Catalogue,
     /// The property that a candidate must violate.
     pub(super) property: &'a str,
-    /// The signature that a candidate's failure must match.
-    pub(super) signature: FailureSignature,
+    /// Describes how the original run failed. A candidate must fail in the same way.
+    pub(super) signature: FailureMatcher,
     /// The correct implementation that must pass each candidate.
     pub(super) control: &'a Control,
     pub(super) preconditions: Preconditions<'a>,
-    /// A candidate with its faults removed must pass on one of this many seeds. Zero disables the check, for example if
-    /// the control is the same code or the original also fails without faults.
-    pub(super) control_seeds: u64,
+    /// The number of seeds on which a candidate is rerun without its faults, at least one of which must pass. Zero
+    /// disables this check, for example if the original also fails without faults.
+    pub(super) fault_free_attempts: u64,
     /// Whether a candidate must pass when its faults are removed, which shows that the bug depends on them.
     pub(super) needs_faults: bool,
     /// Whether a candidate with requests must get at least one reply. Otherwise a correct system could not pass it,
@@ -74,17 +76,17 @@ pub(super) struct TrialResult {
     pub(super) failed: Option<Outcome>,
 }
 
-/// A variant of a candidate that must pass.
-struct ControlScenario {
-    draft: Draft,
+/// A version of a candidate, without the bug or without the faults, that must pass for the candidate to be accepted.
+struct ComparisonScenario {
+    draft: CandidateScenario,
     /// The number of seeds to try, of which one must pass.
     tries: u64,
     /// Loaded on first use, because most candidates do not fail and need no comparison.
     scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
 }
 
-impl ControlScenario {
-    fn passes(&self, oracle: &Oracle<'_>, seed: u64, runs: &mut u64) -> bool {
+impl ComparisonScenario {
+    fn passes(&self, oracle: &CandidateTester<'_>, seed: u64, runs: &mut u64) -> bool {
         let scenario = self.scenario.get_or_init(|| oracle.load(&self.draft));
         let Some(scenario) = scenario else { return false };
         let mut worker = scenario.worker();
@@ -95,9 +97,9 @@ impl ControlScenario {
     }
 }
 
-impl Oracle<'_> {
-    /// Tries a candidate.
-    pub(super) fn attempt(&self, draft: &Draft, seeds: SeedPolicy) -> TrialResult {
+impl CandidateTester<'_> {
+    /// Runs a candidate on the seeds that `seeds` selects, and reports whether it reproduces the failure.
+    pub(super) fn attempt(&self, draft: &CandidateScenario, seeds: SeedPolicy) -> TrialResult {
         let mut trial = TrialResult { runs: 1, failed: None };
         let Some(scenario) = self.load(draft) else { return trial };
         if self.must_recover() && !scenario.quorum_remains() {
@@ -110,9 +112,11 @@ impl Oracle<'_> {
             if !self.has_failed(&outcome) {
                 return None;
             }
-            // If the control fails too, the failure has another cause.
-            let counts = comparisons.iter().all(|it| it.passes(self, seed, &mut trial.runs))
-                && (!self.needs_a_reply || self.gets_a_reply(draft, &outcome, &mut trial.runs));
+            // Reject the candidate if it also fails without the bug or the faults, since its failure then has another
+            // cause.
+            let counts =
+                comparisons.iter().all(|comparison| comparison.passes(self, seed, &mut trial.runs))
+                    && (!self.needs_a_reply || self.gets_a_reply(draft, &outcome, &mut trial.runs));
             counts.then_some(outcome)
         };
         match seeds {
@@ -149,7 +153,7 @@ impl Oracle<'_> {
     /// Counts the seeds in `0..of` on which a scenario fails. Returns `None` if the time runs out.
     pub(super) fn failing_seeds(
         &self,
-        draft: &Draft,
+        draft: &CandidateScenario,
         of: u64,
         deadline: &Deadline<'_>,
     ) -> Option<u64> {
@@ -162,10 +166,12 @@ impl Oracle<'_> {
         (0..of).map(|seed| (!deadline.is_over()).then(|| fails(seed))).sum()
     }
 
-    /// For a liveness violation or an unexpected script result, returns how many seeds it takes until the scenario
-    /// passes without its faults. More than one may be needed, because such a run can also fail by chance. Returns 0 if
-    /// the faults are not the cause.
-    pub(super) fn control_seeds(&self, draft: &Draft) -> u64 {
+    /// Returns how many seeds must be tried before the scenario passes with its faults removed. More than one may be
+    /// needed, because a run can also miss a deadline by chance.
+    ///
+    /// This only applies to liveness violations and unexpected script results. Returns 0 for other failures, and if the
+    /// faults are not the cause.
+    pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
         let control = draft.without_faults();
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
         let is_missed =
@@ -182,9 +188,14 @@ impl Oracle<'_> {
         tries.find(|tries| reaches(tries)).unwrap_or(0)
     }
 
-    /// Whether a failing run has no requests or answers at least one, either before the violation or in the [recovery
-    /// period added afterwards](recovery::with_time_to_recover).
-    pub(super) fn gets_a_reply(&self, draft: &Draft, failed: &Outcome, runs: &mut u64) -> bool {
+    /// Whether at least one request is answered, either before the violation or in an [added recovery
+    /// period](recovery::with_time_to_recover). Also true if the scenario has no requests.
+    pub(super) fn gets_a_reply(
+        &self,
+        draft: &CandidateScenario,
+        failed: &Outcome,
+        runs: &mut u64,
+    ) -> bool {
         let is_answered = |outcome: &Outcome| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
             return true;
@@ -197,15 +208,16 @@ impl Oracle<'_> {
     }
 
     /// Whether a failing scenario passes when its faults are removed.
-    pub(super) fn needs_faults(&self, draft: &Draft) -> bool {
+    pub(super) fn needs_faults(&self, draft: &CandidateScenario) -> bool {
         let control = draft.without_faults();
         let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().run(control.seed);
-        self.load(&control).is_some_and(|it| self.passes_as_control(&control, &run(it)))
+        self.load(&control).is_some_and(|scenario| self.passes_as_control(&control, &run(scenario)))
     }
 
-    /// Whether faults must end and leave a quorum. A lack of progress while faults are active does not indicate a bug.
+    /// Whether a candidate's faults must end and leave a quorum of nodes running. Otherwise even a correct system could
+    /// fail to make progress.
     pub(super) fn must_recover(&self) -> bool {
-        self.control_seeds > 0 && !self.is_scripted()
+        self.fault_free_attempts > 0 && !self.is_scripted()
     }
 
     /// Whether the failure is an unexpected result of a scripted request. These need extra checks, because a run that
@@ -214,19 +226,21 @@ impl Oracle<'_> {
         self.property == builtin::SCRIPT
     }
 
-    /// The variants of a candidate that must pass: with the control, and without faults if these are the cause.
-    fn comparisons(&self, draft: &Draft) -> Vec<ControlScenario> {
-        let comparison = |draft, tries| ControlScenario { draft, tries, scenario: OnceCell::new() };
+    /// Returns the versions of a candidate that must pass: one that runs the correct implementation and, if the failure
+    /// depends on faults, one without them.
+    fn comparisons(&self, draft: &CandidateScenario) -> Vec<ComparisonScenario> {
+        let comparison =
+            |draft, tries| ComparisonScenario { draft, tries, scenario: OnceCell::new() };
         let with_control = self.control.replacing(draft).map(|control| comparison(control, 1));
-        let without_faults = (self.needs_faults || self.control_seeds > 0)
-            .then(|| comparison(draft.without_faults(), self.control_seeds.max(1)));
+        let without_faults = (self.needs_faults || self.fault_free_attempts > 0)
+            .then(|| comparison(draft.without_faults(), self.fault_free_attempts.max(1)));
         with_control.into_iter().chain(without_faults).collect()
     }
 
-    /// Runs the control on up to `seeds` seeds, starting with the scenario's own, until the deadline.
+    /// Runs the correct implementation on up to `seeds` seeds, starting with the scenario's own, until the deadline.
     pub(super) fn try_control(
         &self,
-        draft: &Draft,
+        draft: &CandidateScenario,
         seeds: u64,
         deadline: &Deadline<'_>,
     ) -> ControlResult {
@@ -243,7 +257,7 @@ impl Oracle<'_> {
             if !self.passes_as_control(&control, &outcome) {
                 return ControlResult::Failed(seed);
             }
-            // The file names only this seed, so `sim run` has no other run in which to check a property.
+            // The scenario's own seed must also be conclusive, because it is the only one that the saved file runs.
             if seed == draft.seed
                 && let Some(why) = scenario.doubts(&outcome).into_iter().next()
             {
@@ -255,68 +269,81 @@ impl Oracle<'_> {
     }
 
     /// Compiles a candidate. Returns `None` if the loader rejects it.
-    pub(super) fn load(&self, draft: &Draft) -> Option<Box<dyn PreparedScenario>> {
+    pub(super) fn load(&self, draft: &CandidateScenario) -> Option<Box<dyn PreparedScenario>> {
         let text = if self.bounds(draft) { self.bounded(draft).text() } else { draft.text() };
         self.catalogue.prepare(&Source::new("shrunk.yaml", text)).ok()
     }
 
     /// Whether to add an event limit to a candidate that has none of its own.
-    fn bounds(&self, draft: &Draft) -> bool {
+    fn bounds(&self, draft: &CandidateScenario) -> bool {
         !draft.has("limits") && self.property != builtin::NO_RUNAWAY
     }
 
-    fn bounded(&self, draft: &Draft) -> Draft {
+    fn bounded(&self, draft: &CandidateScenario) -> CandidateScenario {
         let most = || scalar(self.max_events.to_string());
         let limits = map([("events", most()), ("events_at_one_instant", most())]);
         draft.with("limits", Some(limits))
     }
 
-    /// Creates a worker that records whatever the failure signature needs.
+    /// Creates a worker that records the data needed to compare a failure with the original.
     fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn Worker + 's> {
-        let signatures = self.signature.strictness == Strictness::Moment;
+        let signatures = self.signature.strictness == MatchStrictness::Moment;
         scenario.worker_noting(Notes { signatures, ..Notes::default() })
     }
 
-    /// Returns a stricter oracle if the script fails both with and without faults. Candidates must then match the
-    /// original more closely, or any cluster that is still starting up would be accepted.
-    pub(super) fn without_control(self, draft: &Draft, outcome: &Outcome) -> Self {
-        if !self.is_scripted() || self.control_seeds > 0 || self.control.is_same_code() {
+    /// Tightens the comparison of failures if a scripted request fails both with and without the faults. Otherwise the
+    /// shrinker would accept unrelated failures, such as a request to a cluster that is still starting up.
+    pub(super) fn with_stricter_matching(
+        self,
+        draft: &CandidateScenario,
+        outcome: &Outcome,
+    ) -> Self {
+        if !self.is_scripted() || self.fault_free_attempts > 0 || self.control.is_same_code() {
             return self;
         }
-        let strict = Self { signature: FailureSignature::of(outcome, Strictness::Result), ..self };
-        let control_seeds = strict.control_seeds(draft);
-        if control_seeds > 0 {
-            return Self { control_seeds, ..strict };
+        let strict =
+            Self { signature: FailureMatcher::of(outcome, MatchStrictness::Result), ..self };
+        let fault_free_attempts = strict.fault_free_attempts(draft);
+        if fault_free_attempts > 0 {
+            return Self { fault_free_attempts, ..strict };
         }
-        let noting = Self { signature: FailureSignature::of(outcome, Strictness::Moment), ..self };
+        let noting =
+            Self { signature: FailureMatcher::of(outcome, MatchStrictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
         let outcome = noting.worker(&*scenario).run(draft.seed);
-        Self { signature: FailureSignature::of(&outcome, Strictness::Moment), ..self }
+        Self { signature: FailureMatcher::of(&outcome, MatchStrictness::Moment), ..self }
     }
 
-    /// If the script fails in the same way without the flaw, returns the scenario without it and that run's outcome.
-    pub(super) fn without_irrelevant_flaw(&self, draft: &Draft) -> Option<(Draft, Outcome)> {
+    /// If the script fails in the same way with `config.flaw` removed, returns that simpler scenario and its outcome.
+    pub(super) fn without_irrelevant_flaw(
+        &self,
+        draft: &CandidateScenario,
+    ) -> Option<(CandidateScenario, Outcome)> {
         let correct =
             draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
         let outcome = self.load(&correct)?.worker().run(correct.seed);
         self.has_failed(&outcome).then_some((correct, outcome))
     }
 
-    /// Whether a run violated the property for the same reason.
+    /// Whether a run violated the same property as the original, in the same way.
     pub(super) fn has_failed(&self, outcome: &Outcome) -> bool {
         let Verdict::Violated(violation) = &outcome.verdict else { return false };
         violation.property == self.property && self.signature.matches(outcome)
     }
 
-    /// Whether a control run passed. Reaching the event limit that we added counts as a pass, because a flaw often cuts
-    /// short a run that would otherwise be long.
-    fn passes_as_control(&self, control: &Draft, outcome: &Outcome) -> bool {
+    /// Whether a comparison run, without the bug or the faults, passed. Reaching the shrinker's own event limit counts
+    /// as a pass, because a bug often cuts short a run that would otherwise be long.
+    fn passes_as_control(&self, control: &CandidateScenario, outcome: &Outcome) -> bool {
         match &outcome.verdict {
             Verdict::Passed => true,
-            Verdict::Violated(it) if it.property == builtin::NO_RUNAWAY => self.bounds(control),
-            // Without its faults, the original fails too, but for another reason.
+            Verdict::Violated(violation) if violation.property == builtin::NO_RUNAWAY => {
+                self.bounds(control)
+            }
+            // If the original scenario also fails without its faults, it is enough that this run fails in a different
+            // way.
             Verdict::Violated(_) => {
-                self.signature.strictness == Strictness::Result && !self.signature.matches(outcome)
+                self.signature.strictness == MatchStrictness::Result
+                    && !self.signature.matches(outcome)
             }
             Verdict::Inconclusive { .. } => false,
         }

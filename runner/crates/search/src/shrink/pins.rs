@@ -6,38 +6,38 @@ use std::collections::BTreeMap;
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
-use sim_record::spelt_out::Cut;
+use sim_record::spelt_out::InterruptedStep;
 use sim_scenario::schedule_entry::{as_node, mid_step_crash};
 
-use super::draft::{Draft, length};
+use super::draft::{CandidateScenario, length};
 use super::oracle::SeedPolicy;
-use super::search::Search;
+use super::search::Shrinker;
 use super::settings::{usable_lengths, without_randomness};
 
-/// The number of seeds on which a run without random choices must fail.
+/// Requires a failure on each of 32 seeds, which is taken to show that it does not depend on random choices.
 pub(super) const EVERY: SeedPolicy = SeedPolicy::Every(32);
 
 /// Replaces event-triggered faults with the timed faults and decisions that they produced in this run.
-pub(super) fn resolve_traps(search: &mut Search<'_>) -> bool {
+pub(super) fn resolve_traps(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let waits = |fault: &Node| fault.get("when").is_some();
     if !best.list("faults").iter().any(waits) {
         return false;
     }
     let Some(scenario) = search.oracle.load(&best) else { return false };
-    let spelt = scenario.spell_out(best.seed);
+    let explicit = scenario.spell_out(best.seed);
     let mut faults = best.list("faults").to_vec();
     faults.retain(|fault| !waits(fault));
-    faults.extend(spelt.sprung);
+    faults.extend(explicit.sprung);
     let mut schedule = best.list("schedule").to_vec();
-    schedule.extend(spelt.tampered.iter().map(|entry| as_node(entry)));
-    schedule.extend(spelt.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
-    let spelt = best.with_list("faults", faults).with_list("schedule", schedule);
-    search.first_of(SeedPolicy::Own, &[spelt]).is_some()
+    schedule.extend(explicit.tampered.iter().map(|entry| as_node(entry)));
+    schedule.extend(explicit.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
+    let explicit = best.with_list("faults", faults).with_list("schedule", schedule);
+    search.first_of(SeedPolicy::Own, &[explicit]).is_some()
 }
 
 /// Replaces random mid-step crashes with scheduled crashes at the same steps.
-pub(super) fn pin_crashes(search: &mut Search<'_>) -> bool {
+pub(super) fn pin_crashes(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let mid_step = |fault: &Node| fault.get("mid_step").is_some();
     if !best.list("faults").iter().any(mid_step) {
@@ -59,9 +59,9 @@ pub(super) fn pin_crashes(search: &mut Search<'_>) -> bool {
     search.first_of(SeedPolicy::Own, &[pinned]).is_some()
 }
 
-/// Moves all random choices into the schedule, unless the run fails on every seed without that. From here on a
-/// candidate must fail on every seed.
-pub(super) fn pin_decisions(search: &mut Search<'_>) -> bool {
+/// Tries to make the scenario fail on every seed, if necessary by writing all its random choices into the schedule. If
+/// that succeeds, all later candidates must fail on every seed too.
+pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let mut candidates = vec![best.clone()];
     candidates.extend(pinned(search, &best));
@@ -74,14 +74,14 @@ pub(super) fn pin_decisions(search: &mut Search<'_>) -> bool {
 
 /// Returns candidates that reproduce the run without randomness. Each range becomes a constant, and scheduled decisions
 /// restore the original values.
-fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
+fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScenario> {
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
     let fixed_to = |which: usize| {
         let fixed = without_randomness(draft, which, &search.oracle.preconditions);
         let scenario = search.oracle.load(&fixed)?;
-        // Replay with other seeds to find which choices are random. One seed is not enough, because it repeats a coin
-        // flip half the time.
+        // Replay with other seeds to find out which choices are still random. One seed is not enough, because it could
+        // make the same choice by chance.
         let mut drawn: BTreeMap<(&str, String), Vec<(&str, String)>> = BTreeMap::new();
         for other in (0..COMPARED_SEEDS).filter(|other| *other != draft.seed) {
             if search.is_over() {
@@ -98,19 +98,19 @@ fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
     (0..usable_lengths(&search.oracle.preconditions)).filter_map(fixed_to).collect()
 }
 
-/// The number of seeds to compare, which is enough to make it unlikely that all of them repeat a coin flip.
+/// The number of seeds used to detect random choices. It is unlikely that all of them make the same choice by chance.
 const COMPARED_SEEDS: u64 = 8;
 
 /// Whether a fault caused this crash.
-fn is_cause(fault: &Node, cut: &Cut) -> bool {
+fn is_cause(fault: &Node, cut: &InterruptedStep) -> bool {
     let names = fault.get("crash").and_then(Node::text).unwrap_or_default();
     let begins = time(fault.get("at")).unwrap_or(Time::MAX);
     let ends = time(fault.get("until")).unwrap_or(Time::MAX);
     names == cut.node && begins <= cut.at && cut.at < ends
 }
 
-/// The decision that causes this crash.
-fn crash(cut: &Cut, lasting: Option<Duration>) -> Node {
+/// Builds the schedule entry that reproduces a mid-step crash.
+fn crash(cut: &InterruptedStep, lasting: Option<Duration>) -> Node {
     mid_step_crash(&cut.node, &cut.step, cut.after, lasting)
 }
 

@@ -1,34 +1,37 @@
-//! What a smaller scenario must keep so that a correct system still passes it.
+//! The conditions that a shrunk scenario must preserve so that a correct system can still pass it.
 //!
-//! The user's scenario is assumed to be fair. Most simplifications keep it so, because they only remove things that
-//! could go wrong. Others ask more of the system than the original did: a read that comes sooner after a write, a fault
-//! that never ends, a smaller quorum. A [control](super::control) of the same code detects that. Without one, these
-//! simplifications are ruled out here. Checkers have preconditions of their own, and report a run that misses one as
-//! not checked, which the shrinker does not accept either.
+//! A correct system is assumed to pass the user's scenario. Most simplifications preserve that, because they only
+//! remove things that could go wrong. Others demand more than the original did, such as a read that comes sooner after
+//! a write, a fault that never ends, or a smaller quorum.
+//!
+//! Running the [same code without the bug](super::control) detects such cases. If that code is not available, this
+//! module forbids those simplifications. Checkers have their own preconditions, and report a run that misses one as not
+//! checked, which the shrinker also rejects.
 
 use sim_core::check::builtin;
 use sim_core::hash::content;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
-use super::draft::{Draft, PAUSE, Path, Segment, length, path};
+use super::draft::{CandidateScenario, PAUSE, PathSegment, YamlPath, length, path};
 use super::recovery::with_timeout;
 use super::times::instants;
 
-/// The preconditions of one failing run.
+/// The features of the original scenario that shrinking must preserve so that a correct system can still pass.
 #[derive(Clone, Copy)]
 pub(super) struct Preconditions<'a> {
     property: &'a str,
-    /// Whether the preconditions are enforced, which they are unless the control is the same code.
+    /// Whether the preconditions apply. They are unnecessary if candidates are tested against the same code without the
+    /// bug.
     pub(super) are_enforced: bool,
     /// Whether the property has a deadline, and so depends on how fast the system can work.
     has_deadline: bool,
     /// Whether at least one request must remain, because the liveness property may be waiting for its result.
     needs_a_request: bool,
-    /// The hash of the script's last request, if it follows the workload and the history is checked after it. The
-    /// checker may be unable to pass a run without such a final read.
+    /// The hash of the script's final read, if one follows the random workload. It must be kept, because the history
+    /// checker may be unable to pass a run without it.
     final_read: Option<u64>,
-    /// The number of scripted requests that must stay, because they set up what the property waits for.
+    /// The number of scripted requests that must be kept, because the property depends on their effects.
     scripted: usize,
     /// The hash of the scripted requests that must stay.
     script: u64,
@@ -41,7 +44,7 @@ pub(super) struct Preconditions<'a> {
 #[derive(Clone, Copy)]
 struct TimeLimit {
     whole: Duration,
-    /// The nanoseconds of the limit that remained after the last of the `requests`.
+    /// How much of the time limit remained after the last request, in nanoseconds.
     left: u64,
     requests: RequestScope,
 }
@@ -50,13 +53,13 @@ struct TimeLimit {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RequestScope {
     All,
-    /// Only the requests of the original script. The property is meant to hold while the clients keep generating
-    /// others.
+    /// Only the requests of the original script, because the property must hold even while random requests continue.
     Scripted,
 }
 
 impl<'a> Preconditions<'a> {
-    /// No restrictions, for a search with a control of the same code.
+    /// Returns preconditions that allow every candidate. Used when candidates are tested against the same code without
+    /// the bug.
     pub(super) const fn waived(property: &'a str) -> Self {
         Self {
             property,
@@ -74,7 +77,7 @@ impl<'a> Preconditions<'a> {
     /// Derives the preconditions from the original scenario, and annotates each scripted request with the pause before
     /// it.
     pub(super) fn of(
-        original: &mut Draft,
+        original: &mut CandidateScenario,
         property: &'a str,
         violated: Time,
         has_drawn_faults: bool,
@@ -82,7 +85,7 @@ impl<'a> Preconditions<'a> {
         note_pauses(original);
         let limit = length(original.at(&limit_of(property)));
         let has_deadline = limit.is_some() || is_about_the_script(property);
-        // The time limit of a reply counts from its own request.
+        // Exclude the `reply` property, whose time limit counts from each request rather than from the last fault.
         let time_limit = limit.filter(|_| property != builtin::REPLY).and_then(|whole| {
             [RequestScope::All, RequestScope::Scripted].into_iter().find_map(|requests| {
                 let left = whole.as_nanos().saturating_sub(after_faults(original, requests));
@@ -97,8 +100,8 @@ impl<'a> Preconditions<'a> {
         let depends_on_script = time_limit.is_some() || is_about_the_script(property);
         let scripted =
             if depends_on_script { count_before(original, "script", violated) } else { 0 };
-        // What the user expects of a request may depend on the faults that they wrote: a `watch` is only answered because
-        // a node crashes.
+        // A request's expected result may depend on faults that the user wrote. For example, a `watch` request may only
+        // be answered because a node crashes.
         let depends_on_faults = is_about_the_script(property) && !has_drawn_faults;
         let faults = if depends_on_faults { count_before(original, "faults", violated) } else { 0 };
         Self {
@@ -114,7 +117,7 @@ impl<'a> Preconditions<'a> {
         }
     }
 
-    /// Whether the system must stay able to make progress: it keeps its nodes, its random delays and its clients.
+    /// Whether the property requires progress. If so, shrinking must keep the nodes, the random delays and the clients.
     pub(super) const fn needs_progress(&self) -> bool {
         self.has_deadline
     }
@@ -124,19 +127,20 @@ impl<'a> Preconditions<'a> {
         self.are_enforced && is_about_the_script(self.property)
     }
 
-    /// The shortest gap between two requests or faults that may replace a longer one. A correct system may need longer
+    /// The minimum to which the gap between two requests or faults may be shortened. A correct system may need longer
     /// than the faulty one, for example because it waits for its disk.
     pub(super) const fn shortest_gap(&self) -> Duration {
         if self.are_enforced { Duration::from_millis(100) } else { Duration::ZERO }
     }
 
-    /// Whether a setting must stay as it is: it configures the system or its clients, or ends a fault.
-    pub(super) fn protects(&self, setting: &Path) -> bool {
-        let is_protected = |step: &Segment| match step {
-            Segment::Key(key) => {
+    /// Whether shrinking must leave a setting unchanged, because it configures the system or its clients, or ends a
+    /// fault.
+    pub(super) fn protects(&self, setting: &YamlPath) -> bool {
+        let is_protected = |step: &PathSegment| match step {
+            PathSegment::Key(key) => {
                 ["config", "clients", "region", "start", "until"].contains(&&**key)
             }
-            Segment::Entry(_) => false,
+            PathSegment::Entry(_) => false,
         };
         self.are_enforced && setting.iter().any(is_protected)
     }
@@ -145,7 +149,7 @@ impl<'a> Preconditions<'a> {
     ///
     /// The time limit of a liveness property counts from the last fault. If removing faults brings the deadline closer
     /// to the last request, the limit is extended.
-    pub(super) fn apply(&self, candidate: Draft) -> Option<Draft> {
+    pub(super) fn apply(&self, candidate: CandidateScenario) -> Option<CandidateScenario> {
         if !self.are_enforced {
             return Some(candidate);
         }
@@ -157,7 +161,9 @@ impl<'a> Preconditions<'a> {
         let has_its_pauses = candidate.list("script").iter().all(has_its_pause);
         let has_its_requests = hash_of_script(&candidate, self.scripted) == self.script
             && (!self.needs_a_request || has_requests(&candidate))
-            && self.final_read.is_none_or(|read| paused_requests(&candidate).any(|it| it == read));
+            && self
+                .final_read
+                .is_none_or(|read| paused_requests(&candidate).any(|hash| hash == read));
         if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
             return None;
         }
@@ -183,7 +189,7 @@ fn is_about_the_script(property: &str) -> bool {
 }
 
 /// Hashes the first `most` requests that remain from the original script.
-fn hash_of_script(draft: &Draft, most: usize) -> u64 {
+fn hash_of_script(draft: &CandidateScenario, most: usize) -> u64 {
     let mut lines: Vec<&Node> =
         draft.list("script").iter().filter(|line| line.get(PAUSE).is_some()).collect();
     lines.sort_by_key(|line| length(line.get("at")));
@@ -192,17 +198,17 @@ fn hash_of_script(draft: &Draft, most: usize) -> u64 {
 }
 
 /// Counts the entries of a list that start at or before `time`.
-fn count_before(draft: &Draft, list: &str, time: Time) -> usize {
+fn count_before(draft: &CandidateScenario, list: &str, time: Time) -> usize {
     let is_before = |entry: &&Node| length(entry.get("at")) <= Some(time.since(Time::ZERO));
     draft.list(list).iter().filter(is_before).count()
 }
 
-fn limit_of(property: &str) -> Path {
+fn limit_of(property: &str) -> YamlPath {
     path(&["expect", "eventually", property])
 }
 
 /// Records the pause before each scripted request, because the user may have left it for the system to settle.
-fn note_pauses(draft: &mut Draft) {
+fn note_pauses(draft: &mut CandidateScenario) {
     let (times, workload_ends) = (instants(draft), end_of_workload(draft));
     let mut script = draft.list("script").to_vec();
     for line in &mut script {
@@ -213,14 +219,14 @@ fn note_pauses(draft: &mut Draft) {
     *draft = draft.with_list("script", script);
 }
 
-/// The time since the previous request or change of a fault, or since the start of the run.
+/// Returns the time between `at` and the latest earlier entry of `times`, or the start of the run if there is none.
 fn pause_before(times: &[u64], at: Duration) -> Duration {
     let earlier = &times[..times.partition_point(|time| *time < at.as_nanos())];
     Duration::from_nanos(at.as_nanos() - earlier.last().copied().unwrap_or(0))
 }
 
-/// The hashes of the requests of the original script that came after the workload.
-fn paused_requests(draft: &Draft) -> impl Iterator<Item = u64> {
+/// Returns a hash of each request in the original script that was sent after the random workload had ended.
+fn paused_requests(draft: &CandidateScenario) -> impl Iterator<Item = u64> {
     let has_pause = |line: &&Node| length(line.get(PAUSE)).is_some_and(|pause| !pause.is_zero());
     draft
         .list("script")
@@ -229,12 +235,12 @@ fn paused_requests(draft: &Draft) -> impl Iterator<Item = u64> {
         .filter_map(|line| Some(content(line.get("do")?.text()?)))
 }
 
-fn has_requests(draft: &Draft) -> bool {
+fn has_requests(draft: &CandidateScenario) -> bool {
     draft.has("script") || !end_of_workload(draft).is_zero()
 }
 
 /// When the clients stop generating requests.
-fn end_of_workload(draft: &Draft) -> Duration {
+fn end_of_workload(draft: &CandidateScenario) -> Duration {
     let setting = |key: &str| draft.at(&path(&["clients", key]));
     match setting("rate").or_else(|| setting("think")) {
         Some(_) => length(setting("until")).unwrap_or_else(|| draft.duration()),
@@ -242,20 +248,21 @@ fn end_of_workload(draft: &Draft) -> Duration {
     }
 }
 
-/// Returns the time from the last planned fault to the last of these requests, in nanoseconds.
-fn after_faults(draft: &Draft, requests: RequestScope) -> u64 {
+/// Returns the time from the last planned fault to the last request of the given scope, in nanoseconds.
+fn after_faults(draft: &CandidateScenario, requests: RequestScope) -> u64 {
     let is_all = requests == RequestScope::All;
     let lines = draft.list("script").iter().filter(|line| is_all || line.get(PAUSE).is_some());
     let sent = lines.filter_map(|line| length(line.get("at")));
     let last_request = sent.chain(is_all.then(|| end_of_workload(draft))).max().unwrap_or_default();
-    let changes = draft.list("faults").iter().flat_map(|it| [it.get("at"), it.get("until")]);
+    let changes =
+        draft.list("faults").iter().flat_map(|fault| [fault.get("at"), fault.get("until")]);
     let last_fault = changes.filter_map(length).max().unwrap_or_default();
     last_request.as_nanos().saturating_sub(last_fault.as_nanos())
 }
 
 /// Raises the client timeout to the deadline of the `reply` property, if it is shorter. Removing requests can leave
 /// more work for the next one, such as finding a new leader.
-pub(super) fn with_patient_clients(draft: &Draft) -> Option<Draft> {
+pub(super) fn with_longer_client_timeout(draft: &CandidateScenario) -> Option<CandidateScenario> {
     with_timeout(draft, length(draft.at(&limit_of(builtin::REPLY)))?)
 }
 
@@ -277,9 +284,9 @@ expect: { always: [all_delivered] }
 
     #[test]
     fn a_scripted_request_keeps_the_pause_before_it() {
-        let mut draft = Draft::new(ORIGINAL, 0);
+        let mut draft = CandidateScenario::new(ORIGINAL, 0);
         let preconditions = Preconditions::of(&mut draft, "all_delivered", Time::MAX, false);
-        let moved = |draft: &Draft, line, at: &str| {
+        let moved = |draft: &CandidateScenario, line, at: &str| {
             preconditions.apply(draft.with_text(&entry("script", line, "at"), at)).is_some()
         };
         assert!(!moved(&draft, 1, "14s"));
@@ -296,9 +303,9 @@ faults: [{ crash: A, at: 1s, until: 4s }]
 run: { for: 20s }
 expect: { eventually: { converged: 3s } }
 ";
-        let mut draft = Draft::new(text, 0);
+        let mut draft = CandidateScenario::new(text, 0);
         let preconditions = Preconditions::of(&mut draft, "converged", Time::MAX, false);
-        let limit = |draft: Draft| {
+        let limit = |draft: CandidateScenario| {
             preconditions.apply(draft)?.text_at(&limit_of("converged")).map(str::to_owned)
         };
         assert_eq!(limit(draft.clone()).as_deref(), Some("3s"));

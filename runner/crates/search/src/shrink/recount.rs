@@ -4,35 +4,37 @@
 use sim_core::Time;
 use sim_yaml::{Node, scalar};
 
-use super::draft::Draft;
-use super::oracle::Oracle;
+use super::draft::CandidateScenario;
+use super::oracle::CandidateTester;
 
 /// The mid-step crashes of a schedule, in chronological order.
-pub(super) struct MidStepCrashes(Vec<Crash>);
+pub(super) struct MidStepCrashes(Vec<ScheduledCrash>);
 
-struct Crash {
+struct ScheduledCrash {
     node: String,
     /// The step as the schedule names it, such as `Vote#2`.
     step: String,
-    /// The time of the step, and the number of earlier steps of the node at that time.
+    /// The time of the step. `rank` is the number of earlier steps that the node took at the same time.
     at: Time,
     rank: usize,
 }
 
 impl MidStepCrashes {
-    /// The crashes of a scenario; `None` if there are none.
-    pub(super) fn of(oracle: Oracle<'_>, draft: &Draft) -> Option<Self> {
+    /// Finds the time of each scheduled crash by running the scenario. Returns `None` if there are no such crashes.
+    pub(super) fn of(oracle: CandidateTester<'_>, draft: &CandidateScenario) -> Option<Self> {
         let crashes: Vec<(&str, &str)> = draft.list("schedule").iter().filter_map(crash).collect();
         if crashes.is_empty() {
             return None;
         }
         let steps = oracle.load(draft)?.spell_out(draft.seed).steps;
-        let mut found: Vec<Crash> = Vec::new();
+        let mut found: Vec<ScheduledCrash> = Vec::new();
         for (node, step) in crashes {
-            let place = steps.iter().position(|it| (&*it.node, &*it.step) == (node, step))?;
+            let place =
+                steps.iter().position(|start| (&*start.node, &*start.step) == (node, step))?;
             let at = steps[place].at;
-            let rank = steps[..place].iter().filter(|it| it.node == node && it.at == at).count();
-            found.push(Crash { node: node.into(), step: step.into(), at, rank });
+            let rank =
+                steps[..place].iter().filter(|start| start.node == node && start.at == at).count();
+            found.push(ScheduledCrash { node: node.into(), step: step.into(), at, rank });
         }
         found.sort_by_key(|crash| crash.at);
         Some(Self(found))
@@ -40,22 +42,28 @@ impl MidStepCrashes {
 
     /// Renumbers the crashes in a smaller scenario, so that each still hits the step at its original time. Returns
     /// `None` if no number changes, or if such a step no longer exists.
-    pub(super) fn recounted(&self, oracle: Oracle<'_>, draft: &Draft) -> Option<Draft> {
+    pub(super) fn renumbered(
+        &self,
+        oracle: CandidateTester<'_>,
+        draft: &CandidateScenario,
+    ) -> Option<CandidateScenario> {
         let (mut crashes, others): (Vec<Node>, Vec<Node>) =
             draft.list("schedule").iter().cloned().partition(|entry| crash(entry).is_some());
         let mut recounted = draft.with_list("schedule", others.clone());
         let mut schedule = others;
         let mut is_other = false;
-        for Crash { node, step, at, rank } in &self.0 {
+        for ScheduledCrash { node, step, at, rank } in &self.0 {
             if oracle.deadline.is_over() {
                 return None;
             }
             let is_same = |entry: &Node| crash(entry) == Some((node.as_str(), step.as_str()));
             let Some(place) = crashes.iter().position(is_same) else { continue };
             let mut entry = crashes.remove(place);
-            // A crash changes later steps, so the steps are counted with the earlier crashes in place.
+            // A crash changes the steps that follow it, so rerun the scenario with all earlier crashes already
+            // scheduled.
             let steps = oracle.load(&recounted)?.spell_out(draft.seed).steps;
-            let now = steps.iter().filter(|it| it.node == *node && it.at == *at).nth(*rank)?;
+            let now =
+                steps.iter().filter(|start| start.node == *node && start.at == *at).nth(*rank)?;
             is_other |= now.step != *step;
             entry.get_mut("when")?.set("step", Some(scalar(now.step.as_str())));
             schedule.push(entry);

@@ -1,4 +1,4 @@
-//! Lets a shrunk scenario go on after its violation, so that the corrected system can pass it as a regression test.
+//! Extends a shrunk scenario beyond its violation, so that the fixed system can pass it as a regression test.
 
 use std::collections::BTreeSet;
 
@@ -8,40 +8,43 @@ use sim_yaml::{Node, scalar};
 use sim_record::outcome::Outcome;
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::{Draft, PAUSE, length, path};
-use super::search::Search;
+use super::draft::{CandidateScenario, PAUSE, length, path};
+use super::search::Shrinker;
 use super::times::round_up;
 
 /// The minimum time to leave after a violation, which is enough for several retries at the default timeouts.
 const MIN_RECOVERY: u64 = Duration::from_secs(2).as_nanos();
 
-/// Leaves time after the violation, or at least rounds up the end of the run. Once the bug is fixed, the scenario is a
-/// regression test, which only passes if the run is long enough for a request to be answered.
-pub(super) fn leave_time(search: &mut Search<'_>) {
-    let Search { best, outcome, oracle, .. } = &*search;
+/// Extends the run beyond the violation, or at least rounds up its length. Once the bug is fixed, the scenario serves
+/// as a regression test, which only passes if the run is long enough for a request to be answered.
+pub(super) fn leave_time(search: &mut Shrinker<'_>) {
+    let Shrinker { best, outcome, oracle, .. } = &*search;
     let end = best.duration().as_nanos();
     // A liveness property already has its own deadline, so it needs no extra time.
-    let has_liveness_property = best.get("expect").is_some_and(|it| it.get("eventually").is_some());
+    let has_liveness_property =
+        best.get("expect").is_some_and(|expect| expect.get("eventually").is_some());
     let extra = if has_liveness_property { &[0][..] } else { &[end.max(MIN_RECOVERY), end, 0] };
     let later = extra.iter().map(|extra| round_up(end.saturating_add(*extra)));
-    let longer =
-        later.filter(|it| *it != end).map(|it| best.with_duration(Duration::from_nanos(it)));
-    // Without a control, nothing has shown that a correct system can answer any request in this scenario.
+    let longer = later
+        .filter(|nanos| *nanos != end)
+        .map(|nanos| best.with_duration(Duration::from_nanos(nanos)));
+    // If the fixed code was not available for testing, also end the faults, so that a correct system can answer a
+    // request.
     let must_recover = oracle.preconditions.are_enforced && !oracle.preconditions.needs_progress();
     let recovering =
         must_recover.then(|| with_time_to_recover(best, outcome, oracle.original_length));
-    let candidates: Vec<Draft> = recovering.into_iter().chain(longer).collect();
+    let candidates: Vec<CandidateScenario> = recovering.into_iter().chain(longer).collect();
     search.first_of(search.seeds, &candidates);
     if must_recover {
         help_clients(search);
     }
 }
 
-/// Gives the clients a better chance of a reply, without which a run is inconclusive. The faulty system may have
-/// answered a request in time only because of its bug.
-fn help_clients(search: &mut Search<'_>) {
-    // A request that lasts longer would use up the pause before a final read.
-    let needs_pause = |line: &Node| length(line.get(PAUSE)).is_some_and(|it| !it.is_zero());
+/// Makes it more likely that the fixed system answers a request, because a run without any reply is inconclusive. The
+/// faulty system may have answered in time only because of its bug.
+fn help_clients(search: &mut Shrinker<'_>) {
+    // Do not raise the timeout if a final read needs a quiet period, because a slow request could extend into it.
+    let needs_pause = |line: &Node| length(line.get(PAUSE)).is_some_and(|pause| !pause.is_zero());
     let is_answered = !search.outcome.operations.latencies.is_empty();
     if is_answered && search.best.list("script").iter().any(needs_pause) {
         return;
@@ -50,15 +53,16 @@ fn help_clients(search: &mut Search<'_>) {
         return;
     };
     let separate = with_a_client_for_each_request(&patient);
-    // The fallback for bugs that only occur when clients time out.
+    // Some bugs only occur when clients time out. For those, keep the timeout and add later requests instead.
     let repeating = with_requests_afterwards(&search.best, &search.outcome);
-    let candidates: Vec<Draft> = [patient].into_iter().chain(separate).chain(repeating).collect();
+    let candidates: Vec<CandidateScenario> =
+        [patient].into_iter().chain(separate).chain(repeating).collect();
     search.first_of(search.seeds, &candidates);
 }
 
 /// Gives each request its own client, so that none waits for an earlier one. Returns `None` if that is already the
 /// case.
-fn with_a_client_for_each_request(draft: &Draft) -> Option<Draft> {
+fn with_a_client_for_each_request(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let count = path(&["clients", "count"]);
     let original: usize = draft.text_at(&count)?.parse().ok()?;
     let (mut script, mut busy, mut clients) =
@@ -73,16 +77,19 @@ fn with_a_client_for_each_request(draft: &Draft) -> Option<Draft> {
         .then(|| draft.with_list("script", script).with_text(&count, clients.to_string()))
 }
 
-/// Repeats the first request through each node after the system has recovered. These requests do not cross the network,
-/// so they cannot be lost. Returns `None` if too little time is left after the violation.
-fn with_requests_afterwards(draft: &Draft, failed: &Outcome) -> Option<Draft> {
+/// Adds a copy of the first request for each node, to be sent after the system has recovered. The copies are submitted
+/// locally, so the network cannot lose them. Returns `None` if too little time is left after the violation.
+fn with_requests_afterwards(
+    draft: &CandidateScenario,
+    failed: &Outcome,
+) -> Option<CandidateScenario> {
     const MAX_NODES: usize = 7;
     let nodes: Vec<String> = draft.nodes().into_iter().take(MAX_NODES).collect();
     let mut script = draft.list("script").to_vec();
     let request = script.first()?.get("do")?.text()?.to_owned();
     let violated = failed.ended.since(Time::ZERO).as_nanos();
     let left =
-        draft.duration().as_nanos().checked_sub(violated).filter(|it| *it >= MIN_RECOVERY)?;
+        draft.duration().as_nanos().checked_sub(violated).filter(|left| *left >= MIN_RECOVERY)?;
     let gap = left / (nodes.len() as u64 + 2);
     script.extend(nodes.into_iter().zip(1..).map(|(node, number)| {
         let at = Duration::from_nanos(round_up(violated + number * gap)).to_string();
@@ -93,7 +100,11 @@ fn with_requests_afterwards(draft: &Draft, failed: &Outcome) -> Option<Draft> {
 
 /// Ends the faults after the violation and extends the run. If the violation stops the failing run, extra time costs
 /// nothing, so the run gets at least its original duration.
-pub(super) fn with_time_to_recover(draft: &Draft, failed: &Outcome, original: Duration) -> Draft {
+pub(super) fn with_time_to_recover(
+    draft: &CandidateScenario,
+    failed: &Outcome,
+    original: Duration,
+) -> CandidateScenario {
     let violated = failed.ended.since(Time::ZERO).as_nanos();
     let end = round_up(violated.saturating_add(violated.max(MIN_RECOVERY)));
     let is_cut_short = violated < draft.duration().as_nanos();
@@ -102,13 +113,16 @@ pub(super) fn with_time_to_recover(draft: &Draft, failed: &Outcome, original: Du
 }
 
 /// Raises the client timeout to `least`. Returns `None` if it is unset or already long enough.
-pub(super) fn with_timeout(draft: &Draft, least: Duration) -> Option<Draft> {
+pub(super) fn with_timeout(
+    draft: &CandidateScenario,
+    least: Duration,
+) -> Option<CandidateScenario> {
     let timeout = path(&["clients", "timeout"]);
     (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
 }
 
 /// Returns a copy in which permanent faults end at time `at`.
-fn healed(draft: &Draft, at: u64) -> Draft {
+fn healed(draft: &CandidateScenario, at: u64) -> CandidateScenario {
     const CAN_END: [&str; 5] = ["crash", "kill", "partition", "cut", "link"];
     let mut faults = draft.list("faults").to_vec();
     let is_endless = |fault: &Node| {

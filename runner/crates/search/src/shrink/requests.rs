@@ -7,13 +7,13 @@ use sim_yaml::{Node, scalar};
 
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::{Draft, PAUSE, entry, is_generated, path};
+use super::draft::{CandidateScenario, PAUSE, entry, is_generated, path};
 use super::lists::drop_entries;
 use super::oracle::SeedPolicy;
-use super::search::Search;
+use super::search::Shrinker;
 
 /// Tries to remove all requests, then only the generated ones, then only the scripted ones.
-pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
+pub(super) fn drop_workload(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let without = |keys: &[&str]| {
         let has_any = keys.iter().any(|key| best.has(key));
@@ -24,7 +24,7 @@ pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
         false => without(&["clients"]),
     };
     let none = [without(&["clients", "script"]), script_only, without(&["script"])];
-    let candidates: Vec<Draft> = none.into_iter().flatten().collect();
+    let candidates: Vec<CandidateScenario> = none.into_iter().flatten().collect();
     search.first_of(search.seeds, &candidates).is_some()
 }
 
@@ -33,16 +33,17 @@ const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
 
 /// Removes the generated workload, but keeps the script and the client timeouts. Returns `None` if there is no
 /// workload.
-fn without_workload(draft: &Draft) -> Option<Draft> {
+fn without_workload(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let has = |key: &str| draft.at(&path(&["clients", key])).is_some();
     let keys = WORKLOAD.into_iter().chain(["queue"]);
     let keys = keys.chain((!has_client_requests(draft)).then_some("count"));
-    (has("rate") || has("think"))
-        .then(|| keys.fold(draft.clone(), |it, key| it.with_at(&path(&["clients", key]), None)))
+    (has("rate") || has("think")).then(|| {
+        keys.fold(draft.clone(), |draft, key| draft.with_at(&path(&["clients", key]), None))
+    })
 }
 
 /// Writes the workload into the script, where its requests can be removed one by one.
-pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
+pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let Some(clients) = best.get("clients").filter(|_| !has_client_requests(&best)) else {
         return false;
@@ -64,21 +65,23 @@ pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
     if clients.get("rate").is_some() && clients.get("queue").is_none() {
         quiet.set("queue", Some(scalar("false")));
     }
-    let spelt = best.with("clients", Some(quiet)).with_list("script", script);
-    search.first_of(SeedPolicy::Own, &[spelt]).is_some()
+    let explicit = best.with("clients", Some(quiet)).with_list("script", script);
+    search.first_of(SeedPolicy::Own, &[explicit]).is_some()
 }
 
 /// Removes requests, and clients that send none.
-pub(super) fn drop_requests(search: &mut Search<'_>) -> bool {
+pub(super) fn drop_requests(search: &mut Shrinker<'_>) -> bool {
     let dropped = drop_entries(search, "script");
     let keeps_clients = search.oracle.preconditions.are_enforced && search.best.has("script");
-    let renumbered = renumbered(&search.best).filter(|it| it.has("clients") || !keeps_clients);
+    let renumbered =
+        renumbered(&search.best).filter(|draft| draft.has("clients") || !keeps_clients);
     dropped | renumbered.is_some_and(|draft| search.try_candidate(draft))
 }
 
 /// Moves requests to clients co-located with a node: first all requests at once, then one at a time.
-pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
-    // A co-located client cannot fail over to another node, so it may get no reply where the original client would.
+pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
+    // Skip this unless the fixed code can verify the result. A co-located client cannot fail over to another node, so
+    // it may get no reply where the original client would.
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -92,7 +95,7 @@ pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
 }
 
 /// Moves one line of the script, or all lines if `number` is `None`, to a client co-located with a node.
-fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
+fn move_lines(search: &mut Shrinker<'_>, number: Option<usize>) -> bool {
     let best = search.best.clone();
     let lines = best.list("script").iter().enumerate();
     let mut moved =
@@ -108,25 +111,25 @@ fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
                 true => best.clone(),
                 false => without_decisions_about_clients(&best)?,
             };
-            Some(beside(&draft, number, &nodes[candidate % nodes.len()]))
+            Some(with_local_client(&draft, number, &nodes[candidate % nodes.len()]))
         })
         .is_some()
 }
 
 /// Removes the scheduled decisions about requests and replies. Returns `None` if there are none.
-fn without_decisions_about_clients(draft: &Draft) -> Option<Draft> {
+fn without_decisions_about_clients(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let schedule = draft.list("schedule");
     let is_about_one = |entry: &&Node| {
         let message = entry.get("message").and_then(Node::text).unwrap_or_default();
         [" request#", " reply#"].iter().any(|word| message.contains(word))
     };
-    let left: Vec<Node> = schedule.iter().filter(|it| !is_about_one(it)).cloned().collect();
+    let left: Vec<Node> = schedule.iter().filter(|entry| !is_about_one(entry)).cloned().collect();
     (left.len() < schedule.len()).then(|| draft.with_list("schedule", left))
 }
 
 /// Simplifies operations by renumbering their values from 1, or by using a single key.
-pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
-    // The expected results of a script refer to its keys and values.
+pub(super) fn shorten_operations(search: &mut Shrinker<'_>) -> bool {
+    // Keep the keys and values if the property may depend on them, as the expected results of a script do.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -135,7 +138,9 @@ pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
         let mut draft = best.clone();
         for number in 0..best.list("script").len() {
             let path = entry("script", number, "do");
-            let Some(text) = best.text_at(&path).filter(|it| !is_generated(it)) else { continue };
+            let Some(text) = best.text_at(&path).filter(|text| !is_generated(text)) else {
+                continue;
+            };
             let words = text.split(' ').enumerate();
             let words =
                 words.map(|(place, word)| shorter(word, place).unwrap_or_else(|| word.into()));
@@ -155,21 +160,21 @@ pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
             place == 1 && word.parse::<u64>().is_err() && !best.nodes().contains(&word.into());
         is_key.then(|| key.get_or_insert_with(|| word.to_owned()).clone())
     });
-    let candidates: Vec<Draft> =
+    let candidates: Vec<CandidateScenario> =
         [one_key, counted].into_iter().filter(|shorter| shorter.text() != best.text()).collect();
     search.first_of(search.seeds, &candidates).is_some()
 }
 
-/// Gives all requests the same operation, or at least shorter ones.
-pub(super) fn unify_operations(search: &mut Search<'_>) -> bool {
-    let tasks = |draft: &Draft| {
+/// Tries to give all requests the same operation, and then to replace each with a shorter one from the script.
+pub(super) fn unify_operations(search: &mut Shrinker<'_>) -> bool {
+    let tasks = |draft: &CandidateScenario| {
         let tasks = draft.list("script").iter().filter_map(|line| line.get("do")?.text());
         let mut tasks: Vec<String> = tasks.map(str::to_owned).collect();
         tasks.sort_by_key(|task| (task.split(' ').count(), task.len(), task.clone()));
         tasks.dedup();
         tasks
     };
-    // Checkers may rely on written values being unique.
+    // Skip this unless the fixed code can verify the result, because checkers may rely on written values being unique.
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -200,13 +205,17 @@ pub(super) fn unify_operations(search: &mut Search<'_>) -> bool {
     changed
 }
 
-/// Whether the script contains requests of the workload's clients.
-fn has_client_requests(draft: &Draft) -> bool {
+/// Whether the script has any request that is sent by a client from the `clients` section.
+fn has_client_requests(draft: &CandidateScenario) -> bool {
     draft.list("script").iter().any(|line| line.get("by").is_some())
 }
 
 /// Returns a copy in which one request, or all of them, is sent through `node` by a co-located client.
-fn beside(draft: &Draft, number: Option<usize>, node: &str) -> Draft {
+fn with_local_client(
+    draft: &CandidateScenario,
+    number: Option<usize>,
+    node: &str,
+) -> CandidateScenario {
     let mut script = draft.list("script").to_vec();
     for (line, asked) in script.iter_mut().enumerate() {
         if number.is_none_or(|number| number == line) && asked.get("by").is_some() {
@@ -225,7 +234,7 @@ fn in_order(line: &Node, node: &str) -> Node {
 }
 
 /// Removes the `clients` section if none of those clients sends a request.
-fn without_idle_clients(draft: &Draft) -> Draft {
+fn without_idle_clients(draft: &CandidateScenario) -> CandidateScenario {
     if has_client_requests(draft) {
         return draft.clone();
     }
@@ -234,7 +243,7 @@ fn without_idle_clients(draft: &Draft) -> Draft {
 
 /// Removes the clients that send no request, and renumbers the rest, including the co-located clients that follow them.
 /// Returns `None` if no client is idle.
-fn renumbered(draft: &Draft) -> Option<Draft> {
+fn renumbered(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let script = draft.list("script");
     let count = path(&["clients", "count"]);
     let known: usize = draft.text_at(&count)?.parse().ok()?;

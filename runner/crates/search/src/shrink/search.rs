@@ -6,23 +6,23 @@ use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::outcome::Outcome;
 
-use super::budget::Budget;
-use super::draft::{Draft, Path};
-use super::oracle::{Oracle, SeedPolicy, TrialResult};
-use super::size::Size;
+use super::budget::ShrinkBudget;
+use super::draft::{CandidateScenario, YamlPath};
+use super::oracle::{CandidateTester, SeedPolicy, TrialResult};
+use super::size::CounterexampleSize;
 use super::{BestSoFar, Counterexample};
 
 /// The state of a shrinking search.
-pub(super) struct Search<'a> {
-    pub(super) oracle: Oracle<'a>,
-    pub(super) budget: Budget<'a>,
-    /// The overall deadline, which includes the rounding and the final checks.
+pub(super) struct Shrinker<'a> {
+    pub(super) oracle: CandidateTester<'a>,
+    pub(super) budget: ShrinkBudget<'a>,
+    /// The overall deadline, which also covers rounding the result's numbers and the final checks.
     pub(super) deadline: Deadline<'a>,
     pub(super) progress: &'a Spinner,
     pub(super) known: &'a BestSoFar,
     /// The size of the original run.
-    pub(super) before: Size,
-    /// The smallest result of the strategies so far.
+    pub(super) before: CounterexampleSize,
+    /// The smallest scenario that any completed strategy has produced.
     pub(super) smallest: Option<Counterexample>,
     /// The latest scenario that has no more requests and faults than the original.
     pub(super) no_larger: Counterexample,
@@ -31,18 +31,18 @@ pub(super) struct Search<'a> {
     /// The seeds on which candidates must fail.
     pub(super) seeds: SeedPolicy,
     /// The settings that were originally random ranges. They may become constants, but are not removed.
-    pub(super) drawn: Vec<Path>,
-    pub(super) best: Draft,
+    pub(super) drawn: Vec<YamlPath>,
+    pub(super) best: CandidateScenario,
     /// The outcome of running `best`.
     pub(super) outcome: Outcome,
     /// Whether the generated requests cannot be written as a script.
     pub(super) cannot_write_requests: bool,
-    /// Whether the control was set aside because it does not pass the original run.
+    /// Whether the reference implementation is unusable for comparison, because it also fails the original scenario.
     pub(super) is_control_unsuitable: bool,
 }
 
-impl Search<'_> {
-    /// Whether the search must end.
+impl Shrinker<'_> {
+    /// Whether the search has used up its budget or been interrupted.
     pub(super) fn is_over(&self) -> bool {
         self.budget.is_over()
     }
@@ -51,18 +51,22 @@ impl Search<'_> {
     pub(super) fn first(
         &mut self,
         count: usize,
-        candidate: impl Fn(usize) -> Option<Draft> + Sync,
+        candidate: impl Fn(usize) -> Option<CandidateScenario> + Sync,
     ) -> Option<usize> {
         self.first_on(self.seeds, count, candidate)
     }
 
     /// Accepts the candidate if it reproduces the failure, and returns whether it did.
-    pub(super) fn try_candidate(&mut self, candidate: Draft) -> bool {
+    pub(super) fn try_candidate(&mut self, candidate: CandidateScenario) -> bool {
         self.first_of(self.seeds, &[candidate]).is_some()
     }
 
     /// Accepts the first candidate that reproduces the failure on `seeds`, and returns its index.
-    pub(super) fn first_of(&mut self, seeds: SeedPolicy, candidates: &[Draft]) -> Option<usize> {
+    pub(super) fn first_of(
+        &mut self,
+        seeds: SeedPolicy,
+        candidates: &[CandidateScenario],
+    ) -> Option<usize> {
         self.first_on(seeds, candidates.len(), |number| Some(candidates[number].clone()))
     }
 
@@ -70,7 +74,7 @@ impl Search<'_> {
         &mut self,
         seeds: SeedPolicy,
         count: usize,
-        candidate: impl Fn(usize) -> Option<Draft> + Sync,
+        candidate: impl Fn(usize) -> Option<CandidateScenario> + Sync,
     ) -> Option<usize> {
         let preconditions = self.oracle.preconditions;
         let candidate = |number| preconditions.apply(candidate(number)?);
@@ -107,22 +111,22 @@ impl Search<'_> {
         true
     }
 
-    fn take(&mut self, draft: Draft, outcome: Outcome) {
+    fn take(&mut self, draft: CandidateScenario, outcome: Outcome) {
         self.best = draft.with_seed(outcome.seed);
         self.outcome = outcome;
-        let size = Size::of(&self.best, &self.outcome);
+        let size = CounterexampleSize::of(&self.best, &self.outcome);
         if size.is_within(&self.before) {
             self.no_larger = Counterexample::of(self);
         }
         self.progress.is_at(|| size.in_a_line());
     }
 
-    /// Tries candidates in parallel, and returns the results for a prefix of them, without gaps.
+    /// Tests candidates in parallel, and returns their results in order, up to the first candidate that was not tested.
     fn attempt(
         &self,
         seeds: SeedPolicy,
         count: usize,
-        candidate: &(impl Fn(usize) -> Option<Draft> + Sync),
+        candidate: &(impl Fn(usize) -> Option<CandidateScenario> + Sync),
         first_only: bool,
     ) -> Vec<TrialResult> {
         self.progress.tried(self.budget.spent(), self.deadline.elapsed());

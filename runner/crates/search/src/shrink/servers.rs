@@ -1,4 +1,4 @@
-//! The strategy for real servers, whose runs take seconds.
+//! The shrinking strategy for real servers, where each run takes seconds.
 //!
 //! Any change alters the timing of everything after it, and there is no time to try other seeds. So faults are removed
 //! first, while the full workload still makes the failure likely, and requests afterwards. The nodes and their configs
@@ -9,16 +9,16 @@ use std::collections::BTreeSet;
 use sim_core::Duration;
 use sim_yaml::Node;
 
-use super::draft::Draft;
-use super::search::Search;
+use super::draft::CandidateScenario;
+use super::search::Shrinker;
 use super::{coarse, lists, recovery, settings, times};
 
 /// Whether the nodes of a scenario are real servers.
-pub(super) fn are_used_by(draft: &Draft) -> bool {
+pub(super) fn are_used_by(draft: &CandidateScenario) -> bool {
     draft.get("protocol").and_then(Node::text) == Some("linux")
 }
 
-pub(super) fn shrink(search: &mut Search<'_>) {
+pub(super) fn shrink(search: &mut Shrinker<'_>) {
     drop_kinds(search, "schedule");
     drop_kinds(search, "faults");
     bisect_end(search);
@@ -37,7 +37,7 @@ pub(super) fn shrink(search: &mut Search<'_>) {
         .try_candidate(settings::with_short_quantities(&search.best, &search.oracle.preconditions));
 }
 
-fn drop_faults(search: &mut Search<'_>) -> bool {
+fn drop_faults(search: &mut Shrinker<'_>) -> bool {
     lists::drop_ranges(search, "faults") | lists::drop_ranges(search, "schedule")
 }
 
@@ -46,8 +46,8 @@ fn kind(entry: &Node) -> Option<&str> {
     entry.entries().first()?.0.text()
 }
 
-/// Removes all entries of one kind from a list, for one kind after another.
-fn drop_kinds(search: &mut Search<'_>, list: &str) {
+/// For each kind of entry in a list, such as `crash`, tries to remove all entries of that kind at once.
+fn drop_kinds(search: &mut Shrinker<'_>, list: &str) {
     let original = search.best.list(list).to_vec();
     for dropped in original.iter().map(kind).collect::<BTreeSet<_>>() {
         let others = search.best.list(list).iter().filter(|entry| kind(entry) != dropped);
@@ -56,7 +56,7 @@ fn drop_kinds(search: &mut Search<'_>, list: &str) {
 }
 
 /// Bisects for the earliest end time at which the run still fails. Truncating a run does not change its earlier events.
-fn bisect_end(search: &mut Search<'_>) {
+fn bisect_end(search: &mut Shrinker<'_>) {
     const GRAIN: u64 = 500_000_000;
     let mut too_early = times::earliest_end(search) / GRAIN;
     let mut late_enough = search.best.duration().as_nanos().div_ceil(GRAIN);

@@ -4,16 +4,16 @@ use sim_core::Duration;
 use sim_core::chance::Delay;
 use sim_yaml::{Node, scalar};
 
-use super::draft::{Draft, Path, Segment, entry, length};
+use super::draft::{CandidateScenario, PathSegment, YamlPath, entry, length};
 use super::preconditions::Preconditions;
-use super::search::Search;
+use super::search::Shrinker;
 use super::times::{round_down, rounder};
 
 /// Removes settings that the scenario does not need in order to fail.
-pub(super) fn drop_settings(search: &mut Search<'_>) -> bool {
+pub(super) fn drop_settings(search: &mut Shrinker<'_>) -> bool {
     let drawn = search.drawn.clone();
     let (stays, preconditions) = (search.oracle.must_recover(), search.oracle.preconditions);
-    let ends = |path: &Path| path.last() == Some(&Segment::Key("until".into()));
+    let ends = |path: &YamlPath| path.last() == Some(&PathSegment::Key("until".into()));
     apply_edits(search, |draft| {
         let settings = settings(draft).into_iter().filter(|path| !drawn.contains(path));
         let settings =
@@ -23,8 +23,9 @@ pub(super) fn drop_settings(search: &mut Search<'_>) -> bool {
 }
 
 /// Replaces random ranges with constant durations.
-pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
-    // Equal timeouts, or the longest delay for every message, can keep a correct system from making progress.
+pub(super) fn fix_ranges(search: &mut Shrinker<'_>) -> bool {
+    // Keep the ranges if the property requires progress. Identical timeouts on all nodes, or the maximum delay for
+    // every message, could stall even a correct system.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -40,8 +41,8 @@ pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Lowers integer settings, so that thresholds are reached sooner.
-pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
+/// Tries smaller values for integer settings, such as a batch size, so that the failure needs fewer events.
+pub(super) fn lower_numbers(search: &mut Shrinker<'_>) -> bool {
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -58,7 +59,7 @@ pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
 }
 
 /// Rounds the durations in decisions and settings.
-pub(super) fn round_lengths(search: &mut Search<'_>) -> bool {
+pub(super) fn round_lengths(search: &mut Shrinker<'_>) -> bool {
     let preconditions = search.oracle.preconditions;
     apply_edits(search, |draft| {
         let mut candidates = Vec::new();
@@ -70,8 +71,12 @@ pub(super) fn round_lengths(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Returns a copy with all unprotected durations and probabilities rounded down to two significant digits.
-pub(super) fn with_short_quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Draft {
+/// Returns a copy with durations and probabilities rounded down to two significant digits, except for those that
+/// `preconditions` protects.
+pub(super) fn with_short_quantities(
+    draft: &CandidateScenario,
+    preconditions: &Preconditions<'_>,
+) -> CandidateScenario {
     let shortened = |text: &str| {
         let (sign, size) = split_sign(text);
         match (ppm(size), size.parse::<Duration>()) {
@@ -93,7 +98,10 @@ pub(super) fn with_short_quantities(draft: &Draft, preconditions: &Preconditions
 }
 
 /// Returns the scalars that may be rounded, excluding points in time.
-fn quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Vec<(Path, String)> {
+fn quantities(
+    draft: &CandidateScenario,
+    preconditions: &Preconditions<'_>,
+) -> Vec<(YamlPath, String)> {
     let sections = ["network", "disk", "config", "nodes", "clients", "schedule", "faults"];
     let scalars = sections.into_iter().flat_map(|key| draft.scalars(key));
     scalars.filter(|(path, _)| !is_a_time(path) && !preconditions.protects(path)).collect()
@@ -136,10 +144,13 @@ fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
 }
 
 /// A setting with its new value, or `None` to remove it.
-type Edit = (Path, Option<String>);
+type SettingEdit = (YamlPath, Option<String>);
 
 /// Tries the edits in order, and keeps each one that preserves the failure.
-fn apply_edits(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> bool {
+fn apply_edits(
+    search: &mut Shrinker<'_>,
+    edits: impl Fn(&CandidateScenario) -> Vec<SettingEdit>,
+) -> bool {
     let (mut changed, mut refused) = (false, 0);
     loop {
         let (all, best) = (edits(&search.best), search.best.clone());
@@ -159,13 +170,13 @@ fn apply_edits(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> 
 }
 
 /// Returns the paths of all optional settings.
-fn settings(draft: &Draft) -> Vec<Path> {
-    let key = |key: &str| Segment::Key(key.into());
-    let mut found: Vec<Path> =
+fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
+    let key = |key: &str| PathSegment::Key(key.into());
+    let mut found: Vec<YamlPath> =
         ["ties", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
     found.retain(|path| draft.at(path).is_some());
     // List a setting's nested keys before the setting itself.
-    let mut add = |path: Path, value: &Node| {
+    let mut add = |path: YamlPath, value: &Node| {
         let parts = value.entries().iter().map(|(part, _)| key(part.text().unwrap_or_default()));
         found.extend(parts.map(|part| [&path[..], &[part]].concat()));
         found.push(path);
@@ -195,7 +206,7 @@ fn settings(draft: &Draft) -> Vec<Path> {
 }
 
 /// Returns every randomly distributed duration, with its path.
-pub(super) fn ranges(draft: &Draft) -> Vec<(Path, Delay)> {
+pub(super) fn ranges(draft: &CandidateScenario) -> Vec<(YamlPath, Delay)> {
     let mut found = Vec::new();
     for key in ["network", "disk", "config", "nodes", "faults"] {
         draft.walk(key, &mut |path, node| {
@@ -224,8 +235,8 @@ fn delay(node: &Node) -> Option<Delay> {
     }
 }
 
-/// How many of a range's candidate [lengths] may replace it. If every message took the longest time, a correct system
-/// might time out forever.
+/// How many of the constants from [`lengths()`] may replace a random range. If the preconditions are enforced, only the
+/// shortest may, because a correct system might time out forever if every message took the longest time.
 pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
     if preconditions.are_enforced { 1 } else { 3 }
 }
@@ -244,20 +255,23 @@ pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
 }
 
 /// Whether a path refers to a point in time rather than a duration.
-fn is_a_time(path: &Path) -> bool {
-    let Some(Segment::Key(last)) = path.last() else { return false };
+fn is_a_time(path: &YamlPath) -> bool {
+    let Some(PathSegment::Key(last)) = path.last() else { return false };
     ["at", "until", "from"].contains(&last.as_str())
 }
 
-/// Returns a copy of the scenario without randomness. Every unprotected range becomes the constant at index `which` of
-/// its [lengths], no message is randomly lost, duplicated or reordered, and a crash loses all unsynced writes.
+/// Returns a copy of the scenario without randomness:
+/// - Each range that may be changed becomes the constant at index `which` of [`lengths()`].
+/// - No message is randomly lost, duplicated or reordered.
+/// - A crash loses all unsynced writes.
 pub(super) fn without_randomness(
-    draft: &Draft,
+    draft: &CandidateScenario,
     which: usize,
     preconditions: &Preconditions<'_>,
-) -> Draft {
+) -> CandidateScenario {
     let mut fixed = draft.clone();
-    for (path, delay) in ranges(draft).into_iter().filter(|(it, _)| !preconditions.protects(it)) {
+    for (path, delay) in ranges(draft).into_iter().filter(|(path, _)| !preconditions.protects(path))
+    {
         let lengths = lengths(delay);
         let length = lengths[which.min(lengths.len() - 1)];
         fixed.set_text(&path, length.to_string());
@@ -265,10 +279,12 @@ pub(super) fn without_randomness(
     let by_chance = ["loss", "duplicate", "reorder", "lose_unsynced", "torn_write"];
     for section in ["network", "disk", "faults"] {
         for (path, _) in draft.scalars(section) {
-            let Some(Segment::Key(last)) = path.last() else { continue };
+            let Some(PathSegment::Key(last)) = path.last() else { continue };
             if by_chance.contains(&last.as_str()) {
                 fixed = match &path[..] {
-                    [Segment::Key(section), _] if section != "faults" => fixed.with_at(&path, None),
+                    [PathSegment::Key(section), _] if section != "faults" => {
+                        fixed.with_at(&path, None)
+                    }
                     // This may be the only setting of a link or fault, so set it to zero instead of removing it.
                     _ => fixed.with_text(&path, "0%"),
                 };
@@ -294,7 +310,8 @@ mod tests {
 
     #[test]
     fn all_quantities_are_shortened_at_once() {
-        let draft = Draft::new("network: { latency: 1ms..65122815ns, loss: 100000ppm }\n", 0);
+        let draft =
+            CandidateScenario::new("network: { latency: 1ms..65122815ns, loss: 100000ppm }\n", 0);
         let short = with_short_quantities(&draft, &Preconditions::waived("any"));
         assert_eq!(short.text(), "network: { latency: 1ms..65ms, loss: 10% }\n");
     }
@@ -308,7 +325,8 @@ config: { election_timeout: 150ms..300ms }
 faults:
   - { link: all, latency: 1ms..3ms, loss: 5%, at: 1s }
 ";
-        let fixed = without_randomness(&Draft::new(text, 0), 1, &Preconditions::waived("any"));
+        let fixed =
+            without_randomness(&CandidateScenario::new(text, 0), 1, &Preconditions::waived("any"));
         let expected = "\
 network: { latency: 60ms, links: { A -> B: { loss: 0% } } }
 disk: { fsync: 2ms }
@@ -332,11 +350,12 @@ clients: { count: 1, rate: 5/s, timeout: 1s }
 faults:
   - { crash: A, at: 1s, until: 2s, mid_step: true }
 ";
-        let keys =
-            settings(&Draft::new(text, 0)).into_iter().filter_map(|path| match path.last() {
-                Some(Segment::Key(key)) => Some(key.clone()),
+        let keys = settings(&CandidateScenario::new(text, 0)).into_iter().filter_map(|path| {
+            match path.last() {
+                Some(PathSegment::Key(key)) => Some(key.clone()),
                 _ => None,
-            });
+            }
+        });
         let keys: Vec<String> = keys.collect();
         assert_eq!(keys, ["loss", "heartbeat", "timeout", "skew", "clock", "mid_step", "until"]);
     }

@@ -8,16 +8,16 @@ use sim_record::anomaly;
 use sim_record::outcome::{Outcome, Verdict};
 
 /// A hash of how a run failed, such as the result of a scripted request or the anomaly in its history. All violations
-/// of an invariant have the same signature.
+/// of one invariant have the same hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct FailureSignature {
-    pub(super) strictness: Strictness,
+pub(super) struct FailureMatcher {
+    pub(super) strictness: MatchStrictness,
     hash: u64,
 }
 
 /// How closely a candidate's failure must match the original.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Strictness {
+pub(super) enum MatchStrictness {
     /// Match only whether the request was answered, refused, timed out or still pending. This is enough if the request
     /// succeeds without the faults.
     Kind,
@@ -30,12 +30,12 @@ pub(super) enum Strictness {
     Wording,
 }
 
-impl FailureSignature {
-    /// The signature of a passing run.
+impl FailureMatcher {
+    /// The value for a run that did not fail.
     #[cfg(test)]
-    pub(super) const NONE: Self = Self { strictness: Strictness::Kind, hash: 0 };
+    pub(super) const NONE: Self = Self { strictness: MatchStrictness::Kind, hash: 0 };
 
-    pub(super) fn of(outcome: &Outcome, strictness: Strictness) -> Self {
+    pub(super) fn of(outcome: &Outcome, strictness: MatchStrictness) -> Self {
         let hash = match &outcome.verdict {
             Verdict::Violated(violation) if violation.property == builtin::SCRIPT => {
                 let (_, result) = violation.message.rsplit_once(": expected ").unwrap_or_default();
@@ -45,15 +45,15 @@ impl FailureSignature {
                     Some(_) => "answered",
                 };
                 match strictness {
-                    Strictness::Kind | Strictness::Wording => content(kind),
-                    Strictness::Result => content(result),
-                    Strictness::Moment => {
+                    MatchStrictness::Kind | MatchStrictness::Wording => content(kind),
+                    MatchStrictness::Result => content(result),
+                    MatchStrictness::Moment => {
                         let roles = outcome.signature.as_ref().map(ToString::to_string);
                         content(&(result, roles, violation.time))
                     }
                 }
             }
-            Verdict::Violated(violation) if strictness == Strictness::Wording => {
+            Verdict::Violated(violation) if strictness == MatchStrictness::Wording => {
                 content(&wording(&violation.message))
             }
             Verdict::Violated(violation) => content(&anomaly::of(violation).unwrap_or_default()),
@@ -62,18 +62,19 @@ impl FailureSignature {
         Self { strictness, hash }
     }
 
-    /// Whether `outcome` has this signature.
+    /// Whether `outcome` failed in the same way.
     pub(super) fn matches(self, outcome: &Outcome) -> bool {
         Self::of(outcome, self.strictness) == self
     }
 }
 
-/// The stems of the first long words that say what a liveness property is waiting for. Short words and word endings
-/// change with the number of nodes that the message lists.
+/// Returns the stems of the first two long words in a liveness violation's message. Short words and word endings are
+/// ignored, because they change with the number of nodes that the message lists.
 fn wording(message: &str) -> Vec<&str> {
     const WORDS: usize = 2;
     const STEM: usize = 5;
     let missing = message.split_once(": ").map_or(message, |(_deadline, missing)| missing);
-    let words = missing.split(' ').filter(|word| word.bytes().all(|it| it.is_ascii_lowercase()));
+    let words =
+        missing.split(' ').filter(|word| word.bytes().all(|byte| byte.is_ascii_lowercase()));
     words.filter_map(|word| word.get(..STEM)).take(WORDS).collect()
 }

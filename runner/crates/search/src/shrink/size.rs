@@ -1,4 +1,4 @@
-//! The size of a failing run: how much a reader has to keep in mind.
+//! Measures the size of a failing run, as an estimate of how hard it is to understand.
 
 use sim_core::{Duration, Time};
 
@@ -6,11 +6,11 @@ use sim_record::outcome::Outcome;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
-use super::draft::Draft;
+use super::draft::CandidateScenario;
 
 /// The size of a failing run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Size {
+pub struct CounterexampleSize {
     /// The number of planned faults and scheduled crashes.
     pub faults: u64,
     /// The number of requests before the failure.
@@ -24,8 +24,8 @@ pub struct Size {
     pub(crate) events: u64,
 }
 
-impl Size {
-    pub(super) fn of(draft: &Draft, outcome: &Outcome) -> Self {
+impl CounterexampleSize {
+    pub(super) fn of(draft: &CandidateScenario, outcome: &Outcome) -> Self {
         let schedule = draft.list("schedule");
         let crashes = schedule.iter().filter(|entry| entry.get("crash").is_some()).count();
         Self {
@@ -45,7 +45,8 @@ impl Size {
 
     /// Whether this run has no more faults or requests than `other`, and not many more decisions.
     pub(super) const fn is_within(&self, other: &Self) -> bool {
-        /// A longer schedule is of no use to a reader, and no longer applies once the bug is fixed.
+        /// The maximum number of decisions that shrinking may add. A longer schedule is unreadable, and would stop
+        /// matching the run once the bug is fixed.
         const MAX_DECISIONS: u64 = 50;
         self.faults <= other.faults
             && self.requests <= other.requests

@@ -3,11 +3,11 @@
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
-use super::draft::{Draft, PAUSE, Path, entry, length, path};
-use super::search::Search;
+use super::draft::{CandidateScenario, PAUSE, YamlPath, entry, length, path};
+use super::search::Shrinker;
 
-/// Ends the run earlier.
-pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
+/// Repeatedly tries to end the run earlier, and returns whether it was shortened.
+pub(super) fn end_sooner(search: &mut Shrinker<'_>) -> bool {
     let mut changed = false;
     while !search.is_over() {
         let end = search.best.duration().as_nanos();
@@ -33,8 +33,8 @@ pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
     changed
 }
 
-/// Ends the run soon after the violation or after the last request, in at most two runs.
-pub(super) fn trim_end(search: &mut Search<'_>) -> bool {
+/// Tries to end the run soon after the violation or the last request. This tests at most two candidates.
+pub(super) fn trim_end(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let violated = search.outcome.ended.since(Time::ZERO).as_nanos();
     let last = instants(&best).last().map(|last| last.saturating_add(1_000 * MILLI));
@@ -47,8 +47,8 @@ pub(super) fn trim_end(search: &mut Search<'_>) -> bool {
 
 /// Returns the earliest time at which the run may end. For a liveness property, all faults must end first, because a
 /// fault that is cut off would count as permanent.
-pub(super) fn earliest_end(search: &Search<'_>) -> u64 {
-    let Search { oracle, best, .. } = search;
+pub(super) fn earliest_end(search: &Shrinker<'_>) -> u64 {
+    let Shrinker { oracle, best, .. } = search;
     let must_recover = oracle.must_recover()
         || (oracle.preconditions.are_enforced && best.has_liveness_property(oracle.property));
     let ends = best.list("faults").iter().filter_map(|fault| length(fault.get("until")));
@@ -57,7 +57,7 @@ pub(super) fn earliest_end(search: &Search<'_>) -> u64 {
 
 /// Truncates the scenario at `end`. Later faults and requests are removed, and faults still active at `end` become
 /// permanent.
-pub(super) fn ending_at(draft: &Draft, end: Duration) -> Draft {
+pub(super) fn ending_at(draft: &CandidateScenario, end: Duration) -> CandidateScenario {
     let is_later = |node: Option<&Node>| length(node).is_some_and(|at| at >= end);
     let mut faults = draft.list("faults").to_vec();
     faults.retain(|fault| !is_later(fault.get("at")));
@@ -78,10 +78,10 @@ pub(super) fn ending_at(draft: &Draft, end: Duration) -> Draft {
     draft.with_duration(end)
 }
 
-/// Calls `attempt` for each point in time in the scenario, in order, with the previous time and the time to move.
+/// Calls `attempt` for each time that appears in the scenario, in order, passing the preceding time and that time.
 fn each_instant(
-    search: &mut Search<'_>,
-    attempt: impl Fn(&mut Search<'_>, u64, u64) -> Option<usize>,
+    search: &mut Shrinker<'_>,
+    attempt: impl Fn(&mut Shrinker<'_>, u64, u64) -> Option<usize>,
 ) -> bool {
     let (mut changed, mut number) = (false, 0_usize);
     loop {
@@ -94,8 +94,8 @@ fn each_instant(
 }
 
 /// Shortens the time between two faults or requests.
-pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
-    // The system may need the time, for example to elect its first leader.
+pub(super) fn close_gaps(search: &mut Shrinker<'_>) -> bool {
+    // Keep the gaps if the property requires progress, because the system may need them, for example to elect a leader.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -105,7 +105,7 @@ pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
         let mut gaps: Vec<u64> = gaps.map(|millis| millis * MILLI).collect();
         let script = search.best.list("script").iter();
         let then =
-            script.filter(|line| length(line.get("at")).is_some_and(|it| it.as_nanos() == at));
+            script.filter(|line| length(line.get("at")).is_some_and(|time| time.as_nanos() == at));
         gaps.extend(then.filter_map(|line| length(line.get(PAUSE))).map(Duration::as_nanos));
         let shortest = search.oracle.preconditions.shortest_gap().as_nanos();
         gaps.retain(|shorter| (shortest..gap).contains(shorter));
@@ -123,17 +123,18 @@ pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
 const GAPS: [u64; 12] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000];
 
 /// Rounds the times of faults and requests.
-pub(super) fn round(search: &mut Search<'_>) -> bool {
+pub(super) fn round(search: &mut Shrinker<'_>) -> bool {
     if search.oracle.preconditions.keeps_times() {
         return false;
     }
     each_instant(search, |search, _, at| {
         let (mut better, best) = (rounder(at), search.best.clone());
         if search.oracle.preconditions.are_enforced {
-            // The order of requests and faults may be a precondition.
+            // Do not round a time past another one, because a correct system may depend on the order of requests and
+            // faults.
             let times = instants(&best);
             let passes = |to: u64| {
-                times.iter().any(|it| *it != at && (to.min(at)..=to.max(at)).contains(it))
+                times.iter().any(|time| *time != at && (to.min(at)..=to.max(at)).contains(time))
             };
             better.retain(|to| !passes(*to));
         }
@@ -143,8 +144,8 @@ pub(super) fn round(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// The same scenario with all times rounded down to whole milliseconds.
-pub(super) fn with_whole_milliseconds(draft: &Draft) -> Draft {
+/// Returns a copy of the scenario with all times rounded down to whole milliseconds.
+pub(super) fn with_whole_milliseconds(draft: &CandidateScenario) -> CandidateScenario {
     moved(draft, |time| time / MILLI * MILLI).with_duration(draft.duration())
 }
 
@@ -187,8 +188,8 @@ pub(super) fn round_down(number: u64) -> u64 {
     number / grain * grain
 }
 
-/// All times in the scenario, sorted.
-pub(super) fn instants(draft: &Draft) -> Vec<u64> {
+/// Returns the distinct times at which requests are sent or faults start or end, in ascending order of nanoseconds.
+pub(super) fn instants(draft: &CandidateScenario) -> Vec<u64> {
     let mut times: Vec<u64> =
         places(draft).iter().filter_map(|place| nanos_at(draft, place)).collect();
     times.sort_unstable();
@@ -196,8 +197,8 @@ pub(super) fn instants(draft: &Draft) -> Vec<u64> {
     times
 }
 
-/// The paths of all times in the scenario.
-fn places(draft: &Draft) -> Vec<Path> {
+/// Returns the path of every scenario key that can hold a point in time.
+fn places(draft: &CandidateScenario) -> Vec<YamlPath> {
     let mut places = vec![path(&["clients", "from"]), path(&["clients", "until"])];
     for (list, key) in [("faults", "at"), ("faults", "until"), ("script", "at")] {
         places.extend((0..draft.list(list).len()).map(|number| entry(list, number, key)));
@@ -206,7 +207,7 @@ fn places(draft: &Draft) -> Vec<Path> {
 }
 
 /// Returns a copy with every point in time mapped through `to`.
-fn moved(draft: &Draft, to: impl Fn(u64) -> u64) -> Draft {
+fn moved(draft: &CandidateScenario, to: impl Fn(u64) -> u64) -> CandidateScenario {
     let end = Duration::from_nanos(to(draft.duration().as_nanos()));
     let mut changed = draft.with_duration(end);
     for place in places(draft) {
@@ -217,7 +218,7 @@ fn moved(draft: &Draft, to: impl Fn(u64) -> u64) -> Draft {
     changed
 }
 
-fn nanos_at(draft: &Draft, place: &Path) -> Option<u64> {
+fn nanos_at(draft: &CandidateScenario, place: &YamlPath) -> Option<u64> {
     length(draft.at(place)).map(Duration::as_nanos)
 }
 
@@ -253,7 +254,7 @@ faults:
   - { crash: B, at: 3s, until: 6s }
   - { crash: C, at: 5s }
 ";
-        let draft = ending_at(&Draft::new(text, 0), Duration::from_secs(5));
+        let draft = ending_at(&CandidateScenario::new(text, 0), Duration::from_secs(5));
         assert_eq!(draft.duration(), Duration::from_secs(5));
         assert_eq!((draft.list("script").len(), draft.list("faults").len()), (1, 2));
         let until = |number| draft.text_at(&entry("faults", number, "until"));

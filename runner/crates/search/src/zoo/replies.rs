@@ -18,7 +18,7 @@ use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 
 /// A protocol and the scenario in which its replies are swapped.
-pub struct SwapTarget {
+pub struct ReplySwapTarget {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
     unjudged: &'static [Point],
@@ -45,14 +45,15 @@ pub struct SwapResult {
 /// The minimum number of undetected swaps needed to conclude that replies are unchecked.
 const MIN_SWAPS: u64 = 5;
 
-/// Prepares the named protocols, or all protocols if `names` is empty. Protocols without a swarm are skipped.
+/// Compiles the `swarm` scenario of each named protocol, or of all protocols if `names` is empty. Protocols without
+/// that scenario are skipped.
 pub fn swaps(
     catalogue: &Catalogue,
     names: &[String],
     folder: &Path,
-) -> anyhow::Result<Vec<SwapTarget>> {
+) -> anyhow::Result<Vec<ReplySwapTarget>> {
     let is_wanted =
-        |entry: &&dyn Entry| names.is_empty() || names.iter().any(|it| it == entry.name());
+        |entry: &&dyn Entry| names.is_empty() || names.iter().any(|name| name == entry.name());
     let mut swaps = Vec::new();
     for entry in catalogue.entries().filter(is_wanted) {
         let path = path_of(folder, &format!("{}/swarm", entry.name()));
@@ -60,20 +61,24 @@ pub fn swaps(
             let about = || format!("cannot swap replies of {}", entry.name());
             let source = catalogue.read(&path).with_context(about)?;
             let scenario = catalogue.prepare(&source).with_context(about)?;
-            swaps.push(SwapTarget { protocol: entry.name(), unjudged: entry.unjudged(), scenario });
+            swaps.push(ReplySwapTarget {
+                protocol: entry.name(),
+                unjudged: entry.unjudged(),
+                scenario,
+            });
         }
     }
     Ok(swaps)
 }
 
 /// Swaps a reply in each of `runs` runs per protocol. A protocol whose runs were interrupted has no results.
-pub fn swap(swaps: &[SwapTarget], runs: u64, options: &ZooOptions<'_>) -> Vec<SwapResult> {
+pub fn swap(swaps: &[ReplySwapTarget], runs: u64, options: &ZooOptions<'_>) -> Vec<SwapResult> {
     let swap = |place: usize| swaps[place].run(runs, options);
     let swapped = in_parallel(options.jobs, swaps.len(), || swap, |_| false);
     swapped.into_iter().flatten().flatten().collect()
 }
 
-impl SwapTarget {
+impl ReplySwapTarget {
     fn run(&self, runs: u64, options: &ZooOptions<'_>) -> Option<Vec<SwapResult>> {
         let mut kinds: BTreeMap<String, (u64, BTreeMap<&'static str, u64>)> = BTreeMap::new();
         let mut worker = self.scenario.worker();
@@ -91,7 +96,11 @@ impl SwapTarget {
         }
         let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| SwapResult {
             protocol: self.protocol,
-            excuse: self.unjudged.iter().find(|it| it.name == kind).map(|it| it.about),
+            excuse: self
+                .unjudged
+                .iter()
+                .find(|request| request.name == kind)
+                .map(|request| request.about),
             kind,
             runs,
             noticed: noticed.values().sum(),

@@ -1,4 +1,4 @@
-//! One search: runs seed after seed, until one violates a property.
+//! Searches for a known bug by running consecutive seeds until one violates a property.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -21,9 +21,9 @@ pub struct SearchResult {
     pub events: u64,
     /// The violation, if there was one.
     pub found: Option<Detection>,
-    /// The number of seeds on which the correct protocol reached the flaw's trigger.
+    /// The number of seeds on which the correct protocol reached the situation that triggers the bug.
     pub triggered: u64,
-    /// The first of these seeds that fails without the flaw, and the property that it violates.
+    /// The first seed that failed even with the bug switched off, and the property that it violated.
     pub innocent_failed: Option<(u64, &'static str)>,
 }
 

@@ -1,11 +1,11 @@
-//! Strategies that search for a flaw with random faults, without using any knowledge of the flaw.
+//! Strategies that search for a bug with random faults, without using any knowledge of that bug.
 
-/// A generic strategy for finding flaws.
+/// A generic strategy for finding bugs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Strategy {
-    /// The unmodified swarm scenario.
+    /// Runs the protocol's random-fault scenario as it is.
     Swarm,
-    /// The swarm scenario with random message priorities added.
+    /// Also gives messages random priorities, which determine their latencies.
     Priorities,
 }
 
@@ -13,7 +13,7 @@ impl Strategy {
     /// All strategies, in the order of their table columns.
     pub const ALL: [Self; 2] = [Self::Swarm, Self::Priorities];
 
-    /// The name in tables.
+    /// The strategy's name, as shown in result tables.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Swarm => "swarm",
@@ -21,7 +21,7 @@ impl Strategy {
         }
     }
 
-    /// The override that this strategy applies to the swarm scenario.
+    /// The `--set` override that this strategy applies to the scenario, if any.
     pub(super) const fn overrides(self) -> Option<&'static str> {
         match self {
             Self::Swarm => None,
@@ -30,5 +30,6 @@ impl Strategy {
     }
 }
 
-/// A message of the lowest priority takes long enough for two elections.
+/// The override that enables random priorities. The lowest priority delays a message long enough for two leader
+/// elections.
 const PRIORITIES: &str = "swarm.priorities={ latency: 1ms..400ms, changes: 3 }";

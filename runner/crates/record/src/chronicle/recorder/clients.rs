@@ -8,10 +8,10 @@ use sim_core::id::{ClientId, NodeId};
 use sim_core::world::Endpoint;
 use sim_core::{RequestId, Seat, Time};
 
-use super::Recorder;
+use super::RunRecorder;
 use crate::chronicle::in_flight::OutgoingMessage;
 use crate::chronicle::{Effect, EventId, EventKind, Operation};
-use crate::line::{Line, LineKind, LineStyle};
+use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::words;
 use sim_text::durations;
 
@@ -20,25 +20,29 @@ pub(super) struct OpenOperation {
     /// The operation's index in the trace.
     number: usize,
     since: Time,
-    /// The most recent request sent for this operation.
+    /// The text of the most recent request sent for this operation.
     request: String,
-    /// Whether the client had sent that request before.
+    /// Whether the most recent request repeats an earlier one.
     is_retry: bool,
 }
 
-impl Recorder {
+impl RunRecorder {
     pub(super) fn invoked(&mut self, time: Time, id: RequestId, asked: &dyn Debug) {
-        let (me, asked) = (Some(Endpoint::Client(id.client)), self.named.print(asked));
-        let line =
-            Line::new("invokes", format!("{id} {asked}"), LineKind::Operation, LineStyle::Plain);
+        let (me, asked) = (Some(Endpoint::Client(id.client)), self.environment.print(asked));
+        let line = TraceLine::new(
+            "invokes",
+            format!("{id} {asked}"),
+            LineKind::Operation,
+            LineStyle::Plain,
+        );
         self.write_cause(time, me, line.about(id));
-        self.trace_buffer.sends(Some(id));
+        self.trace_buffer.mark_send(Some(id));
         let invoked = self.record_event(time, me, EventKind::Invoked(id), self.now);
-        let open = self.begins(time, id, asked, invoked);
+        let open = self.begin_operation(time, id, asked, invoked);
         self.open.insert(id, open);
     }
 
-    fn begins(
+    fn begin_operation(
         &mut self,
         since: Time,
         id: RequestId,
@@ -52,15 +56,21 @@ impl Recorder {
     }
 
     /// Records a client request, which may be a first attempt, a copy for another node, or a retry.
-    pub(super) fn asked(&mut self, time: Time, id: RequestId, request: &dyn Debug, to: NodeId) {
-        self.client_acts(time, id.client);
+    pub(super) fn request_sent(
+        &mut self,
+        time: Time,
+        id: RequestId,
+        request: &dyn Debug,
+        to: NodeId,
+    ) {
+        self.current_client_event(time, id.client);
         let me = Endpoint::Client(id.client);
-        let printed = self.named.print(request);
-        let request = Line::new("", &printed, LineKind::Client, LineStyle::Plain).about(id);
+        let printed = self.environment.print(request);
+        let request = TraceLine::new("", &printed, LineKind::Client, LineStyle::Plain).about(id);
         let (mut is_on_a_line, mut is_retry) = (false, false);
         if let Some(open) = self.open.get_mut(&id) {
             let is_same = open.request == printed;
-            is_on_a_line = is_same && self.trace_buffer.is_asking(id);
+            is_on_a_line = is_same && self.trace_buffer.is_sending_request(id);
             is_retry = if is_on_a_line { open.is_retry } else { is_same };
             (open.request, open.is_retry) = (printed, is_retry);
         }
@@ -68,10 +78,11 @@ impl Recorder {
             Some(OutgoingMessage { is_retry, ..OutgoingMessage::of(me, "request", &request) });
         if !is_on_a_line {
             let text = format!("{id} {}", if is_retry { "retry" } else { &request.text });
-            self.write(time, Some(me), Line { text, ..request });
-            self.trace_buffer.sends(Some(id));
+            self.write(time, Some(me), TraceLine { text, ..request });
+            self.trace_buffer.mark_send(Some(id));
         }
-        self.trace_buffer.asks(&self.named.node(to), self.named.world.nodes);
+        self.trace_buffer
+            .add_request_receiver(&self.environment.node(to), self.environment.world.nodes);
     }
 
     pub(super) fn answered(
@@ -82,19 +93,24 @@ impl Recorder {
         answer: &Answer<&dyn Debug>,
     ) {
         let me = Endpoint::Client(id.client);
-        let (text, tone) = words::answer(&self.named, answer);
-        let line = Line::new(format!("<= {}", self.named.node(from)), text, LineKind::Client, tone)
-            .about(id);
+        let (text, line_style) = words::answer(&self.environment, answer);
+        let line = TraceLine::new(
+            format!("<= {}", self.environment.node(from)),
+            text,
+            LineKind::Client,
+            line_style,
+        )
+        .about(id);
         let kind = match answer {
             Answer::Reply(_) => "reply",
             Answer::Redirect(_) => "redirect",
         };
-        // A Byzantine node may have a twin process.
-        let seats = (0..self.named.world.seats()).map(Seat);
-        let seats = seats.filter(|seat| self.named.world.identity(*seat) == from);
+        // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
+        let seats = (0..self.environment.world.seats()).map(Seat);
+        let seats = seats.filter(|seat| self.environment.world.identity(*seat) == from);
         let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
         let sent = OutgoingMessage::of(seats[0], kind, &line);
-        self.write_cause(time, Some(me), Line { text: format!("{id} {}", line.text), ..line });
+        self.write_cause(time, Some(me), TraceLine { text: format!("{id} {}", line.text), ..line });
         self.received(time, me, &seats, &sent);
     }
 
@@ -105,29 +121,31 @@ impl Recorder {
         asked: &dyn Debug,
         outcome: &Outcome<&dyn Debug>,
     ) {
-        let now = self.client_acts(time, id.client);
-        let asked = self.named.print(asked);
-        // An unknown operation must have started before the recorded range.
-        let open =
-            self.open.remove(&id).unwrap_or_else(|| self.begins(time, id, asked.clone(), now));
+        let now = self.current_client_event(time, id.client);
+        let asked = self.environment.print(asked);
+        // If the operation is not being tracked, it was invoked before recording started, so create its entry now.
+        let open = self
+            .open
+            .remove(&id)
+            .unwrap_or_else(|| self.begin_operation(time, id, asked.clone(), now));
         self.add(Effect::Completed(id));
         if let Some(operation) = self.operations.get(open.number) {
             operation.completed = Some(now);
-            operation.told = Some(self.named.names.format(format_args!("{outcome}")));
+            operation.told = Some(self.environment.names.format(format_args!("{outcome}")));
             operation.is_ok = matches!(outcome, Outcome::Ok(_));
         }
         let me = Some(Endpoint::Client(id.client));
         let after = durations::length(time.since(open.since));
-        let (op, text, tone) = match outcome {
+        let (op, text, line_style) = match outcome {
             Outcome::Ok(told) => {
-                let told = self.named.print(told);
+                let told = self.environment.print(told);
                 let text = format!("{id} {asked} = {told} after {after}");
                 // If the reply is also the operation's result, merge the two lines.
                 if let Some(block) = self.trace_buffer.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
                     && line.text == format!("{id} {told}")
                 {
-                    (line.text, line.tone, line.sort) =
+                    (line.text, line.line_style, line.sort) =
                         (text, LineStyle::Good, LineKind::Operation);
                     return;
                 }
@@ -143,11 +161,12 @@ impl Recorder {
                 ("unknown", text, LineStyle::Warning)
             }
         };
-        self.write(time, me, Line::new(op, text, LineKind::Operation, tone).about(id));
+        self.write(time, me, TraceLine::new(op, text, LineKind::Operation, line_style).about(id));
     }
 
-    /// Returns the client's current event. A client that acts without any input must have timed out.
-    fn client_acts(&mut self, time: Time, client: ClientId) -> EventId {
+    /// Returns the event that the client is currently handling. If there is none, the client can only be acting because
+    /// of a timeout, so this records a timeout event.
+    fn current_client_event(&mut self, time: Time, client: ClientId) -> EventId {
         let me = Endpoint::Client(client);
         let last = *self.last(me);
         let now = self.now.filter(|now| Some(*now) == last);

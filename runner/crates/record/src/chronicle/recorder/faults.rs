@@ -7,14 +7,14 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
-use super::{ProcessRecord, Recorder};
+use super::{ProcessTraceState, RunRecorder};
 use crate::chronicle::forged::HonestMessages;
 use crate::chronicle::{DeliveryStatus, Effect, EventKind};
-use crate::line::{Line, LineKind, LineStyle};
+use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::words;
 use sim_text::names;
 
-impl Recorder {
+impl RunRecorder {
     pub(super) fn fault(&mut self, time: Time, fault: &Fault, begins: bool) {
         if let FaultKind::Disk { seats, ails } = &fault.kind
             && ails.may_refuse()
@@ -22,11 +22,11 @@ impl Recorder {
             seats.iter().for_each(|seat| self.seats[seat.index()].refuses = begins);
         }
         if !begins || fault.kind == FaultKind::Heal {
-            self.in_flight.releases(time);
+            self.in_flight.release_held(time);
         }
         let text = match begins {
-            true => words::fault_begins(&self.named, &fault.kind),
-            false => words::fault_ends(&self.named, fault),
+            true => words::fault_begins(&self.environment, &fault.kind),
+            false => words::fault_ends(&self.environment, fault),
         };
         self.write_cause(time, None, line("", &text));
         let fault = Rc::new(fault.clone());
@@ -37,9 +37,10 @@ impl Recorder {
         self.record_event(time, None, what, None);
     }
 
-    /// Records a triggered trap in the text trace. The structured trace only records the fault when it starts.
-    pub(super) fn sprung(&mut self, time: Time, seat: Seat, fault: &Fault) {
-        let text = words::sprung(&self.named, fault);
+    /// Notes in the text trace that a protocol event has triggered a fault. The structured trace records the fault
+    /// later, when it takes effect.
+    pub(super) fn fault_triggered(&mut self, time: Time, seat: Seat, fault: &Fault) {
+        let text = words::triggered_fault(&self.environment, fault);
         self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
     }
 
@@ -49,7 +50,7 @@ impl Recorder {
         honest: &[EngineEffect<'_>],
         forged: &[EngineEffect<'_>],
     ) {
-        for line in words::deviation(&self.named, honest, forged) {
+        for line in words::deviation(&self.environment, honest, forged) {
             self.add(Effect::Lies(line.text.clone()));
             self.trace_buffer.add(line);
         }
@@ -57,14 +58,18 @@ impl Recorder {
         for effect in honest {
             if let EngineEffect::Send { to, message } = effect {
                 let kind = names::message(self.kinds, message.kind);
-                would.would_send((*to).clone(), kind, self.named.print(&message.payload).into());
+                would.would_send(
+                    (*to).clone(),
+                    kind,
+                    self.environment.print(&message.payload).into(),
+                );
             }
         }
         self.seats[seat.index()].honest = Some(would);
     }
 
     pub(super) fn disk_lost(&mut self, time: Time, seat: Seat, writes: &[String]) {
-        let (me, text) = (Some(Endpoint::Seat(seat)), words::lost(&self.named, writes));
+        let (me, text) = (Some(Endpoint::Seat(seat)), words::lost(&self.environment, writes));
         self.write(time, me, line("disk", &text));
         if self.now.is_some() {
             self.add(Effect::Loses { text });
@@ -75,16 +80,16 @@ impl Recorder {
 
     pub(super) fn crashed(&mut self, time: Time, seat: Seat, cut: Option<(usize, usize)>) {
         let me = Some(Endpoint::Seat(seat));
-        let ProcessRecord { since, refuses, .. } = self.seats[seat.index()];
+        let ProcessTraceState { since, refuses, .. } = self.seats[seat.index()];
         let in_step = self.trace_buffer.open().is_some_and(|block| block.actor == me);
         if refuses {
-            self.trace_buffer.did_not_wait(seat, "write failed");
+            self.trace_buffer.replace_flush_line(seat, "write failed");
         }
         let text = match cut {
             None => "volatile state lost".into(),
-            Some(cut) if refuses => format!("on a disk error, {}", how_far(cut)),
-            Some(cut) if in_step => how_far(cut),
-            Some(cut) => format!("during the step from {since}, {}", how_far(cut)),
+            Some(cut) if refuses => format!("on a disk error, {}", describe_applied_effects(cut)),
+            Some(cut) if in_step => describe_applied_effects(cut),
+            Some(cut) => format!("during the step from {since}, {}", describe_applied_effects(cut)),
         };
         if in_step && cut.is_some() {
             self.trace_buffer.add(line("crash", &text));
@@ -98,21 +103,24 @@ impl Recorder {
 
     /// Discards everything that a process loses when it stops: queued messages, timers, pending syncs and state.
     pub(super) fn forget(&mut self, seat: Seat, before: Time, at: Option<Time>) {
-        for (due, id) in self.in_flight.forgets(Endpoint::Seat(seat), before) {
-            self.ends(id, |_| DeliveryStatus::Forgotten(at.unwrap_or(due)));
+        for (due, id) in self.in_flight.take_queued_at(Endpoint::Seat(seat), before) {
+            self.update_delivery(id, |_| DeliveryStatus::Forgotten(at.unwrap_or(due)));
         }
         let state = &mut self.seats[seat.index()];
-        *state =
-            ProcessRecord { last: state.last, refuses: state.refuses, ..ProcessRecord::default() };
+        *state = ProcessTraceState {
+            last: state.last,
+            refuses: state.refuses,
+            ..ProcessTraceState::default()
+        };
     }
 }
 
-fn line(op: &str, text: &str) -> Line {
-    Line::new(op, text, LineKind::Fault, LineStyle::Fault)
+fn line(op: &str, text: &str) -> TraceLine {
+    TraceLine::new(op, text, LineKind::Fault, LineStyle::Fault)
 }
 
 /// Describes how many of a step's effects were applied before a crash.
-fn how_far((done, all): (usize, usize)) -> String {
+fn describe_applied_effects((done, all): (usize, usize)) -> String {
     let effects = if all == 1 { "1 effect".into() } else { format!("{all} effects") };
     match all {
         0 => "after a step that had no effects".into(),

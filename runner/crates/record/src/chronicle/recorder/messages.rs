@@ -6,13 +6,13 @@ use sim_core::events::Undelivered;
 use sim_core::world::Endpoint;
 use sim_core::{Fate, Time};
 
-use super::Recorder;
+use super::RunRecorder;
 use crate::chronicle::in_flight::{OutgoingMessage, PendingDelivery};
 use crate::chronicle::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
-use crate::line::{Line, LineKind, LineStyle};
+use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::words;
 
-impl Recorder {
+impl RunRecorder {
     /// Records the network's decision about the message that was just sent.
     pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: Fate) {
         self.trace_buffer.fate(to, fate);
@@ -29,7 +29,7 @@ impl Recorder {
             self.messages.push(Message { latency, is_copy, lie, ..message(&sent, to, by, end) });
             if let Some(latency) = latency {
                 let flight = PendingDelivery { id, by, sent: sent.clone(), was_held: false };
-                self.in_flight.sends(to, time.saturating_add(latency), flight);
+                self.in_flight.insert(to, time.saturating_add(latency), flight);
             }
             self.add(Effect::Sent(id));
         }
@@ -39,7 +39,7 @@ impl Recorder {
     fn honest_text(&self, sent: &OutgoingMessage, to: Endpoint) -> Option<Rc<str>> {
         let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
         let honest = self.seats[from.index()].honest.as_ref()?;
-        honest.instead_of(self.named.world.identity(to), sent.kind, &sent.text)
+        honest.replaced_message(self.environment.world.identity(to), sent.kind, &sent.text)
     }
 
     /// Records the delivery of a message from one of the endpoints in `from`.
@@ -51,14 +51,14 @@ impl Recorder {
         sent: &OutgoingMessage,
     ) {
         self.trace_buffer.involve(sent.from);
-        let are_all_known = self.excerpt.from == Time::ZERO;
+        let has_all_sends = self.excerpt.from == Time::ZERO;
         let arrives =
-            |from: &Endpoint| self.in_flight.arrives((*from, to), time, are_all_known, sent);
+            |from: &Endpoint| self.in_flight.take_delivered((*from, to), time, has_all_sends, sent);
         if let Some(PendingDelivery { id, by, .. }) = from.iter().find_map(arrives) {
             let received = self.record_event(time, Some(to), EventKind::Received(id), Some(by));
-            return self.ends(id, |_| DeliveryStatus::Received(received));
+            return self.update_delivery(id, |_| DeliveryStatus::Received(received));
         }
-        assert!(!are_all_known, "a message that arrives was sent");
+        assert!(!has_all_sends, "a delivered message has no recorded send");
         // The send predates the recorded range, so use the delivery as the send event too.
         let id = MessageId(self.messages.next());
         let received = self.record_event(time, Some(to), EventKind::Received(id), None);
@@ -72,9 +72,9 @@ impl Recorder {
         to: Endpoint,
         why: Undelivered,
     ) {
-        let flight = self.in_flight.fails(from, to, time);
-        // Without a scheduler, a postponed message is just ordinary queueing, which is not worth a line.
-        if self.named.world.network.scheduler.is_some()
+        let flight = self.in_flight.take_undeliverable(from, to, time);
+        // Only show a postponed message if an adversarial scheduler delayed it. Otherwise it is just ordinary queueing.
+        if self.environment.world.network.scheduler.is_some()
             || !matches!(why, Undelivered::PutOff { .. })
         {
             let line =
@@ -83,7 +83,7 @@ impl Recorder {
             self.trace_buffer.involve(from);
         }
         let Some(flight) = flight else { return };
-        self.ends(flight.id, |so_far| match (why, so_far) {
+        self.update_delivery(flight.id, |so_far| match (why, so_far) {
             (Undelivered::Cut, _) => DeliveryStatus::Cut(Some(time)),
             (Undelivered::Down, _) => DeliveryStatus::Down(time),
             (Undelivered::Held, DeliveryStatus::Held(since)) => DeliveryStatus::Held(since),
@@ -91,8 +91,8 @@ impl Recorder {
             (Undelivered::PutOff { .. }, _) => DeliveryStatus::UnderWay,
         });
         match why {
-            Undelivered::Held => self.in_flight.holds(to, flight),
-            Undelivered::PutOff { until } => self.in_flight.sends(to, until, flight),
+            Undelivered::Held => self.in_flight.hold(to, flight),
+            Undelivered::PutOff { until } => self.in_flight.insert(to, until, flight),
             Undelivered::Cut | Undelivered::Down => {}
         }
     }
@@ -103,7 +103,7 @@ impl Recorder {
         (from, to): (Endpoint, Endpoint),
         sent: Option<&OutgoingMessage>,
         why: Undelivered,
-    ) -> Line {
+    ) -> TraceLine {
         let what = match sent {
             Some(OutgoingMessage { request: Some(id), is_retry: true, .. }) => {
                 format!("{id} retry")
@@ -112,13 +112,13 @@ impl Recorder {
             Some(OutgoingMessage { text, .. }) => text.to_string(),
             None => "a message".into(),
         };
-        let text = format!("{what}: {}", words::undelivered(&self.named.endpoint(to), why));
-        let op = format!("x  {}", self.named.endpoint(from));
-        Line::new(op, text, sent.map_or(LineKind::Fault, |sent| sent.sort), LineStyle::Dim)
+        let text = format!("{what}: {}", words::undelivered(&self.environment.endpoint(to), why));
+        let op = format!("x  {}", self.environment.endpoint(from));
+        TraceLine::new(op, text, sent.map_or(LineKind::Fault, |sent| sent.sort), LineStyle::Dim)
     }
 
     /// Updates the delivery status of a message.
-    pub(super) fn ends(
+    pub(super) fn update_delivery(
         &mut self,
         id: MessageId,
         end: impl FnOnce(DeliveryStatus) -> DeliveryStatus,

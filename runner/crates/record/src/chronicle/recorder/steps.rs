@@ -7,10 +7,10 @@ use sim_core::protocol::DiskDone;
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
-use super::{Recorder, own_name};
+use super::{RunRecorder, displayed_role};
 use crate::chronicle::in_flight::OutgoingMessage;
 use crate::chronicle::{Effect, EventKind};
-use crate::line::{Line, LineKind, LineStyle};
+use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::words;
 use sim_text::{durations, names};
 
@@ -20,7 +20,7 @@ const MAX_STATE_BYTES: usize = 1 << 30;
 
 const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
 
-impl Recorder {
+impl RunRecorder {
     pub(super) fn input(
         &mut self,
         time: Time,
@@ -34,7 +34,7 @@ impl Recorder {
         }
         let now = &mut self.seats[seat.index()];
         (now.role, now.since, now.honest) = (process.role, time, None);
-        let line = words::cause(&self.named, input);
+        let line = words::cause(&self.environment, input);
         let sender = match input {
             Input::Start { found } => {
                 let found = found.map(|_| line.text.clone());
@@ -49,7 +49,7 @@ impl Recorder {
                 Some(OutgoingMessage::of(Endpoint::Client(id.client), "request", &line))
             }
             Input::Timer { timer } => {
-                let name: Rc<str> = self.named.print(timer).into();
+                let name: Rc<str> = self.environment.print(timer).into();
                 let set = now.timers.remove(&name);
                 self.record_event(time, Some(me), EventKind::Timer(name), set);
                 None
@@ -67,15 +67,15 @@ impl Recorder {
             _ => unreachable!("a handler has no other input"),
         };
         self.write_cause(time, Some(me), line);
-        self.trace_buffer.state_before(seat, process, &self.named);
+        self.trace_buffer.state_before(seat, process, &self.environment);
         if let Some(sent) = sender {
             self.received(time, me, &[sent.from], &sent);
         }
     }
 
     pub(super) fn effect(&mut self, seat: Seat, effect: &EngineEffect<'_>) {
-        self.trace_buffer.did_not_wait(seat, "synced with no delay");
-        let line = words::effect(&self.named, effect);
+        self.trace_buffer.replace_flush_line(seat, "synced with no delay");
+        let line = words::effect(&self.environment, effect);
         let kind = match effect {
             EngineEffect::Send { message, .. } => names::message(self.kinds, message.kind),
             EngineEffect::Reply { .. } => "reply",
@@ -88,20 +88,20 @@ impl Recorder {
         };
         self.sent = Some(OutgoingMessage::of(Endpoint::Seat(seat), kind, &line));
         self.trace_buffer.add(line);
-        self.trace_buffer.sends(None);
+        self.trace_buffer.mark_send(None);
     }
 
-    /// Converts an effect that does not send a message.
+    /// Converts an engine effect that stays within the node, such as a timer or disk write, into its trace form.
     fn local_effect(&mut self, seat: Seat, effect: &EngineEffect<'_>, text: &str) -> Effect {
         let (now, state) = (self.now, &mut self.seats[seat.index()]);
         match effect {
             EngineEffect::SetTimer { timer, delay } => {
-                let timer: Rc<str> = self.named.print(timer).into();
+                let timer: Rc<str> = self.environment.print(timer).into();
                 state.timers.extend(now.map(|now| (Rc::clone(&timer), now)));
                 Effect::SetTimer { timer, delay: durations::delay(*delay) }
             }
             EngineEffect::CancelTimer { timer } => {
-                let timer: Rc<str> = self.named.print(timer).into();
+                let timer: Rc<str> = self.environment.print(timer).into();
                 state.timers.remove(&timer);
                 Effect::CancelTimer { timer }
             }
@@ -113,7 +113,7 @@ impl Recorder {
             }
             EngineEffect::Flush => {
                 state.waiting = now;
-                self.trace_buffer.flushes(seat);
+                self.trace_buffer.mark_flush(seat);
                 Effect::Flush
             }
             EngineEffect::Reached { point } => Effect::Reached(point),
@@ -127,28 +127,33 @@ impl Recorder {
         let text = format!("synced; the node was waiting since {}", state.since);
         let step = state.waiting.take();
         self.record_event(time, me, EventKind::Durable, step);
-        self.write_cause(time, me, Line::new("disk", text, LineKind::Disk, LineStyle::Plain));
+        self.write_cause(time, me, TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
     pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
-        self.trace_buffer.did_not_wait(seat, "synced with no delay");
+        self.trace_buffer.replace_flush_line(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
-        let printed = self.excerpt.has_states.then(|| self.named.state(process));
+        let printed = self.excerpt.has_states.then(|| self.environment.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);
         let mut changed = printed.map(|printed| state.state.becomes(printed));
         if let Some((changed, highlight)) = changed.as_mut().zip(self.highlight) {
-            changed.extend(state.highlighted.update(highlight, process, &self.named));
+            changed.extend(state.highlighted.update(highlight, process, &self.environment));
         }
         let was = std::mem::replace(&mut state.role, role);
         if was != role {
-            let text = match own_name(was) {
+            let text = match displayed_role(was) {
                 "" => role.into(),
                 was => format!("{role} (previously {was})"),
             };
-            self.trace_buffer.add(Line::new("becomes", text, LineKind::Role, LineStyle::Milestone));
+            self.trace_buffer.add(TraceLine::new(
+                "becomes",
+                text,
+                LineKind::Role,
+                LineStyle::Milestone,
+            ));
             self.add(Effect::Becomes(role));
         }
-        self.trace_buffer.state_after(seat, process, &self.named);
+        self.trace_buffer.state_after(seat, process, &self.environment);
         if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
             event.role = role;
             event.changed = changed.unwrap_or_default();

@@ -16,7 +16,7 @@ use sim_scenario::vocabulary::Vocabulary;
 
 /// Combines the scenario's schedule, the times of scripted requests, and `more`. If decisions conflict, the last one
 /// wins.
-pub(super) fn schedule_and(
+pub(super) fn schedule_with(
     outline: &Outline,
     asked: &[Vec<Time>],
     more: &[ScheduledDecision],
@@ -27,7 +27,7 @@ pub(super) fn schedule_and(
     (!chosen.is_empty()).then(|| Rc::new(RefCell::new(Schedule::new(&chosen))))
 }
 
-/// Combines the scenario's expectations with the protocol's vocabulary and measurements.
+/// Collects everything that a sweep's summary needs to know about the scenario's expectations and its protocol.
 pub(super) fn expectations(
     outline: &Outline,
     words: Vocabulary,
@@ -60,7 +60,7 @@ fn families(outline: &Outline) -> Vec<Family> {
     planned.chain(drawn).chain(traps).collect()
 }
 
-/// The decisions that make a client send requests at these times, and none afterwards.
+/// Returns the scheduled pauses that make a client send a request at each of these times, and none afterwards.
 fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = ScheduledDecision> {
     let mut last = Time::ZERO;
     let gaps = times.iter().map(move |&at| {

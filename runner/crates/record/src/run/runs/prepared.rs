@@ -13,7 +13,7 @@ use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
 
 use crate::chained::chained;
-use crate::chronicle::{Excerpt, Lines, Recorder, RunTrace};
+use crate::chronicle::{EffectSourceLocations, Excerpt, RunRecorder, RunTrace};
 use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
 use crate::notes;
@@ -24,11 +24,11 @@ use crate::run::prepared::{Notes, PreparedScenario, Worker};
 use crate::run::runs::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{Asked, ChoiceRecorder, ExplicitChoices};
+use crate::spelt_out::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
 use crate::story_options::StoryOptions;
 use crate::summary::{Expectations, Summary};
-use crate::text_trace::{TextTrace, opening};
-use crate::traced::TraceRecorder;
+use crate::text_trace::{TextTrace, build_header};
+use crate::traced::JsonLogRecorder;
 use crate::variation::{Decision, DecisionRecorder, Variation};
 use sim_scenario::schedule_entry;
 use sim_scenario::vocabulary::Vocabulary;
@@ -58,10 +58,10 @@ impl PreparedScenario for RunnableScenario {
         let mut roles = None;
         // Ignore a panic at startup here. It will be reported as a violation on every seed.
         panics::quietly(|| {
-            let start = || sim_scenario::Roles::of(&*self.terms, &cluster);
+            let start = || sim_scenario::InitialRoles::of(&*self.terms, &cluster);
             roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
         });
-        roles?.told(self.names())
+        roles?.describe(self.names())
     }
 
     fn unvaried(&self) -> &[String] {
@@ -94,7 +94,7 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_> {
-        Box::new(SeedRunner::new(self).noting(notes))
+        Box::new(SeedRunner::new(self).with_options(notes))
     }
 
     fn check_story(&self, options: &StoryOptions) -> Result<(), String> {
@@ -120,7 +120,7 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let tape = Rc::new(RefCell::new(self.tape()));
         let recorder = Rc::new(RefCell::new(self.event_log_recorder().with(Rc::clone(&tape))));
         let mut runner = SeedRunner::new(self);
@@ -135,7 +135,7 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn spell_out(&self, seed: u64) -> ExplicitChoices {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.plan(seed);
         let recorder =
             Rc::new(RefCell::new(ChoiceRecorder::new(self.names(), self.facts.messages)));
@@ -147,31 +147,31 @@ impl PreparedScenario for RunnableScenario {
         plan.on_task = Some(Rc::new(move |id, task| {
             let line = names.format(format_args!("{task:?}"));
             texts.borrow_mut().push(format!("{task:?}"));
-            given.borrow_mut().gave(id, line);
+            given.borrow_mut().record_operation(id, line);
         }));
         let lines: Rc<RefCell<Vec<String>>> = Rc::clone(&generated);
         plan.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
-        let simulation = self.unjudged(plan, Box::new(Rc::clone(&recorder)));
-        let mut spelt = recorder.borrow_mut().spelt_out();
+        let simulation = self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
+        let mut choices = recorder.borrow_mut().take_choices();
         let (shown, generated) = (shown.borrow(), generated.borrow());
-        spelt.asked = spelt.asked.and_then(|requests| {
-            let in_script = |(number, request): (usize, Asked)| {
-                if self.is_read_as(&request.what, &shown[number]) {
+        choices.asked = choices.asked.and_then(|requests| {
+            let in_script = |(number, request): (usize, GeneratedOperation)| {
+                if self.parses_to(&request.what, &shown[number]) {
                     return Some(request);
                 }
-                Some(Asked { what: generated.get(number)?.clone(), ..request })
+                Some(GeneratedOperation { what: generated.get(number)?.clone(), ..request })
             };
             requests.into_iter().enumerate().map(in_script).collect()
         });
         let sprung = &recorder.borrow().sprung;
-        spelt.sprung = sim_scenario::spelt_faults(self.names(), simulation.world(), sprung);
-        spelt
+        choices.sprung = sim_scenario::fault_entries(self.names(), simulation.world(), sprung);
+        choices
     }
 
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String> {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let tape = Rc::new(RefCell::new(self.tape().replaying(&recording.decisions)));
-        let (outcome, recorder) = self.followed(
+        let (outcome, recorder) = self.run_observed(
             seed,
             |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
             self.event_log_recorder(),
@@ -193,19 +193,24 @@ impl PreparedScenario for RunnableScenario {
         options: &StoryOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome> {
-        let _seed_guard = panics::about(seed);
-        let _notes = notes::listen(self.log_level(options.everything));
-        let recorder = Recorder::for_text_trace(self.named_environment(seed), options);
+        let _seed_guard = panics::enter_seed(seed);
+        let _notes = notes::capture(self.log_level(options.everything));
+        let recorder = RunRecorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
-            self.followed(seed, |runner| runner.begin_as(seed, recording), recorder);
+            self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
         let outcome = self.on_its_own(outcome);
-        let (trace_buffer, named) = recorder.trace_buffer();
+        let (trace_buffer, environment) = recorder.trace_buffer();
         let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
         let text_trace = TextTrace {
             trace_buffer,
-            named,
+            environment,
             options,
-            opening: opening(seed, named, &outline.world, (&constants, self.facts.operations)),
+            opening: build_header(
+                seed,
+                environment,
+                &outline.world,
+                (&constants, self.facts.operations),
+            ),
             messages: self.facts.messages,
             expected_violations: &outline.expect.violated,
             scripted: self.scripted_clients(),
@@ -231,7 +236,7 @@ impl PreparedScenario for RunnableScenario {
             false => ControlFlow::Continue(()),
         };
         let record =
-            || chronicle(self, seed, |runner| runner.begin_as(seed, recording), recorder).0;
+            || record_trace(self, seed, |runner| runner.begin_replay(seed, recording), recorder).0;
         let mut chronicle = watch::watched(watch, record)?;
         chronicle.outcome = self.on_its_own(chronicle.outcome);
         Some(chronicle)
@@ -246,17 +251,17 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         variation: &Variation,
         has_states: bool,
-    ) -> (RunTrace, Lines) {
+    ) -> (RunTrace, EffectSourceLocations) {
         let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
-        chronicle(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
+        record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
     }
 
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let mut runner = SeedRunner::new(self);
-        let simulation = runner.begin_as(seed, recording);
+        let simulation = runner.begin_replay(seed, recording);
         watch::run(simulation);
-        history::told(simulation, self.names())
+        history::operations_of(simulation, self.names())
     }
 
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
@@ -265,8 +270,9 @@ impl PreparedScenario for RunnableScenario {
         }
         let (mut history, scripted) = (self.history(seed, None), self.scripted_clients());
         history.retain(|operation| scripted.contains(&operation.client().0));
-        // Co-located clients are numbered after the workload clients, in node order.
-        let beside: Vec<_> = self.beside().into_iter().collect();
+        // Each node that receives scripted requests has a local client. These are numbered after the workload's
+        // clients, in node order.
+        let beside: Vec<_> = self.nodes_with_local_client().into_iter().collect();
         let sender = |operation: &Operation| {
             let place = operation.client().0.checked_sub(self.outline().world.clients.count);
             match place.and_then(|place| beside.get(place as usize)) {
@@ -278,11 +284,11 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
-        let _seed_guard = panics::about(seed);
-        let recorder = TraceRecorder::new(self.facts.tracer?(), self.names());
+        let _seed_guard = panics::enter_seed(seed);
+        let recorder = JsonLogRecorder::new(self.facts.tracer?(), self.names());
         let recorder = Rc::new(RefCell::new(recorder));
         let mut runner = SeedRunner::new(self);
-        let simulation = runner.begin_as(seed, recording);
+        let simulation = runner.begin_replay(seed, recording);
         simulation.follow(Box::new(Rc::clone(&recorder)));
         watch::run(simulation);
         drop(runner);
@@ -290,14 +296,14 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision> {
-        let _seed_guard = panics::about(seed);
+        let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.plan_variation(seed, variation);
         let schedule =
-            self.schedule_and(&variation.chosen).map(|schedule| schedule as SharedDecider);
+            self.schedule_with(&variation.chosen).map(|schedule| schedule as SharedDecider);
         let recorder = Rc::new(RefCell::new(DecisionRecorder::default()));
         plan.decider = chained(schedule, Some(Rc::clone(&recorder) as SharedDecider));
-        self.unjudged(plan, Box::new(Rc::clone(&recorder)));
-        recorder.borrow_mut().noted()
+        self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
+        recorder.borrow_mut().take_decisions()
     }
 
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {
@@ -309,9 +315,12 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn explorable(&self) -> Vec<&'static str> {
-        let mut properties: Vec<&str> =
-            self.judged(PropertyKind::EachStep).chain(self.judged(PropertyKind::History)).collect();
-        // Early warnings need each step's input, which an exhaustive search does not pass to invariants.
+        let mut properties: Vec<&str> = self
+            .checked_properties(PropertyKind::EachStep)
+            .chain(self.checked_properties(PropertyKind::History))
+            .collect();
+        // Leave out the early-warning invariants. They inspect each step's input, which an exhaustive search does not
+        // provide.
         properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
         let inapplicable = self.inapplicable();
         properties.retain(|property| !inapplicable.contains(property));
@@ -324,31 +333,31 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn retell(&self, text: &str, found: &Counterexample) -> String {
-        sim_scenario::retell(text, self.names(), self.facts.messages, found)
+        sim_scenario::counterexample_scenario(text, self.names(), self.facts.messages, found)
     }
 
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)> {
         let mut plan = self.plan(seed);
         plan.decider = self.schedule().map(|schedule| schedule as SharedDecider);
         let recorder = Rc::new(RefCell::new(FingerprintRecorder::default()));
-        self.unjudged(plan, Box::new(Rc::clone(&recorder)));
+        self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
         recorder.take().into_entries()
     }
 }
 
 /// Records a structured trace of the run that `begin` starts.
-fn chronicle(
+fn record_trace(
     runs: &RunnableScenario,
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-    recorder: Recorder,
-) -> (RunTrace, Lines) {
-    let _seed_guard = panics::about(seed);
-    let _notes = notes::listen(runs.log_level(false));
-    let (outcome, recorder) = runs.followed(seed, begin, recorder);
+    recorder: RunRecorder,
+) -> (RunTrace, EffectSourceLocations) {
+    let _seed_guard = panics::enter_seed(seed);
+    let _notes = notes::capture(runs.log_level(false));
+    let (outcome, recorder) = runs.run_observed(seed, begin, recorder);
     recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &Excerpt) -> Recorder {
-    Recorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
+fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &Excerpt) -> RunRecorder {
+    RunRecorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
 }

@@ -13,17 +13,17 @@ pub(super) use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
 pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
 pub(super) use sim_core::{Context, Duration, RequestId, Seat, Setup, Simulation, Time};
 
-use super::super::{TextTrace, opening};
-use crate::chronicle::Recorder;
+use super::super::{TextTrace, build_header};
+use crate::chronicle::RunRecorder;
 use crate::named_environment::NamedEnvironment;
-pub(super) use crate::notes::listen;
-pub(super) use crate::outcome::{Operations, Outcome, Verdict};
+pub(super) use crate::notes::capture;
+pub(super) use crate::outcome::{OperationStats, Outcome, Verdict};
 pub(super) use crate::story_options::{StateFilter, StoryOptions};
 pub(super) use crate::words::headline;
 pub(super) use sim_text::names::Names;
 
 #[derive(Debug)]
-pub(super) struct Register {
+pub(super) struct PrimaryBackupRegister {
     me: NodeId,
     value: u64,
     copies: usize,
@@ -52,7 +52,7 @@ pub(super) struct Value(u64);
 
 const PRIMARY: NodeId = NodeId(0);
 
-impl Protocol for Register {
+impl Protocol for PrimaryBackupRegister {
     type Config = ();
     type Message = Message;
     type Timer = Timer;
@@ -121,13 +121,13 @@ impl Protocol for Register {
     }
 }
 
-/// No node may store 13.
-pub(super) struct NoThirteen;
+/// An invariant that is violated when a node stores the value 13, which lets a test cause a violation on demand.
+pub(super) struct ForbiddenValueInvariant;
 
-impl Invariant<Register> for NoThirteen {
-    fn observe(&mut self, step: &Step<'_, Register>) -> Result<(), String> {
+impl Invariant<PrimaryBackupRegister> for ForbiddenValueInvariant {
+    fn observe(&mut self, step: &Step<'_, PrimaryBackupRegister>) -> Result<(), String> {
         match step.state {
-            Some(Register { value: 13, .. }) => Err(format!(
+            Some(PrimaryBackupRegister { value: 13, .. }) => Err(format!(
                 "{} stores 13, which no node may store, and which no client that knows the rules of \
                  this register would ever have asked it to store.",
                 step.node
@@ -137,7 +137,7 @@ impl Invariant<Register> for NoThirteen {
     }
 }
 
-pub(super) type RegisterClient = OneReply<Register>;
+pub(super) type RegisterClient = OneReply<PrimaryBackupRegister>;
 
 pub(super) fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
@@ -159,7 +159,7 @@ pub(super) fn seats(numbers: &[u32]) -> Vec<Endpoint> {
     numbers.iter().map(|&number| Endpoint::Seat(Seat(number))).collect()
 }
 
-pub(super) fn ask(at: u64, through: u32, task: Request) -> Scripted<Request, u64> {
+pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted<Request, u64> {
     Scripted { at: ms(at), through: NodeId(through), task, expect: None }
 }
 
@@ -190,15 +190,15 @@ pub(super) fn render(
     options: StoryOptions,
     judge: Option<&str>,
 ) -> String {
-    let _listening = listen(tracing::Level::TRACE);
+    let _listening = capture(tracing::Level::TRACE);
     let scripted = world.clients.count..u32::MAX;
     let recorder =
-        Recorder::for_text_trace(NamedEnvironment::drawn(names, world.clone()), &options);
+        RunRecorder::for_text_trace(NamedEnvironment::drawn(names, world.clone()), &options);
     let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<Register, RegisterClient>::new(7, world, cluster);
+    let mut setup = Setup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
     setup.script = script;
-    setup.invariants = vec![("no_thirteen", Box::new(NoThirteen))];
+    setup.invariants = vec![("no_thirteen", Box::new(ForbiddenValueInvariant))];
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(Untyped(Rc::clone(&recorder))));
     simulation.run();
@@ -211,7 +211,7 @@ pub(super) fn render(
         verdict: violation.map_or(Verdict::Passed, Verdict::Violated),
         ended: simulation.now(),
         counters: simulation.counters().clone(),
-        operations: Operations::default(),
+        operations: OperationStats::default(),
         taken: Vec::new(),
         judged: Vec::new(),
         signature: None,
@@ -220,36 +220,36 @@ pub(super) fn render(
     };
     let mut output = Vec::new();
     let recorder = recorder.borrow();
-    let (trace_buffer, named) = recorder.trace_buffer();
-    let (options, opening) = (&options, opening(7, named, base, ("", &[])));
+    let (trace_buffer, environment) = recorder.trace_buffer();
+    let (options, opening) = (&options, build_header(7, environment, base, ("", &[])));
     let text_trace = TextTrace {
         trace_buffer,
-        named,
+        environment,
         options,
         opening,
         messages: &[],
         expected_violations: &[],
         scripted,
     };
-    text_trace.render(&outcome, &mut output).expect("in memory");
-    String::from_utf8(output).expect("text")
+    text_trace.render(&outcome, &mut output).expect("writing to a vector cannot fail");
+    String::from_utf8(output).expect("the trace is UTF-8")
 }
 
 /// Runs the script and returns one line per event.
 pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Vec<String> {
     #[derive(Default)]
-    struct Lines(Rc<RefCell<Vec<String>>>);
+    struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 
-    impl Follower for Lines {
+    impl Follower for EventLineCollector {
         fn happened(&mut self, _: Time, event: &Event<'_>) {
             self.0.borrow_mut().push(headline(event));
         }
     }
 
-    let lines = Lines::default();
+    let lines = EventLineCollector::default();
     let kept = Rc::clone(&lines.0);
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<Register, RegisterClient>::new(7, world, cluster);
+    let mut setup = Setup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(Untyped(lines)));

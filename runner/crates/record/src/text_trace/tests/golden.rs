@@ -5,12 +5,12 @@ use super::*;
 #[track_caller]
 fn assert_trace(output: &str, expected: &str) {
     let expected = expected.strip_prefix('\n').expect("the text starts with a newline");
-    assert!(output == expected, "the story is\n{output}");
+    assert!(output == expected, "the actual trace is\n{output}");
 }
 
 #[test]
 fn a_write_is_followed_from_its_client_to_every_disk_and_back() {
-    let output = run(world(), vec![ask(5, 0, Request::Put(41))], everything());
+    let output = run(world(), vec![scripted_request(5, 0, Request::Put(41))], everything());
     assert_trace(
         &output,
         "
@@ -58,7 +58,8 @@ coverage points reached: copied 1
 
 #[test]
 fn faults_are_shown_as_banners() {
-    let script = vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(42))];
+    let script =
+        vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(42))];
     let output = run(with_faults(), script, everything());
     assert_trace(
         &output,
@@ -114,7 +115,8 @@ coverage points reached: copied 1
 
 #[test]
 fn a_violation_cannot_be_overlooked() {
-    let output = run(world(), vec![ask(5, 0, Request::Put(13))], StoryOptions::default());
+    let output =
+        run(world(), vec![scripted_request(5, 0, Request::Put(13))], StoryOptions::default());
     assert_trace(
         &output,
         "

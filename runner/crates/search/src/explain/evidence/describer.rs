@@ -13,7 +13,8 @@ use sim_text::durations::rough;
 
 /// A message counts as late if it takes more than this many times the median latency.
 const LATE_FACTOR: u64 = 5;
-/// The maximum number of state changes per step. More than this usually means that the entries of a list have shifted.
+/// The maximum number of state changes to describe per step. A step with more has usually just shifted the items of a
+/// list.
 const MAX_CHANGES: usize = 12;
 
 /// Describes the steps of a run as text.
@@ -28,11 +29,11 @@ pub(super) struct StepDescriber<'a> {
 }
 
 /// The description of an input or an effect.
-pub(super) struct Description {
+pub(super) struct RowDescription {
     pub(super) what: String,
     /// The description without node names, so that it compares equal across nodes.
-    pub(super) gist: String,
-    /// How informative the description is. A step is shown by its most informative row.
+    pub(super) anonymous_text: String,
+    /// How informative the description is. Each step is represented by its most informative input or effect.
     pub(super) importance: f64,
 }
 
@@ -42,7 +43,7 @@ const MINOR: f64 = 0.3;
 const INPUT: f64 = 0.8;
 /// The importance of most effects.
 const EFFECT: f64 = 1.0;
-/// The importance of a record, a new role, and a message that is lost, late or duplicated.
+/// The importance of a disk write, a role change, or a message that is lost, late or duplicated.
 const MAJOR: f64 = 2.0;
 
 impl<'a> StepDescriber<'a> {
@@ -57,9 +58,13 @@ impl<'a> StepDescriber<'a> {
             }
             *first = at.min(*first);
         }
-        let between_nodes = |it: &&Message| it.request.is_none();
-        let mut latencies: Vec<Duration> =
-            run.messages.iter().filter(between_nodes).filter_map(|it| it.latency).collect();
+        let between_nodes = |message: &&Message| message.request.is_none();
+        let mut latencies: Vec<Duration> = run
+            .messages
+            .iter()
+            .filter(between_nodes)
+            .filter_map(|message| message.latency)
+            .collect();
         latencies.sort_unstable();
         let median_latency = latencies.get(latencies.len() / 2).copied().unwrap_or(Duration::MAX);
         let events = (0..run.events.len()).map(EventId);
@@ -69,23 +74,27 @@ impl<'a> StepDescriber<'a> {
     }
 
     /// Describes the input of a step. A duplicated or late message is more important if its receiver acts on it.
-    pub(super) fn input(&self, id: EventId) -> Option<Description> {
+    pub(super) fn input(&self, id: EventId) -> Option<RowDescription> {
         let (event, what) = (self.run.event(id), self.run.headline(id));
         let message = match event.what {
             EventKind::Received(message) => message,
             EventKind::Timer(_) | EventKind::Start { .. } | EventKind::Disk { .. } => {
-                return Some(Description { gist: what.clone(), what, importance: INPUT });
+                return Some(RowDescription {
+                    anonymous_text: what.clone(),
+                    what,
+                    importance: INPUT,
+                });
             }
             _ => return None,
         };
-        let gist = self.run.said(self.run.message(message));
+        let anonymous_text = self.run.said(self.run.message(message));
         let Some(mark) = self.unusual(message, event.time) else {
-            return Some(Description { what, gist, importance: INPUT });
+            return Some(RowDescription { what, anonymous_text, importance: INPUT });
         };
         let has_acted = !event.effects.is_empty() || !event.changed.is_empty();
-        Some(Description {
+        Some(RowDescription {
             what: format!("{what} ({mark})"),
-            gist,
+            anonymous_text,
             importance: if has_acted { MAJOR } else { INPUT },
         })
     }
@@ -120,13 +129,13 @@ impl<'a> StepDescriber<'a> {
     pub(super) fn effects(
         &self,
         event: EventId,
-    ) -> impl Iterator<Item = (usize, Description)> + '_ {
+    ) -> impl Iterator<Item = (usize, RowDescription)> + '_ {
         let effects = &self.run.event(event).effects;
         let description = move |place| Some((place, self.description(effects, place)?));
         (0..effects.len()).filter_map(description)
     }
 
-    fn description(&self, effects: &[Effect], place: usize) -> Option<Description> {
+    fn description(&self, effects: &[Effect], place: usize) -> Option<RowDescription> {
         let importance = match &effects[place] {
             Effect::Sent(id) => return self.sent(effects, place, *id),
             Effect::Write { .. } | Effect::Loses { .. } | Effect::Becomes(_) => MAJOR,
@@ -136,11 +145,12 @@ impl<'a> StepDescriber<'a> {
             Effect::Sync { .. } | Effect::Flush | Effect::Completed(_) => return None,
         };
         let what = self.run.in_words(&effects[place]);
-        Some(Description { gist: what.clone(), what, importance })
+        Some(RowDescription { anonymous_text: what.clone(), what, importance })
     }
 
-    /// Describes all coverage points of a step in one row. Returns `None` for every point but the first.
-    fn reached(effects: &[Effect], place: usize) -> Option<Description> {
+    /// Combines all coverage points that a step reached into one description, which is returned only for the first of
+    /// them.
+    fn reached(effects: &[Effect], place: usize) -> Option<RowDescription> {
         let point = |effect: &Effect| match effect {
             Effect::Reached(point) => Some(*point),
             _ => None,
@@ -151,11 +161,12 @@ impl<'a> StepDescriber<'a> {
         let mut points: Vec<&str> = effects.iter().filter_map(point).collect();
         points.dedup();
         let what = format!("reached {}", points.join(", "));
-        Some(Description { gist: what.clone(), what, importance: EFFECT })
+        Some(RowDescription { anonymous_text: what.clone(), what, importance: EFFECT })
     }
 
-    /// Describes a message in one row for all receivers with the same delivery outcome.
-    fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<Description> {
+    /// Describes a sent message, combining all receivers that had the same delivery outcome. The description is
+    /// returned only for the first of those receivers.
+    fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<RowDescription> {
         let (run, message, fate) = (self.run, self.run.message(id), self.fate(id));
         let receiver = |effect: &Effect| {
             let Effect::Sent(other) = effect else { return None };
@@ -167,14 +178,18 @@ impl<'a> StepDescriber<'a> {
         }
         let mut to: Vec<String> = effects[place..].iter().filter_map(receiver).collect();
         to.dedup();
-        let gist = run.said(message);
+        let anonymous_text = run.said(message);
         let mark = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
         let importance = match message.end {
             _ if message.kind == "redirect" => MINOR,
             DeliveryStatus::Received(_) | DeliveryStatus::UnderWay => EFFECT,
             _ => MAJOR,
         };
-        Some(Description { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, importance })
+        Some(RowDescription {
+            what: format!("-> {} {anonymous_text}{mark}", to.join(", ")),
+            anonymous_text,
+            importance,
+        })
     }
 
     /// Returns a label if the message was not delivered, or was delivered out of order.

@@ -1,35 +1,37 @@
 //! Finds the last messages exchanged with the lagging node after a liveness violation.
 //!
-//! A stuck cluster takes no wrong step at its deadline. The problem is visible in the messages that two nodes keep
-//! sending each other, and in what each believes about the other.
+//! When a cluster is stuck, no single step at the deadline is at fault. The problem shows in the messages that two
+//! nodes keep sending each other, and in what each believes about the other.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim_core::world::Endpoint;
 
-use super::{Evidence, EvidenceRow};
+use super::{EvidenceRow, EvidenceSelector};
 use sim_record::chronicle::{Effect, EventId, EventKind, Message, Part, RunTrace};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
-pub struct PeerView {
-    /// The other node.
+pub struct StateAboutPeer {
+    /// The name of the node that the state mentions.
     pub of: String,
-    /// The parts, as `path = value`.
+    /// The state fields that mention that node, each formatted as `path = value`.
     pub parts: Vec<String>,
 }
 
-impl Evidence<'_> {
-    /// The last message in each direction between the node that lags and the last one to send it a message, each with
-    /// the sender's view of the receiver.
+impl EvidenceSelector<'_> {
+    /// Finds the lagging node and the peer that last sent it a message, and returns the last message in each direction.
+    /// Each includes what the sender's state says about the receiver.
     pub(super) fn last_exchange(&self, violation: &str) -> Vec<EvidenceRow> {
         let run = self.run;
         let Some(node) = lagging(run, violation).filter(|_| self.focus.is_liveness) else {
             return Vec::new();
         };
-        let is_incoming = |it: &&Message| it.to == node && it.from != node && it.request.is_none();
-        let Some(peer) = run.messages.iter().rfind(is_incoming).map(|it| it.from) else {
+        let is_incoming = |message: &&Message| {
+            message.to == node && message.from != node && message.request.is_none()
+        };
+        let Some(peer) = run.messages.iter().rfind(is_incoming).map(|message| message.from) else {
             return Vec::new();
         };
         [(peer, node), (node, peer)].into_iter().filter_map(|way| self.last_sent(way)).collect()
@@ -37,8 +39,10 @@ impl Evidence<'_> {
 
     fn last_sent(&self, (from, to): (Endpoint, Endpoint)) -> Option<EvidenceRow> {
         let run = self.run;
-        let message = run.messages.iter().rfind(|it| (it.from, it.to) == (from, to))?;
-        // One row covers all copies of a broadcast that have the same delivery outcome.
+        let message =
+            run.messages.iter().rfind(|message| (message.from, message.to) == (from, to))?;
+        // Match by text and delivery outcome rather than by ID, because one row covers several receivers of a
+        // broadcast.
         let is_it = |row: &&EvidenceRow| match row.effect(run) {
             Some(Effect::Sent(id)) if row.event == message.sent => {
                 let other = run.message(*id);
@@ -48,7 +52,7 @@ impl Evidence<'_> {
         };
         let of = run.name(to);
         let parts = parts_about(run, from, to);
-        let view = (!parts.is_empty()).then_some(PeerView { of, parts });
+        let view = (!parts.is_empty()).then_some(StateAboutPeer { of, parts });
         Some(EvidenceRow { view, ..self.rows.iter().find(is_it)?.clone() })
     }
 }
@@ -57,8 +61,8 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric() && !['_', '-'].contains(&letter))
 }
 
-/// The node that a violation describes differently from most others, as C in `A has 3; B has 3; C has 1`, or else the
-/// first node that it names.
+/// Guesses which node is lagging from a violation message. This is the node whose description is least common, such as
+/// C in `A has 3; B has 3; C has 1`. Ties go to the first node mentioned.
 fn lagging(run: &RunTrace, violation: &str) -> Option<Endpoint> {
     let missing = violation.split_once(": ").map_or(violation, |(_deadline, missing)| missing);
     let described = missing.split("; ").filter_map(|clause| {
@@ -72,7 +76,7 @@ fn lagging(run: &RunTrace, violation: &str) -> Option<Endpoint> {
 
 /// Returns the nodes that a text mentions, in order of appearance.
 fn nodes_in<'a>(run: &RunTrace, text: &'a str) -> impl Iterator<Item = Endpoint> + 'a {
-    let nodes = run.places.iter().copied().filter(|it| matches!(it, Endpoint::Seat(_)));
+    let nodes = run.places.iter().copied().filter(|end| matches!(end, Endpoint::Seat(_)));
     let nodes: BTreeMap<String, Endpoint> = nodes.map(|node| (run.name(node), node)).collect();
     words(text).filter_map(move |word| nodes.get(word).copied())
 }
@@ -99,9 +103,9 @@ fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
     let name = run.name(other);
     let mentions = |text: &str| words(text).any(|word| word == name);
     let has =
-        |entry: &str| state.range(entry..).next().is_some_and(|(it, _)| it.starts_with(entry));
+        |entry: &str| state.range(entry..).next().is_some_and(|(path, _)| path.starts_with(entry));
     let (nodes, index) = (run.world.nodes as usize, run.index(other).unwrap_or(usize::MAX));
-    // A list with one entry for each node is taken to be indexed by node.
+    // Assume that a list with exactly one item per node is indexed by node.
     let is_its_entry = |path: &str| {
         path.match_indices(&format!("[{index}].")).any(|(at, _)| {
             let list = &path[..at];
@@ -117,7 +121,8 @@ fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
                 format!("{} = {value}", path.rsplit("].").next().unwrap_or(path)),
             ));
         } else if mentions(path) || mentions(value) {
-            // A value that lists many nodes, such as the members of the cluster, says little about one of them.
+            // Rank values by how many nodes they mention. A long list, such as the membership, says little about any
+            // one node.
             parts.push((
                 !mentions(path),
                 nodes_in(run, value).count(),

@@ -4,17 +4,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Effect, EventId, EventKind, Lines, Operation, RunTrace};
+use sim_record::chronicle::lines::SourceLocation;
+use sim_record::chronicle::{
+    Effect, EffectSourceLocations, EventId, EventKind, Operation, RunTrace,
+};
 
 /// The maximum number of operations whose final events are always shown.
 const MAX_OPERATIONS: usize = 3;
 /// The maximum length of a chain of direct causes.
 const MAX_CAUSES: usize = 8;
-/// The distance from the focus, in steps, at which the closeness score falls to one half.
+/// The number of steps away from the violation's events at which the closeness score falls to one half.
 const HALF_DISTANCE: f64 = 40.0;
 
-pub(super) struct Focus {
+/// The events that are directly involved in a violation, from which the relevance of other steps is measured.
+pub(super) struct ViolationContext {
     /// The events that may have caused the violation, in order.
     events: Vec<EventId>,
     /// The event in which the violation was detected, if it was detected at a node.
@@ -23,25 +26,30 @@ pub(super) struct Focus {
     pub(super) ends: BTreeSet<EventId>,
     /// Whether the violation is a lack of progress: a liveness violation or a missing reply.
     pub(super) lacks_progress: bool,
-    /// Whether this is a liveness violation, which names neither a step nor an operation.
+    /// Whether this is a liveness violation, which cannot be attributed to any particular step or operation.
     pub(super) is_liveness: bool,
-    /// The direct causes of `seen` and `ends`, each with its distance along the causal chain.
+    /// The steps that led directly to the violation or to an offending reply, each with its distance along the causal
+    /// chain.
     causes: BTreeMap<EventId, i32>,
     spans: Vec<RangeInclusive<EventId>>,
 }
 
-impl Focus {
+impl ViolationContext {
     pub(super) fn of(run: &RunTrace, violation: EventId, past: &BTreeSet<EventId>) -> Self {
         let seen = seen_at(run, violation);
-        let blamed: Vec<&Operation> = run.operations.iter().filter(|it| it.is_blamed).collect();
-        // Something that never happened has no causal past: any step may have kept it from happening.
-        let lacks_progress =
-            seen.is_none() && (blamed.is_empty() || blamed.iter().any(|it| !it.is_ok));
+        let blamed: Vec<&Operation> =
+            run.operations.iter().filter(|operation| operation.is_blamed).collect();
+        // A lack of progress has no causal history, so in that case treat every step as a possible cause.
+        let lacks_progress = seen.is_none()
+            && (blamed.is_empty() || blamed.iter().any(|operation| !operation.is_ok));
         let all = (0..violation.0).map(EventId);
         let events: Vec<EventId> = all.filter(|id| lacks_progress || past.contains(id)).collect();
-        let end = |it: &&Operation| {
-            let replied = it.completed.filter(|_| it.is_ok).and_then(|end| run.event(end).cause);
-            replied.or_else(|| seen.is_none().then_some(it.invoked))
+        let end = |operation: &&Operation| {
+            let replied = operation
+                .completed
+                .filter(|_| operation.is_ok)
+                .and_then(|end| run.event(end).cause);
+            replied.or_else(|| seen.is_none().then_some(operation.invoked))
         };
         // Prefer the latest operations, because they are the ones that complete an anomaly.
         let ends: BTreeSet<EventId> =
@@ -57,13 +65,15 @@ impl Focus {
             let chain = std::iter::successors(Some(step_start(run, last)), cause).take(MAX_CAUSES);
             causes.extend(chain.zip(0..));
         }
-        let spans = blamed.iter().map(|it| it.invoked..=it.completed.unwrap_or(violation));
+        let spans = blamed
+            .iter()
+            .map(|operation| operation.invoked..=operation.completed.unwrap_or(violation));
         let mut spans: Vec<_> = spans.chain(seen.map(|seen| seen..=seen)).collect();
         let is_liveness = spans.is_empty();
         if is_liveness {
             // The cluster got stuck long before the deadline, so focus on its last disk write.
             let writes = |id: &&EventId| {
-                run.event(**id).effects.iter().any(|it| matches!(it, Effect::Write { .. }))
+                run.event(**id).effects.iter().any(|effect| matches!(effect, Effect::Write { .. }))
             };
             let last = events.iter().rfind(writes).copied().unwrap_or(violation);
             spans.push(last..=last);
@@ -86,14 +96,15 @@ impl Focus {
         self.seen.map(|seen| step_start(run, seen))
     }
 
-    /// Moves the focus to these events, if there are any.
+    /// Makes these events the ones from which closeness is measured. Does nothing if `events` is empty.
     pub(super) fn move_to(&mut self, events: &[EventId]) {
         if !events.is_empty() {
             self.spans = events.iter().map(|event| *event..=*event).collect();
         }
     }
 
-    /// Scores an event by its distance from the focus: 1 inside it, falling towards 0 far away.
+    /// Scores how close an event is to those involved in the violation, from 1 for an event among them towards 0 for a
+    /// distant one.
     pub(super) fn closeness(&self, event: EventId) -> f64 {
         let place = |id: EventId| self.events.partition_point(|other| *other < id);
         let distance = |span: &RangeInclusive<EventId>| {
@@ -117,7 +128,11 @@ fn seen_at(run: &RunTrace, violation: EventId) -> Option<EventId> {
 }
 
 /// Returns the source line that sent the message or set the timer that triggered `event`.
-pub(super) fn triggering_line(run: &RunTrace, lines: &Lines, event: EventId) -> Option<Line> {
+pub(super) fn triggering_line(
+    run: &RunTrace,
+    lines: &EffectSourceLocations,
+    event: EventId,
+) -> Option<SourceLocation> {
     let what = &run.event(event).what;
     let cause = match what {
         EventKind::Received(id) => run.message(*id).sent,

@@ -1,20 +1,21 @@
-//! Selects the rows of the evidence and orders them by relevance.
+//! Selects the inputs and effects that an explanation shows, and orders them by relevance.
 
 use std::collections::BTreeMap;
 
-use super::{Evidence, EvidenceRow, PassingRuns, TOP_ROWS, step_start};
+use super::{EvidenceRow, EvidenceSelector, PassingRuns, TOP_ROWS, step_start};
 use sim_record::chronicle::{Effect, EventId};
 
-/// The maximum number of rows in the evidence.
+/// The maximum number of inputs and effects that an explanation shows.
 const MAX_ROWS: usize = 24;
-/// Only this many of the best steps are considered.
+/// The number of highest-scoring steps from which rows are selected.
 const MAX_STEPS: usize = 200;
-/// The score penalty for each row of a step that is already shown, which spreads the rows over more steps.
+/// The penalty to a step's score for each of its rows that is already selected. It spreads the selection over more
+/// steps.
 const PER_ROW_SHOWN: f64 = 3.0;
-/// The score penalty for each other step of the same shape that is already shown.
+/// The penalty to a step's score for each selected step that has the same kinds of input and effects.
 const PER_SIMILAR_STEP: f64 = 0.5;
 
-impl Evidence<'_> {
+impl EvidenceSelector<'_> {
     /// Returns the rows to show, most important first: the rows that every explanation needs, then rows of the steps
     /// with the highest [scores](super::signals).
     pub(super) fn ranked(
@@ -30,7 +31,8 @@ impl Evidence<'_> {
 
         let mut required: Vec<&EvidenceRow> =
             self.rows.iter().filter(|row| self.shows_violation(row)).collect();
-        required.extend(first_difference.and_then(|step| scored.get(&step)).map(|it| it.rows[0]));
+        required
+            .extend(first_difference.and_then(|step| scored.get(&step)).map(|step| step.rows[0]));
         required.extend(&self.stuck);
         let best = steps.iter().take(TOP_ROWS).map(|(_, step)| step.rows[0]);
         required.extend(self.restarts(&required.iter().copied().chain(best).collect::<Vec<_>>()));
@@ -47,11 +49,12 @@ impl Evidence<'_> {
             let mut shown: BTreeMap<EventId, u32> = BTreeMap::new();
             chosen
                 .iter()
-                .for_each(|it| *shown.entry(step_start(self.run, it.event)).or_default() += 1);
+                .for_each(|row| *shown.entry(step_start(self.run, row.event)).or_default() += 1);
             let next = steps.iter().rev().filter_map(|&(id, step)| {
-                let row = step.rows.iter().find(|row| chosen.iter().all(|it| !it.is_same(row)))?;
+                let row =
+                    step.rows.iter().find(|row| chosen.iter().all(|other| !other.is_same(row)))?;
                 let is_similar = |other: &&EventId| {
-                    *other != id && scored.get(other).is_some_and(|it| it.shape == step.shape)
+                    *other != id && scored.get(other).is_some_and(|other| other.shape == step.shape)
                 };
                 let similar = shown.keys().filter(is_similar).map(|_| PER_SIMILAR_STEP);
                 let rows = f64::from(shown.get(id).copied().unwrap_or(0));
@@ -63,15 +66,19 @@ impl Evidence<'_> {
         chosen
     }
 
-    /// Whether a row shows the violation itself: the input of the violating step, its change to a role that the violation
-    /// names, or the reply to a request that the violation names. If that request got no reply, it is the request itself.
+    /// Whether a row shows the violation itself. Such a row is one of:
+    /// - the input of the violating step,
+    /// - that step's change to a role that the violation message mentions, or
+    /// - the reply to an offending request, or the request itself if it got no reply.
     fn shows_violation(&self, row: &EvidenceRow) -> bool {
         let run = self.run;
         match row.effect(run) {
             None => self.focus.violating_step(run) == Some(row.event),
             Some(Effect::Sent(id)) if self.focus.ends.contains(&row.event) => {
                 let request = run.message(*id).request;
-                run.operations.iter().any(|it| it.is_blamed && Some(it.id) == request)
+                run.operations
+                    .iter()
+                    .any(|operation| operation.is_blamed && Some(operation.id) == request)
             }
             Some(Effect::Becomes(_)) => {
                 self.focus.violating_step(run) == Some(step_start(run, row.event))

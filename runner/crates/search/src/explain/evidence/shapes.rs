@@ -1,4 +1,4 @@
-//! The shape of a step: what it does, without its values.
+//! Computes the shape of each step, which summarises what the step does while ignoring the data values involved.
 //!
 //! A shape consists of the node's role, the kind of the input, the kinds of the effects, and the fields of the state
 //! that change. Steps that take the same path through the code mostly have the same shape.
@@ -8,13 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::step_start;
 use sim_record::chronicle::{Effect, EventId, EventKind, RunTrace};
 
-/// The shape of each step of a run, by the event in which the step began.
+/// Summarises each step by its role and the kinds of its input, effects and state changes. The result is keyed by the
+/// event in which the step began.
 pub(in crate::explain) fn shapes(run: &RunTrace) -> BTreeMap<EventId, String> {
     let mut parts: BTreeMap<EventId, BTreeSet<&str>> = BTreeMap::new();
     for (id, event) in (0..).map(EventId).zip(&run.events) {
         let parts = parts.entry(step_start(run, id)).or_default();
         parts.extend(event.effects.iter().filter_map(|effect| kind(run, effect)));
-        // A start event lists the node's whole state rather than changes.
+        // Skip start events, which list the node's whole state rather than changes.
         if !matches!(event.what, EventKind::Start { .. }) {
             parts.extend(event.changed.iter().map(|part| first_word(&part.path)));
         }

@@ -53,7 +53,7 @@ const STOP_WORDS: [&str; 44] = [
     "with",
 ];
 
-/// The words of a text: names, numbers, versions such as `1/A`, and operations such as `c1#7`.
+/// Splits a text into word stems, numbers, versions such as `1/A` and request IDs such as `c1#7`, omitting stop words.
 fn words(text: &str) -> impl Iterator<Item = String> + '_ {
     let is_word = |letter: char| letter.is_alphanumeric() || "#/.@".contains(letter);
     let words = text.split(move |letter| !is_word(letter)).map(|word| word.trim_matches('.'));
@@ -75,29 +75,31 @@ fn stems(word: &str) -> Vec<String> {
         .collect()
 }
 
-/// A small number means little without the word before it.
+/// Whether a word is a number below 1,000. Such numbers are too common to be meaningful without the preceding word.
 fn is_small_number(word: &str) -> bool {
     word.parse::<u16>().is_ok_and(|number| number < 1_000)
 }
 
-/// The terms of a text: its words, and each small number with the word before it, as in `slot 9`.
+/// Extracts the search terms from a text: its words, and each small number paired with the preceding word, as in
+/// `slot 9`.
 fn terms(text: &str) -> BTreeSet<String> {
     let words: Vec<String> = words(text).collect();
-    let pairs = words.windows(2).filter(|it| is_small_number(&it[1]) && !is_small_number(&it[0]));
+    let pairs =
+        words.windows(2).filter(|pair| is_small_number(&pair[1]) && !is_small_number(&pair[0]));
     let pairs: Vec<String> = pairs.map(|pair| pair.join(" ")).collect();
     words.into_iter().chain(pairs).collect()
 }
 
-/// The index of an interned term.
+/// Identifies a search term (a word or value) by its position in a [`TermIndex`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Term(usize);
+pub(super) struct TermId(usize);
 
-/// The terms of a run.
+/// All search terms that appear in a run, with the frequency and relevance of each.
 #[derive(Default)]
 pub(super) struct TermIndex {
-    numbers: BTreeMap<String, Term>,
+    numbers: BTreeMap<String, TermId>,
     entries: Vec<TermStats>,
-    /// The number of steps.
+    /// The total number of steps that have been indexed.
     steps: u32,
 }
 
@@ -112,18 +114,18 @@ struct TermStats {
 
 impl TermIndex {
     /// Splits a text into terms and interns them.
-    pub(super) fn read(&mut self, text: &str) -> Vec<Term> {
+    pub(super) fn read(&mut self, text: &str) -> Vec<TermId> {
         let number = |text: String| {
             *self.numbers.entry(text).or_insert_with_key(|text| {
                 self.entries.push(TermStats { text: text.clone(), steps: 0, weight: 0.0 });
-                Term(self.entries.len() - 1)
+                TermId(self.entries.len() - 1)
             })
         };
         terms(text).into_iter().map(number).collect()
     }
 
-    /// Counts a step that mentions these terms.
-    pub(super) fn count(&mut self, mentioned: BTreeSet<Term>) {
+    /// Updates the term frequencies for one step, which mentions the given terms.
+    pub(super) fn count(&mut self, mentioned: BTreeSet<TermId>) {
         self.steps += 1;
         mentioned.into_iter().for_each(|term| self.entries[term.0].steps += 1);
     }
@@ -138,12 +140,13 @@ impl TermIndex {
         // Skip the deadline that prefixes a liveness violation: `not satisfied within 5s of the last fault: `.
         let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
         let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
-        // Use only the first line and the reasons. The lines in between list operations for comparison.
+        // Use only the message's first line and its `because` section. The lines in between merely list operations.
         let reasons = verdict.lines().skip_while(|line| *line != "because");
         for line in verdict.lines().take(1).chain(reasons) {
             terms(line).iter().for_each(|term| self.add(term, 1.0));
         }
-        let blamed: Vec<&Operation> = run.operations.iter().filter(|it| it.is_blamed).collect();
+        let blamed: Vec<&Operation> =
+            run.operations.iter().filter(|operation| operation.is_blamed).collect();
         let mut operations: BTreeMap<String, usize> = BTreeMap::new();
         for operation in &blamed {
             self.add(&operation.id.to_string(), 1.0);
@@ -152,7 +155,7 @@ impl TermIndex {
                 *operations.entry(term).or_default() += 1;
             }
         }
-        // Conflicting operations are best identified by the terms in which they differ.
+        // Give a low weight to terms that all the conflicting operations share, since those cannot tell them apart.
         for (term, times) in operations {
             let is_common = times == blamed.len() && times > 1;
             self.add(&term, if is_common { 0.1 } else { 0.6 });
@@ -160,7 +163,7 @@ impl TermIndex {
     }
 
     /// Gives weight to the versions and timestamps among these terms, such as `1/A` and `@7`.
-    pub(super) fn follow_versions(&mut self, terms: &[Term]) {
+    pub(super) fn follow_versions(&mut self, terms: &[TermId]) {
         for term in terms {
             let text = self.entries[term.0].text.clone();
             if text.contains(['/', '@']) && !text.contains(' ') {
@@ -170,7 +173,7 @@ impl TermIndex {
     }
 
     fn add(&mut self, text: &str, share: f64) {
-        let Some(&Term(number)) = self.numbers.get(text) else { return };
+        let Some(&TermId(number)) = self.numbers.get(text) else { return };
         let share = if is_small_number(text) { share * 0.4 } else { share };
         let weight = self.rarity(self.entries[number].steps) * share;
         let entry = &mut self.entries[number];
@@ -179,34 +182,34 @@ impl TermIndex {
         }
     }
 
-    /// Whether a term identifies one thing, as a version or an operation does.
-    pub(super) fn is_identifier(&self, term: Term) -> bool {
+    /// Whether a term is a unique identifier, such as the version `1/A` or the request ID `c1#7`.
+    pub(super) fn is_identifier(&self, term: TermId) -> bool {
         let text = &self.entries[term.0].text;
         text.contains(['/', '@', '#']) && !text.contains(' ')
     }
 
     /// Whether a term looks like a data value: it contains a digit, and is not just a small number.
-    pub(super) fn is_value(&self, term: Term) -> bool {
+    pub(super) fn is_value(&self, term: TermId) -> bool {
         let text = &self.entries[term.0].text;
         text.contains(|letter: char| letter.is_ascii_digit()) && !is_small_number(text)
     }
 
     /// Returns up to `most` values related to the violation, rarest first.
-    pub(super) fn rarest_values(&self, most: usize) -> Vec<Term> {
-        let all = (0..self.entries.len()).map(Term);
-        let mut values: Vec<Term> =
-            all.filter(|it| self.weight(*it) > 0.0 && self.is_value(*it)).collect();
+    pub(super) fn rarest_values(&self, most: usize) -> Vec<TermId> {
+        let all = (0..self.entries.len()).map(TermId);
+        let mut values: Vec<TermId> =
+            all.filter(|term| self.weight(*term) > 0.0 && self.is_value(*term)).collect();
         values.sort_by(|one, other| self.weight(*other).total_cmp(&self.weight(*one)));
         values.truncate(most);
         values
     }
 
-    pub(super) fn weight(&self, term: Term) -> f64 {
+    pub(super) fn weight(&self, term: TermId) -> f64 {
         self.entries[term.0].weight
     }
 
     /// Returns the weight of each space-separated word of a text.
-    pub(super) fn of_parts(&self, text: &str) -> Vec<f64> {
+    pub(super) fn word_weights(&self, text: &str) -> Vec<f64> {
         let weight = |text: &String| self.numbers.get(text).map_or(0.0, |term| self.weight(*term));
         let parts: Vec<&str> = text.split(' ').collect();
         let of_part = |place: usize| {

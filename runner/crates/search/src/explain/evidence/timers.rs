@@ -6,26 +6,26 @@ use std::collections::BTreeMap;
 
 use sim_core::world::Endpoint;
 
-use super::describer::Description;
-use super::{Evidence, EvidenceRow};
-use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Effect, EventId, EventKind, Lines, RunTrace};
+use super::describer::RowDescription;
+use super::{EvidenceRow, EvidenceSelector};
+use sim_record::chronicle::lines::SourceLocation;
+use sim_record::chronicle::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;
 
 /// The state of a node's timer since it was last set.
 struct TimerState {
-    line: Option<Line>,
+    line: Option<SourceLocation>,
     /// The node's role when it set the timer.
     role: &'static str,
     /// The event in which the timer fired, or its process crashed.
     ended: Option<EventId>,
 }
 
-/// The timers of a run, except cancelled ones.
+/// The final state and the firing counts of a run's timers. Cancelled timers have no final state.
 #[derive(Default)]
-struct Timers<'a> {
+struct TimerHistory<'a> {
     settings: BTreeMap<(Endpoint, &'a str), TimerState>,
     /// For each timer name: how often the timer fired, and how often it was immediately set again.
     firings: BTreeMap<&'a str, (u32, u32)>,
@@ -33,8 +33,8 @@ struct Timers<'a> {
     roles: BTreeMap<Endpoint, &'static str>,
 }
 
-impl<'a> Timers<'a> {
-    fn of(run: &'a RunTrace, lines: &Lines) -> Self {
+impl<'a> TimerHistory<'a> {
+    fn of(run: &'a RunTrace, lines: &EffectSourceLocations) -> Self {
         let mut timers = Self::default();
         for (id, event) in (0..).map(EventId).zip(&run.events) {
             let Some(node) = event.place else { continue };
@@ -42,11 +42,11 @@ impl<'a> Timers<'a> {
             match &event.what {
                 EventKind::Timer(name) => {
                     timers.firings.entry(name).or_default().0 += 1;
-                    timers.settings.entry((node, name)).and_modify(|it| it.ended = Some(id));
+                    timers.settings.entry((node, name)).and_modify(|state| state.ended = Some(id));
                 }
                 EventKind::Crash { .. } => {
                     let its = timers.settings.iter_mut().filter(|((at, _), _)| *at == node);
-                    its.for_each(|(_, it)| it.ended = it.ended.or(Some(id)));
+                    its.for_each(|(_, state)| state.ended = state.ended.or(Some(id)));
                 }
                 _ => {}
             }
@@ -55,8 +55,10 @@ impl<'a> Timers<'a> {
                     Effect::SetTimer { timer, .. } => {
                         let new =
                             TimerState { line: lines.of(id, place), role: event.role, ended: None };
-                        let ended =
-                            timers.settings.insert((node, timer), new).and_then(|it| it.ended);
+                        let ended = timers
+                            .settings
+                            .insert((node, timer), new)
+                            .and_then(|state| state.ended);
                         if ended.is_some_and(|ended| run.event(ended).time == event.time) {
                             timers.firings.entry(timer).or_default().1 += 1;
                         }
@@ -77,21 +79,24 @@ impl<'a> Timers<'a> {
     }
 }
 
-impl Evidence<'_> {
-    /// For a lack of progress, returns the timers that were never set again although their node is still up in the same
-    /// role. A timer counts if it is periodic, or if its name contains a value from the violation message.
-    pub(super) fn stopped_timers(&mut self, lines: &Lines) -> Vec<EvidenceRow> {
+impl EvidenceSelector<'_> {
+    /// If the run failed to make progress, returns the timers that were never set again although their node is still up
+    /// and in the same role. Only periodic timers, and those whose name contains a value from the violation message,
+    /// are considered.
+    pub(super) fn stopped_timers(&mut self, lines: &EffectSourceLocations) -> Vec<EvidenceRow> {
         if !self.focus.lacks_progress {
             return Vec::new();
         }
         let (run, terms) = (self.run, &mut self.terms);
-        let timers = Timers::of(run, lines);
+        let timers = TimerHistory::of(run, lines);
         // If a timer stopped at several nodes, prefer the node that the violation names, and otherwise the latest stop.
         let mut stopped: BTreeMap<&str, (f64, EvidenceRow)> = BTreeMap::new();
         for (&(node, name), setting) in &timers.settings {
             let Some(ended) = setting.ended else { continue };
-            let is_named =
-                terms.read(name).iter().any(|it| terms.is_value(*it) && terms.weight(*it) > 0.0);
+            let is_named = terms
+                .read(name)
+                .iter()
+                .any(|term| terms.is_value(*term) && terms.weight(*term) > 0.0);
             if timers.roles[&node] != setting.role || !(is_named || timers.is_periodic(name)) {
                 continue;
             }
@@ -99,7 +104,8 @@ impl Evidence<'_> {
                 EventKind::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
                 _ => format!("timer {name} fires (never set again)"),
             };
-            let description = Description { gist: what.clone(), what, importance: 1.0 };
+            let description =
+                RowDescription { anonymous_text: what.clone(), what, importance: 1.0 };
             let mut row = EvidenceRow::new(ended, None, description, setting.line);
             row.terms = terms.read(&format!("{name} at {}", run.name(node)));
             let weight = row.terms.iter().map(|term| terms.weight(*term)).sum();
