@@ -1,12 +1,16 @@
 //! Converts transactions and single-register operations into reads and writes.
 
 use super::calls::CallError;
-use super::symbols::{Symbol, Symbols};
+use super::symbols::{Symbol, SymbolTable};
 use super::{Access, AccessKind, Call, CallBody, CallResult, RecordedHistory};
 
 impl Access {
     /// Formats the access, for example as `w :x 1`.
-    pub(crate) fn words(&self, symbols: &Symbols, show: &dyn Fn(Symbol) -> String) -> String {
+    pub(crate) fn describe(
+        &self,
+        symbols: &SymbolTable,
+        show: &dyn Fn(Symbol) -> String,
+    ) -> String {
         let kind = match self.kind {
             AccessKind::Read => "r",
             AccessKind::Write => "w",
@@ -19,23 +23,23 @@ impl Access {
 impl RecordedHistory {
     /// Appends a call's reads and writes to `into`, in order.
     pub(crate) fn accesses_of(&self, call: &Call, into: &mut Vec<Access>) -> Result<(), CallError> {
-        if let CallBody::Transaction { from, to } = call.what {
+        if let CallBody::Transaction { from, to } = call.body {
             into.extend_from_slice(&self.accesses[from as usize..to as usize]);
             return Ok(());
         }
-        let single = self.single(call)?;
+        let single = self.decode_single(call)?;
         let mut add = |kind, value| into.push(Access { kind, key: single.object, value });
-        match (single.function, single.found) {
+        match (single.function, single.result) {
             ("read" | "get", CallResult::Value(value)) => add(AccessKind::Read, value),
             ("read" | "get", _) | (_, CallResult::Declined) => {}
             ("write" | "put", _) => {
-                single.writes_as_given(&self.symbols)?;
-                add(AccessKind::Write, single.given);
+                single.check_write_result(&self.symbols)?;
+                add(AccessKind::Write, single.argument);
             }
             ("delete", _) => add(AccessKind::Write, Symbol::NIL),
             ("cas", _) => {
-                single.writes_as_given(&self.symbols)?;
-                let Some(&[expected, new]) = self.symbols.items(single.given) else {
+                single.check_write_result(&self.symbols)?;
+                let Some(&[expected, new]) = self.symbols.items(single.argument) else {
                     return Err((
                         "the value of this cas is not a pair".into(),
                         "write [EXPECTED NEW], such as [1 2]".into(),

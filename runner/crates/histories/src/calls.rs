@@ -7,7 +7,7 @@ use sim_core::check::consistency::Fate;
 use sim_core::history::{History, Outcome as CheckerOutcome};
 use sim_core::id::{ClientId, RequestId};
 
-use super::symbols::{Symbol, Symbols};
+use super::symbols::{Symbol, SymbolTable};
 use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 
 /// An error message about a call, and a suggested fix.
@@ -15,50 +15,55 @@ pub(crate) type CallError = (String, String);
 
 /// A call of one function on one object, as opposed to a transaction.
 #[derive(Clone, Copy)]
-pub(crate) struct SingleCall<'a> {
+pub(crate) struct SingleObjectCall<'a> {
     pub(crate) function: &'a str,
     /// The object's key, or `nil` if the file does not give one.
     pub(crate) object: Symbol,
-    pub(crate) given: Symbol,
-    pub(crate) found: CallResult,
+    pub(crate) argument: Symbol,
+    pub(crate) result: CallResult,
 }
 
 impl RecordedHistory {
     /// Decodes a non-transactional call. The key is either a separate field or the first half of a `jepsen.independent`
     /// tuple.
-    pub(crate) fn single(&self, call: &Call) -> Result<SingleCall<'_>, CallError> {
-        let CallBody::One { function, key, given, found } = call.what else {
+    pub(crate) fn decode_single(&self, call: &Call) -> Result<SingleObjectCall<'_>, CallError> {
+        let CallBody::One { function, key, argument, result } = call.body else {
             let what = "this is a transaction, but other operations in the file are not";
             return Err((what.into(), "check the two kinds in separate files".into()));
         };
         let function = self.symbols.written(function);
         if key.is_some() || !self.has_tuples {
-            return Ok(SingleCall { function, object: key.unwrap_or(Symbol::NIL), given, found });
+            return Ok(SingleObjectCall {
+                function,
+                object: key.unwrap_or(Symbol::NIL),
+                argument,
+                result,
+            });
         }
-        let (object, given) = tuple(&self.symbols, given)?;
-        let found = match found {
+        let (object, argument) = tuple(&self.symbols, argument)?;
+        let result = match result {
             // In Jepsen, `nil` means that the result is unknown.
             CallResult::Value(value) => match tuple(&self.symbols, value)?.1 {
                 Symbol::NIL => CallResult::Unknown,
                 value => CallResult::Value(value),
             },
-            found => found,
+            result => result,
         };
-        Ok(SingleCall { function, object, given, found })
+        Ok(SingleObjectCall { function, object, argument, result })
     }
 }
 
-impl SingleCall<'_> {
-    /// Checks that a write returned either nothing or its own argument. If the store attaches a version to each value,
-    /// reads would appear to return values that were never written.
-    pub(crate) fn writes_as_given(&self, symbols: &Symbols) -> Result<(), CallError> {
-        match self.found {
-            CallResult::Value(found)
-                if found != self.given
-                    && [found, self.given].map(|it| symbols.is_collection(it)) == [true; 2] =>
+impl SingleObjectCall<'_> {
+    /// Fails if a write of a collection returned a different collection than its argument. This happens when a store
+    /// attaches a version to each value, and would make reads appear to return values that were never written.
+    pub(crate) fn check_write_result(&self, symbols: &SymbolTable) -> Result<(), CallError> {
+        match self.result {
+            CallResult::Value(result)
+                if result != self.argument
+                    && [result, self.argument].map(|it| symbols.is_collection(it)) == [true; 2] =>
             {
-                let [found, given] = [found, self.given].map(|value| symbols.brief(value));
-                let what = format!("`{} {given}` returned {found}", self.function);
+                let [result, argument] = [result, self.argument].map(|value| symbols.brief(value));
+                let what = format!("`{} {argument}` returned {result}", self.function);
                 let help = "a write must complete with the value that it was invoked with: record the values without \
                             versions or other metadata, or define your own model";
                 Err((what, help.into()))
@@ -69,7 +74,7 @@ impl SingleCall<'_> {
 }
 
 /// Splits a `jepsen.independent` tuple into its key and value.
-fn tuple(symbols: &Symbols, value: Symbol) -> Result<(Symbol, Symbol), CallError> {
+fn tuple(symbols: &SymbolTable, value: Symbol) -> Result<(Symbol, Symbol), CallError> {
     match symbols.items(value) {
         Some(&[key, value]) => Ok((key, value)),
         _ => {
@@ -108,7 +113,8 @@ impl<A, T> TranslatedCalls<A, T> {
 
     /// Builds a history in event order. Each operation's request number is the index of its call.
     pub(crate) fn in_order(self, calls: &[Call]) -> History<A, T> {
-        // Every invocation and return has a unique position, so no sort is needed.
+        // Every invocation and return has a unique position, so the events can be ordered by indexing instead of
+        // sorting.
         let last = calls.iter().map(|call| call.invoked.max(call.ended.unwrap_or(0))).max();
         let index = |order: u64| usize::try_from(order).expect("an event position fits in usize");
         let mut events = vec![None; index(last.unwrap_or(0)) + 1];
@@ -120,16 +126,18 @@ impl<A, T> TranslatedCalls<A, T> {
                 }
             }
         }
-        // A process may continue after an unknown outcome, and one call may translate to several operations. Each
-        // pending operation is therefore given its own client.
+        // The checker allows only one pending operation per client. However, a process may continue after an unknown
+        // outcome, and one call may translate to several operations, so each pending operation is given its own client
+        // ID.
         let mut history = History::default();
         let mut free: Vec<ClientId> = Vec::new();
         let mut clients = 0;
         let mut open = vec![ClientId(0); self.operations.len()];
         let ends = self.ends;
-        let (asked, mut response): (Vec<A>, Vec<Option<T>>) = self.operations.into_iter().unzip();
-        // Calls are in order of invocation.
-        let mut asked = asked.into_iter();
+        let (invocation, mut response): (Vec<A>, Vec<Option<T>>) =
+            self.operations.into_iter().unzip();
+        // Calls are sorted by invocation, so the loop below can consume their operations sequentially.
+        let mut invocation = invocation.into_iter();
         for (position, is_return) in events.into_iter().flatten() {
             let number = u32::try_from(position).expect("fewer than 2^32 operations");
             let indexes = position.checked_sub(1).map_or(0, |before| ends[before])..ends[position];
@@ -142,12 +150,12 @@ impl<A, T> TranslatedCalls<A, T> {
                 }
                 continue;
             }
-            for (client, asked) in open[indexes].iter_mut().zip(&mut asked) {
+            for (client, invocation) in open[indexes].iter_mut().zip(&mut invocation) {
                 *client = free.pop().unwrap_or_else(|| {
                     clients += 1;
                     ClientId(clients - 1)
                 });
-                history.invoke(RequestId { client: *client, number }, asked, Time::ZERO);
+                history.invoke(RequestId { client: *client, number }, invocation, Time::ZERO);
             }
         }
         history

@@ -6,11 +6,11 @@
 //! by convention and reports the assumption. If the history only passes under an unconventional assumption, the verdict
 //! is unknown.
 //!
-//! - `replies`: whether each reply answers its request, what `nil` means, and whether any reply could have been wrong.
-//! - `registers`: initial values.
-//! - `workloads`: banks, counters, sets, queues and logs.
-//! - `ties`: operations of one process with equal timestamps.
-//! - `uncommitted`: read uncommitted.
+//! - `replies`: checks that replies match their requests and that at least one can be checked, and interprets `nil`.
+//! - `registers`: determines the initial values of registers.
+//! - `workloads`: fills in what histories of banks, counters, sets, queues and logs leave unspecified.
+//! - `ties`: orders the operations of one process that have equal timestamps.
+//! - `uncommitted`: checks the read uncommitted isolation level.
 
 #[cfg(test)]
 mod damaged;
@@ -33,7 +33,7 @@ use crate::{
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Guarantee {
-    /// A model that [`RecordedHistory::judge`] also supports.
+    /// One of the standard consistency models, which are listed in [`Consistency`].
     Consistency(Consistency),
     /// Transactions do not overwrite each other in a cycle (Adya's PL-1).
     ReadUncommitted,
@@ -91,13 +91,14 @@ pub fn inapplicable(consistency: &str, model: Model) -> HistoryError {
     HistoryError::whole(what, help)
 }
 
-/// What to check, and what the user knows that the history does not record.
+/// The options of a check: the model to check against, and facts that the history does not record, such as initial
+/// values.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Settings {
     /// The data type or workload.
     pub model: Model,
-    /// The consistency model. Workloads have a guarantee of their own instead.
+    /// The consistency model to check. A workload, such as `bank`, is checked against its own fixed guarantee instead.
     pub guarantee: Guarantee,
     /// The initial value of every register or counter, in EDN.
     pub initial: Option<String>,
@@ -125,11 +126,11 @@ impl From<CheckRequest> for Settings {
     }
 }
 
-/// A verdict, with everything that it depends on.
+/// The result of [`RecordedHistory::check`]: a verdict, together with the assumptions behind it and any anomalies.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct CheckReport {
-    /// The verdict.
+    /// Whether the history satisfies the guarantee.
     pub verdict: Verdict,
     /// The assumptions that the checker made.
     pub assumptions: Vec<Assumption>,
@@ -157,7 +158,7 @@ impl CheckReport {
     }
 }
 
-/// Something that a verdict depends on and the history does not establish.
+/// A fact that the checker had to assume because the history does not record it, such as a register's initial value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Assumption {
@@ -168,7 +169,7 @@ pub struct Assumption {
 }
 
 impl Assumption {
-    /// Creates an assumption.
+    /// Creates an assumption from a machine-readable name and a human-readable description.
     pub fn new(name: &'static str, text: impl Into<String>) -> Self {
         Self { name, text: text.into() }
     }
@@ -176,7 +177,7 @@ impl Assumption {
 
 impl RecordedHistory {
     /// Checks a history from an outside source, and reports the assumptions behind the verdict. The search gives up soon
-    /// after `goes_on` returns `false`.
+    /// after `should_continue` returns `false`.
     ///
     /// ```
     /// use sim_histories::{CheckRequest, Settings, Verdict};
@@ -198,7 +199,7 @@ impl RecordedHistory {
     pub fn check(
         &mut self,
         settings: &Settings,
-        goes_on: ShouldContinue<'_>,
+        should_continue: ShouldContinue<'_>,
     ) -> Result<CheckReport, HistoryError> {
         let model = settings.model;
         match settings.guarantee {
@@ -212,7 +213,8 @@ impl RecordedHistory {
         }
         let (calls, nil) = replies::with_nil_resolved(self, model);
         let mut checked = self.with_calls(calls, |history| {
-            let checked = ties::check(history, &|history| history.check_model(settings, goes_on))?;
+            let checked =
+                ties::check(history, &|history| history.check_model(settings, should_continue))?;
             Ok::<_, HistoryError>(replies::review(history, model, checked))
         })?;
         checked.assumptions.extend(nil);
@@ -243,16 +245,16 @@ impl RecordedHistory {
     fn check_model(
         &mut self,
         settings: &Settings,
-        goes_on: ShouldContinue<'_>,
+        should_continue: ShouldContinue<'_>,
     ) -> Result<CheckReport, HistoryError> {
-        match (settings.model, settings.model.about()) {
-            (_, Some(about)) => workloads::check(self, about.workload, settings),
+        match (settings.model, settings.model.workload_info()) {
+            (_, Some(info)) => workloads::check(self, info.workload, settings),
             (Model::Specified(_), None) => {
-                let question = CheckRequest::of(self, settings.model);
-                let question = CheckRequest { budget: settings.budget, ..question };
-                Ok(CheckReport::new(self.judge_while(&question, goes_on)?))
+                let request = CheckRequest::of(self, settings.model);
+                let request = CheckRequest { budget: settings.budget, ..request };
+                Ok(CheckReport::new(self.judge_while(&request, should_continue)?))
             }
-            _ => registers::check(self, settings, goes_on),
+            _ => registers::check(self, settings, should_continue),
         }
     }
 
@@ -267,7 +269,7 @@ impl RecordedHistory {
 }
 
 /// Joins the first few items into an English list, ending with "and N more" if there are others.
-fn some_of(items: impl ExactSizeIterator<Item = String>) -> String {
+fn abbreviated_list(items: impl ExactSizeIterator<Item = String>) -> String {
     const SHOWN: usize = 5;
     let hidden = items.len().saturating_sub(SHOWN);
     let mut shown: Vec<String> = items.take(SHOWN).collect();

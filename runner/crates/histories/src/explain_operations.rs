@@ -27,7 +27,7 @@ impl Explanation {
         let call = &history.calls[stuck];
         let because = format!(
             "`{}` ({}) is impossible: {}",
-            history.words(call, &indexes),
+            history.describe(call, &indexes),
             history.returned_at(call),
             history.possible_states(call, (model, name), &states)
         );
@@ -38,26 +38,27 @@ impl Explanation {
     /// Explains a read of a value that was never written, or only by a failed operation.
     pub(crate) fn of_garbage(history: &RecordedHistory, index: usize, value: Symbol) -> Self {
         let call = &history.calls[index];
-        let object = history.single(call).map_or(Symbol::NIL, |single| single.object);
+        let object = history.decode_single(call).map_or(Symbol::NIL, |single| single.object);
         let writer = history.calls.iter().position(|other| {
             other.outcome == Outcome::Failed
-                && history.single(other).is_ok_and(|it| {
-                    let given = history.symbols.items(it.given).filter(|_| it.function == "cas");
-                    let written = given.and_then(|pair| pair.last()).unwrap_or(&it.given);
+                && history.decode_single(other).is_ok_and(|it| {
+                    let argument =
+                        history.symbols.items(it.argument).filter(|_| it.function == "cas");
+                    let written = argument.and_then(|pair| pair.last()).unwrap_or(&it.argument);
                     it.object == object && *written == value && value != Symbol::NIL
                 })
         });
         let mut indexes = vec![index];
         indexes.extend(writer);
         indexes.sort_unstable();
-        let (words, at) = (history.words(call, &indexes), history.returned_at(call));
+        let (words, at) = (history.describe(call, &indexes), history.returned_at(call));
         let shown = match value {
             Symbol::NIL => "that value".to_owned(),
             value => history.symbols.show(value),
         };
         let (anomaly, why) = match writer {
             Some(writer) => {
-                let of = history.at(history.calls[writer].lines[0]);
+                let of = history.location(history.calls[writer].lines[0]);
                 let why =
                     format!("the operation at {of}, which would have written {shown}, failed");
                 ("aborted read (G1a)", why)
@@ -73,14 +74,14 @@ impl Explanation {
     pub(crate) fn of_missing(history: &RecordedHistory, read: usize, add: usize) -> Self {
         let indexes = vec![add, read];
         let [added, found] = [add, read].map(|index| &history.calls[index]);
-        let single = history.single(added).ok();
-        let [object, element] = single.map_or([Symbol::NIL; 2], |it| [it.object, it.given]);
+        let single = history.decode_single(added).ok();
+        let [object, element] = single.map_or([Symbol::NIL; 2], |it| [it.object, it.argument]);
         let because = format!(
             "`{}` ({}) is missing {}, which {} had added",
-            history.words(found, &indexes),
+            history.describe(found, &indexes),
             history.returned_at(found),
             history.symbols.show(element),
-            history.at(added.lines[0])
+            history.location(added.lines[0])
         );
         history.explanation("stale read", object, indexes, Some(1), because)
     }
@@ -99,7 +100,7 @@ impl RecordedHistory {
         Explanation {
             anomaly: anomaly.to_owned(),
             object: (object != Symbol::NIL).then(|| self.symbols.show(object)),
-            operations: self.shown(indexes),
+            operations: self.format_operations(indexes),
             because: vec![because],
             stuck,
             cycle: Vec::new(),
@@ -108,7 +109,7 @@ impl RecordedHistory {
 
     /// Formats the location of a call's completion.
     fn returned_at(&self, call: &Call) -> String {
-        self.at(call.last_line())
+        self.location(call.last_line())
     }
 
     /// Describes the states that the object could have been in. For a long state, describes only how it differs from
@@ -131,7 +132,7 @@ impl RecordedHistory {
             Symbol::NIL => format!("the {kind}"),
             name => format!("{kind} {}", self.symbols.show(name)),
         };
-        let found = match self.single(call).map(|single| single.found) {
+        let found = match self.decode_single(call).map(|single| single.result) {
             Ok(CallResult::Value(found)) => found,
             _ => Symbol::NIL,
         };

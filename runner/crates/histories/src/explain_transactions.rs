@@ -10,9 +10,9 @@ use super::{Access, AccessKind, RecordedHistory};
 pub(crate) fn explanation(
     recorded: &RecordedHistory,
     found: &Finding,
-    keeps: RequiredOrder,
+    required_order: RequiredOrder,
 ) -> Explanation {
-    let evidence = Evidence::new(recorded, found, keeps);
+    let evidence = AnomalyEvidence::new(recorded, found, required_order);
     let line = |index: u32| evidence.line(index);
     let value = || recorded.symbols.show(found.value.map_or(Symbol::NIL, Symbol::from_bits));
     let object = evidence.object(found.object);
@@ -37,14 +37,14 @@ pub(crate) fn explanation(
             vec![format!("{last} read a value from {object} that it only wrote later")]
         }
         Anomaly::AbortedRead => {
-            let [writer, reader] = evidence.ends();
+            let [writer, reader] = evidence.writer_and_reader();
             vec![format!(
                 "{reader} read {} from {object}, but {writer}, which wrote it, failed",
                 value()
             )]
         }
         Anomaly::IntermediateRead => {
-            let [writer, reader] = evidence.ends();
+            let [writer, reader] = evidence.writer_and_reader();
             vec![format!(
                 "{reader} read {} from {object}, an intermediate value that {writer} overwrote before committing",
                 value()
@@ -66,7 +66,8 @@ pub(crate) fn explanation(
         Some(code) => format!("{} ({code})", found.anomaly),
         None => found.anomaly.to_string(),
     };
-    let operations = recorded.shown(found.among.iter().map(|index| *index as usize).collect());
+    let operations =
+        recorded.format_operations(found.among.iter().map(|index| *index as usize).collect());
     let object = found.object.map(|_| object);
     let index = |transaction: u32| found.among.binary_search(&transaction).unwrap_or(0);
     let edge = |it: &Dependency| {
@@ -84,26 +85,35 @@ pub(crate) fn explanation(
 }
 
 /// The transactions that prove an anomaly, with their accesses.
-struct Evidence<'a> {
+struct AnomalyEvidence<'a> {
     recorded: &'a RecordedHistory,
     found: &'a Finding,
-    keeps: RequiredOrder,
+    required_order: RequiredOrder,
     transactions: Vec<(u32, Vec<Access>)>,
 }
 
-impl<'a> Evidence<'a> {
-    fn new(recorded: &'a RecordedHistory, found: &'a Finding, keeps: RequiredOrder) -> Self {
+impl<'a> AnomalyEvidence<'a> {
+    fn new(
+        recorded: &'a RecordedHistory,
+        found: &'a Finding,
+        required_order: RequiredOrder,
+    ) -> Self {
         let accesses = |&index: &u32| {
             let mut accesses = Vec::new();
             // This call was already decoded successfully, so it cannot fail now.
             let _ = recorded.accesses_of(&recorded.calls[index as usize], &mut accesses);
             (index, accesses)
         };
-        Self { recorded, found, keeps, transactions: found.among.iter().map(accesses).collect() }
+        Self {
+            recorded,
+            found,
+            required_order,
+            transactions: found.among.iter().map(accesses).collect(),
+        }
     }
 
     /// Returns the locations of the writer and the reader of the anomalous value.
-    fn ends(&self) -> [String; 2] {
+    fn writer_and_reader(&self) -> [String; 2] {
         let value = self.found.value.map_or(Symbol::NIL, Symbol::from_bits);
         let writes = |index: &&u32| {
             let mut accesses = self.accesses(**index).iter();
@@ -116,7 +126,7 @@ impl<'a> Evidence<'a> {
     }
 
     fn line(&self, index: u32) -> String {
-        self.recorded.at(self.recorded.calls[index as usize].lines[0])
+        self.recorded.location(self.recorded.calls[index as usize].lines[0])
     }
 
     fn object(&self, object: Option<u32>) -> String {
@@ -179,9 +189,9 @@ impl<'a> Evidence<'a> {
 
     /// The first value that a transaction wrote to an object.
     fn written(&self, index: u32, object: Option<u32>) -> Symbol {
-        let is_it =
+        let is_match =
             |access: &&Access| access.kind != AccessKind::Read && Some(access.key.bits()) == object;
-        self.accesses(index).iter().find(is_it).map_or(Symbol::NIL, |access| access.value)
+        self.accesses(index).iter().find(is_match).map_or(Symbol::NIL, |access| access.value)
     }
 
     fn accesses(&self, index: u32) -> &[Access] {
@@ -193,8 +203,8 @@ impl<'a> Evidence<'a> {
     fn reader_of(&self, object: Option<u32>) -> Option<u32> {
         let length = |access: &Access| {
             let items = self.recorded.symbols.items(access.value);
-            let is_it = access.kind == AccessKind::Read && Some(access.key.bits()) == object;
-            items.filter(|_| is_it).map(<[Symbol]>::len)
+            let is_match = access.kind == AccessKind::Read && Some(access.key.bits()) == object;
+            items.filter(|_| is_match).map(<[Symbol]>::len)
         };
         let longest = |accesses: &[Access]| accesses.iter().filter_map(length).max();
         let readers = self.transactions.iter();
@@ -202,7 +212,7 @@ impl<'a> Evidence<'a> {
         readers.max().map(|(_, reader)| reader)
     }
 
-    /// One or two dependencies that connect a transaction to the others.
+    /// Returns up to two dependencies that connect the given transaction to the others in the anomaly.
     fn links(&self, index: u32) -> Vec<Dependency> {
         let others = || self.transactions.iter().map(|(other, _)| *other).filter(|it| *it != index);
         let near = |it: &Dependency| (it.kind, it.from.abs_diff(it.to));
@@ -234,10 +244,14 @@ impl<'a> Evidence<'a> {
             }
         }
         let [one, other] = [from, to].map(|index| &self.recorded.calls[index as usize]);
-        if self.keeps != RequiredOrder::Nothing && from < to && one.process == other.process {
+        if self.required_order != RequiredOrder::Nothing
+            && from < to
+            && one.process == other.process
+        {
             return Some(dependency(Kind::Session, None));
         }
         let is_over = one.ended.is_some_and(|ended| one.is_ok() && ended < other.invoked);
-        (self.keeps == RequiredOrder::Time && is_over).then(|| dependency(Kind::Time, None))
+        (self.required_order == RequiredOrder::Time && is_over)
+            .then(|| dependency(Kind::Time, None))
     }
 }

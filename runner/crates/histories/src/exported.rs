@@ -1,7 +1,8 @@
 //! Metadata that `sim replay --export` adds to a history to say how it should be checked.
 //!
-//! A simulated run may guarantee less than linearizability, or have properties that no history shows. The default check
-//! would then contradict the run. Such an export names the right check on its first line, or states that there is none.
+//! A simulated protocol may guarantee less than linearizability, or have properties that cannot be checked from a
+//! history. The default check could then disagree with the simulation's verdict. To prevent this, the first line of
+//! such an export names the check to use, or states that none applies.
 
 use crate::{
     CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings, inapplicable,
@@ -13,7 +14,7 @@ pub const NO_CHECK: &str = "none";
 /// The metadata in an exported history. It is empty for histories from other sources.
 #[derive(Default)]
 pub(crate) struct ExportMetadata {
-    /// A workload, a consistency model, or [`NO_CHECK`].
+    /// The check that the file requests: the name of a workload or consistency model, or [`NO_CHECK`].
     pub(crate) check: Option<String>,
     /// The number of operations that are marked to be skipped.
     pub(crate) skipped: usize,

@@ -18,12 +18,12 @@ use super::{Access, AccessKind, Call, CallBody, CallResult, Format, Outcome, Rec
 #[derive(Default)]
 pub(crate) struct InitialValues {
     /// The initial value of all registers, if the user specified one.
-    named: Option<Symbol>,
+    specified: Option<Symbol>,
     /// The value that represents an empty register in this file format.
-    common: Option<Symbol>,
+    empty_value: Option<Symbol>,
     known: HashMap<Symbol, Symbol, FastHasher>,
     /// The candidate values for each register whose initial value is unknown.
-    pub(crate) possible: BTreeMap<Symbol, Vec<Symbol>>,
+    pub(crate) candidates: BTreeMap<Symbol, Vec<Symbol>>,
 }
 
 /// A read that started before any write to its register had completed.
@@ -35,42 +35,42 @@ struct EarlyRead {
 
 impl InitialValues {
     /// Uses the value that the user specified, or else infers values from the reads.
-    pub(crate) fn of(recorded: &RecordedHistory, model: Model, named: Option<Symbol>) -> Self {
-        let initial = Self { named, ..Self::default() };
+    pub(crate) fn of(recorded: &RecordedHistory, model: Model, specified: Option<Symbol>) -> Self {
+        let initial = Self { specified, ..Self::default() };
         let is_open = match recorded.format {
-            Format::Jepsen | Format::Log => named.is_none() && recorded.has_times,
+            Format::Jepsen | Format::Log => specified.is_none() && recorded.has_times,
             // In Plume's format, registers start at 0.
             Format::Plume => {
-                return Self { common: Some(Symbol::ZERO), ..initial };
+                return Self { empty_value: Some(Symbol::ZERO), ..initial };
             }
-            // Our own exports record reads of empty registers explicitly.
+            // These formats record reads of empty registers explicitly, so nothing needs to be inferred.
             Format::History | Format::Awdit => false,
         };
         let has_registers = matches!(model, Model::CasRegister | Model::RwRegister);
-        if is_open && has_registers { initial.found(recorded) } else { initial }
+        if is_open && has_registers { initial.infer_from_reads(recorded) } else { initial }
     }
 
     /// Infers values from the earliest reads, regardless of the file format.
     pub(crate) fn inferred(recorded: &RecordedHistory) -> Self {
-        let common = (recorded.format == Format::Plume).then_some(Symbol::ZERO);
-        let initial = Self { common, ..Self::default() };
-        if recorded.has_times { initial.found(recorded) } else { initial }
+        let empty_value = (recorded.format == Format::Plume).then_some(Symbol::ZERO);
+        let initial = Self { empty_value, ..Self::default() };
+        if recorded.has_times { initial.infer_from_reads(recorded) } else { initial }
     }
 
     /// Returns the non-empty initial values that the verdict assumes. Where no value was inferred here, the transaction
     /// checker assumes one that was read but never written.
     pub(crate) fn guesses(&self, recorded: &RecordedHistory) -> BTreeMap<Symbol, Symbol> {
         let mut written: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
-        each(recorded, |_, access| {
+        for_each_access(recorded, |_, access| {
             written.extend(is_write(access).then_some((access.key, access.value)))
         });
         let mut guesses = BTreeMap::new();
-        each(recorded, |call, access| {
+        for_each_access(recorded, |call, access| {
             let Access { key, value, .. } = *access;
             let is_guess = self
                 .known_value(key)
                 .map_or_else(|| !written.contains(&(key, value)), |it| it == value);
-            if is_guess && call.is_ok() && value != self.common.unwrap_or(Symbol::NIL) {
+            if is_guess && call.is_ok() && value != self.empty_value.unwrap_or(Symbol::NIL) {
                 guesses.entry(key).or_insert(value);
             }
         });
@@ -79,12 +79,12 @@ impl InitialValues {
 
     /// Returns a register's initial value, which defaults to empty.
     pub(crate) fn get(&self, register: Symbol) -> Symbol {
-        self.known_value(register).or(self.common).unwrap_or(Symbol::NIL)
+        self.known_value(register).or(self.empty_value).unwrap_or(Symbol::NIL)
     }
 
     /// Returns a register's initial value, if it was specified or inferred.
     pub(crate) fn known_value(&self, register: Symbol) -> Option<Symbol> {
-        self.named.or_else(|| self.known.get(&register).copied())
+        self.specified.or_else(|| self.known.get(&register).copied())
     }
 
     pub(crate) fn set(&mut self, register: Symbol, value: Symbol) {
@@ -92,18 +92,18 @@ impl InitialValues {
     }
 
     #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-    fn found(mut self, recorded: &RecordedHistory) -> Self {
+    fn infer_from_reads(mut self, recorded: &RecordedHistory) -> Self {
         // Find when the first write to each register returned. Only reads invoked before then can see the initial
         // value.
         let mut overwritten: HashMap<Symbol, u64, FastHasher> = HashMap::default();
-        each(recorded, |call, access| {
+        for_each_access(recorded, |call, access| {
             if let (true, Some(ended), true) = (is_write(access), call.ended, call.is_ok()) {
                 let first = overwritten.entry(access.key).or_insert(ended);
                 *first = ended.min(*first);
             }
         });
         let mut early: Vec<EarlyRead> = Vec::new();
-        each(recorded, |call, access| {
+        for_each_access(recorded, |call, access| {
             let until = overwritten.get(&access.key).copied().unwrap_or(u64::MAX);
             let is_early = !is_write(access) && call.is_ok() && call.invoked < until;
             if let (true, Some(returned)) = (is_early, call.ended) {
@@ -114,10 +114,10 @@ impl InitialValues {
         let read: BTreeSet<(Symbol, Symbol)> =
             early.iter().map(|it| (it.register, it.value)).collect();
         let mut written: BTreeMap<(Symbol, Symbol), u64> = BTreeMap::new();
-        each(recorded, |call, access| {
+        for_each_access(recorded, |call, access| {
             let what = (access.key, access.value);
             if is_write(access) && read.contains(&what) {
-                // Calls are in order of invocation.
+                // Calls are sorted by invocation, so this keeps the earliest write of each value.
                 written.entry(what).or_insert(call.invoked);
             }
         });
@@ -132,7 +132,7 @@ impl InitialValues {
         }
         for (register, value) in read {
             if !self.known.contains_key(&register) && value != Symbol::NIL {
-                self.possible.entry(register).or_default().push(value);
+                self.candidates.entry(register).or_default().push(value);
             }
         }
         self
@@ -141,12 +141,13 @@ impl InitialValues {
 
 /// Whether every register may have started as 0: some read returned 0, and no operation found a register empty.
 ///
-/// Jepsen's test of independent registers, which Maelstrom's `lin-kv` uses, starts from `nil` and writes small numbers. If
-/// such a history writes 0, an initial 0 is as likely to be left from an earlier run as any other value.
+/// There is one exception. Jepsen's test of independent registers, which Maelstrom's `lin-kv` uses, starts from `nil`
+/// and writes small numbers. If such a history writes 0, then an initial 0 may be left over from an earlier run, so
+/// this returns `false`.
 pub(crate) fn may_be_zero(recorded: &RecordedHistory) -> bool {
     let (mut has_zero, mut has_nil) = (false, recorded.has_missing_keys);
     let mut may_be_left = false;
-    each(recorded, |call, access| {
+    for_each_access(recorded, |call, access| {
         let is_read = call.is_ok() && !is_write(access);
         may_be_left |= recorded.has_tuples && is_write(access) && access.value == Symbol::ZERO;
         has_zero |= is_read && access.value == Symbol::ZERO;
@@ -154,8 +155,8 @@ pub(crate) fn may_be_zero(recorded: &RecordedHistory) -> bool {
     });
     let is_nil_read = |call: &Call| {
         recorded
-            .single(call)
-            .is_ok_and(|it| it.function == "read" && it.found == CallResult::Unknown)
+            .decode_single(call)
+            .is_ok_and(|it| it.function == "read" && it.result == CallResult::Unknown)
     };
     has_zero
         && !has_nil
@@ -167,10 +168,10 @@ fn is_write(access: &Access) -> bool {
     access.kind != AccessKind::Read
 }
 
-/// Calls `see` for every register access. Malformed calls are skipped here and reported elsewhere.
-fn each(recorded: &RecordedHistory, mut see: impl FnMut(&Call, &Access)) {
+/// Calls `visit` for every register access. Malformed calls are skipped here and reported elsewhere.
+fn for_each_access(recorded: &RecordedHistory, mut visit: impl FnMut(&Call, &Access)) {
     let mut accesses = Vec::new();
-    let is_cas = |call: &Call| match call.what {
+    let is_cas = |call: &Call| match call.body {
         CallBody::One { function, .. } => recorded.symbols.written(function) == "cas",
         CallBody::Transaction { .. } => false,
     };
@@ -180,7 +181,7 @@ fn each(recorded: &RecordedHistory, mut see: impl FnMut(&Call, &Access)) {
         }
         accesses.clear();
         if recorded.accesses_of(call, &mut accesses).is_ok() {
-            accesses.iter().for_each(|access| see(call, access));
+            accesses.iter().for_each(|access| visit(call, access));
         }
     }
 }

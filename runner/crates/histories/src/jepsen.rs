@@ -1,21 +1,21 @@
 //! Parses Jepsen histories (<https://github.com/jepsen-io/jepsen>, `jepsen.history`), which have one EDN or JSON map
 //! for each invocation and each completion.
 
-use super::notation::{Form, Kind as Node, Notation, shown};
-use super::operations::{OperationFields, is_missing_key, is_nemesis, what, word};
-use super::pairing::{Event, HistoryBuilder, Kind, ProcessName};
-use super::stream::Stream;
-use super::{Annotation, Format, HistoryError, Outcome, ParseError, RecordedHistory};
+use super::notation::{NodeKind, Notation, SyntaxTree, excerpt};
+use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis, word};
+use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
+use super::stream::InputStream;
+use super::{CallAnnotation, Format, HistoryError, Outcome, ParseError, RecordedHistory};
 
 /// The parser state for one file.
 pub(super) struct JepsenParser {
-    pairing: HistoryBuilder,
+    builder: HistoryBuilder,
     notation: Notation,
 }
 
-/// The node indexes of an operation's fields.
+/// The fields of a Jepsen event, as indexes of nodes in its syntax tree.
 #[derive(Default)]
-struct Fields {
+struct EventFields {
     kind: Option<usize>,
     process: Option<usize>,
     function: Option<usize>,
@@ -25,32 +25,32 @@ struct Fields {
     time: Option<usize>,
     error: Option<usize>,
     check: Option<usize>,
-    mark: Option<Annotation>,
+    mark: Option<CallAnnotation>,
 }
 
 impl JepsenParser {
     pub(super) fn read(
-        mut stream: Stream<'_>,
+        mut stream: InputStream<'_>,
         notation: Notation,
     ) -> Result<RecordedHistory, HistoryError> {
-        let mut reader = Self { pairing: HistoryBuilder::new(), notation };
-        reader.pairing.symbols.is_json = notation == Notation::Json;
-        let mut form = Form::default();
+        let mut reader = Self { builder: HistoryBuilder::new(), notation };
+        reader.builder.symbols.is_json = notation == Notation::Json;
+        let mut form = SyntaxTree::default();
         stream.enter(notation);
         while stream.next(&mut form, notation)? {
             let line = stream.line_of(form.span(0).start);
-            reader.event(&form, stream.text(), line).map_err(|mistake| stream.error(mistake))?;
+            reader.event(&form, stream.text(), line).map_err(|error| stream.error(error))?;
         }
-        reader.pairing.finish(Format::Jepsen)
+        reader.builder.finish(Format::Jepsen)
     }
 
-    fn event(&mut self, form: &Form, text: &[u8], line: u64) -> Result<(), ParseError> {
+    fn event(&mut self, form: &SyntaxTree, text: &[u8], line: u64) -> Result<(), ParseError> {
         let example = match self.notation {
             Notation::Edn => "{:process 0, :type :invoke, :f :read, :value nil}",
             Notation::Json => r#"{"process": 0, "type": "invoke", "f": "read", "value": null}"#,
         };
-        if form.kind(0) != Node::Map {
-            let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
+        if form.kind(0) != NodeKind::Map {
+            let what = format!("`{}` is not an operation", excerpt(&text[form.span(0)]));
             return Err(ParseError::at(
                 form.span(0),
                 what,
@@ -60,17 +60,17 @@ impl JepsenParser {
         let fields = fields(form, text);
         if let Some(node) = fields.check {
             let name = String::from_utf8_lossy(word(&text[form.span(node)]));
-            self.pairing.metadata.check = Some(name.into_owned());
+            self.builder.metadata.check = Some(name.into_owned());
         }
-        let named = fields.process.filter(|node| form.kind(*node) != Node::Nil);
+        let named = fields.process.filter(|node| form.kind(*node) != NodeKind::Nil);
         // The nemesis injects faults, so its events are not client operations.
         if named.is_some_and(|node| is_nemesis(&text[form.span(node)])) {
-            self.pairing.has_faults = true;
+            self.builder.has_faults = true;
             return Ok(());
         }
         let process = named.map(|node| ProcessName {
-            symbol: self.pairing.symbols.of(form, node, text),
-            is_number: form.kind(node) == Node::Number,
+            symbol: self.builder.symbols.of(form, node, text),
+            is_number: form.kind(node) == NodeKind::Number,
         });
         let Some(node) = fields.kind else {
             let what = "this operation has no type";
@@ -81,12 +81,12 @@ impl JepsenParser {
             ));
         };
         let kind = match word(&text[form.span(node)]) {
-            b"invoke" => Kind::Invoked,
-            b"ok" => Kind::Returned(Outcome::Ok),
-            b"fail" => Kind::Returned(Outcome::Failed),
-            b"info" => Kind::Returned(Outcome::Unknown),
+            b"invoke" => EventKind::Invoked,
+            b"ok" => EventKind::Returned(Outcome::Ok),
+            b"fail" => EventKind::Returned(Outcome::Failed),
+            b"info" => EventKind::Returned(Outcome::Unknown),
             other => {
-                let what = format!("`{}` is not a valid operation type", shown(other));
+                let what = format!("`{}` is not a valid operation type", excerpt(other));
                 return Err(ParseError::at(
                     form.span(node),
                     what,
@@ -95,7 +95,7 @@ impl JepsenParser {
             }
         };
         let time = match fields.time {
-            Some(node) if form.kind(node) != Node::Nil => Some(self.time(form, node, text)?),
+            Some(node) if form.kind(node) != NodeKind::Nil => Some(self.time(form, node, text)?),
             _ => None,
         };
         let index = fields.index.and_then(|node| {
@@ -103,17 +103,17 @@ impl JepsenParser {
         });
         let function = fields.function.map_or(&b"txn"[..], |node| word(&text[form.span(node)]));
         let operation_fields = OperationFields { function, value: fields.value, key: fields.key };
-        let what = what(&mut self.pairing, form, text, &operation_fields, kind)?;
-        self.pairing.has_missing_keys |=
+        let body = decode_operation(&mut self.builder, form, text, &operation_fields, kind)?;
+        self.builder.has_missing_keys |=
             fields.error.is_some_and(|node| is_missing_key(&text[form.span(node)]));
-        let mark = fields.mark.unwrap_or(Annotation::None);
-        let event = Event { process, kind, line, index, time, mark, what };
-        let add = self.pairing.add(event);
+        let mark = fields.mark.unwrap_or(CallAnnotation::None);
+        let event = Event { process, kind, line, index, time, mark, body };
+        let add = self.builder.add(event);
         add.map_err(|(what, help)| ParseError::at(form.span(0), what, help))
     }
 
     /// Parses a timestamp in nanoseconds. Negative times, which occur when a clock is set back, are clamped to zero.
-    fn time(&self, form: &Form, node: usize, text: &[u8]) -> Result<u64, ParseError> {
+    fn time(&self, form: &SyntaxTree, node: usize, text: &[u8]) -> Result<u64, ParseError> {
         let written = &text[form.span(node)];
         let number =
             std::str::from_utf8(written).ok().and_then(|written| written.parse::<f64>().ok());
@@ -123,9 +123,9 @@ impl JepsenParser {
                 clippy::cast_sign_loss,
                 reason = "times are read to the nanosecond, and compared only within one process"
             )]
-            Some(number) if form.kind(node) == Node::Number => Ok(number.max(0.0) as u64),
+            Some(number) if form.kind(node) == NodeKind::Number => Ok(number.max(0.0) as u64),
             _ => {
-                let what = format!("`{}` is not a valid time", shown(written));
+                let what = format!("`{}` is not a valid time", excerpt(written));
                 Err(ParseError::at(
                     form.span(node),
                     what,
@@ -136,8 +136,8 @@ impl JepsenParser {
     }
 }
 
-fn fields(form: &Form, text: &[u8]) -> Fields {
-    let mut fields = Fields::default();
+fn fields(form: &SyntaxTree, text: &[u8]) -> EventFields {
+    let mut fields = EventFields::default();
     let mut items = form.items(0);
     while let (Some(key), value) = (items.next(), items.next()) {
         match word(&text[form.span(key)]) {
@@ -151,10 +151,10 @@ fn fields(form: &Form, text: &[u8]) -> Fields {
             b"time" => fields.time = value,
             b"sim-check" => fields.check = value,
             b"final?" if value.is_some_and(|node| &text[form.span(node)] == b"true") => {
-                fields.mark = Some(Annotation::Final);
+                fields.mark = Some(CallAnnotation::Final);
             }
             b"rebalance-log" if value.is_some_and(|node| form.items(node).next().is_some()) => {
-                fields.mark = Some(Annotation::Rebalanced);
+                fields.mark = Some(CallAnnotation::Rebalanced);
             }
             _ => {}
         }

@@ -4,34 +4,34 @@
 use std::collections::BTreeMap;
 
 use super::exported::ExportMetadata;
-use super::notation::{Form, Kind, Notation, shown};
+use super::notation::{NodeKind, Notation, SyntaxTree, excerpt};
 use super::operations::{transaction, word};
-use super::stream::Stream;
-use super::symbols::{Symbol, Symbols};
+use super::stream::InputStream;
+use super::symbols::{Symbol, SymbolTable};
 use super::{
-    Access, Annotation, Call, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
+    Access, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
     RecordedHistory,
 };
 
 /// An event's timestamp and sequence number. Without sequence numbers, invocations sort first, so that operations with
 /// equal timestamps count as concurrent.
-type Moment = (u64, u64);
+type EventTime = (u64, u64);
 
 /// The parser state, with the operations read so far.
-struct Reader {
-    symbols: Symbols,
+struct JsonLinesParser {
+    symbols: SymbolTable,
     calls: Vec<Call>,
     accesses: Vec<Access>,
     metadata: ExportMetadata,
-    moments: Vec<[Option<Moment>; 2]>,
+    moments: Vec<[Option<EventTime>; 2]>,
     processes: Vec<Symbol>,
     /// For each process: its index, and the end time and line number of its last operation.
-    known: BTreeMap<Symbol, (u32, Option<Moment>, u64)>,
+    known: BTreeMap<Symbol, (u32, Option<EventTime>, u64)>,
 }
 
-pub(super) fn read(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
-    let mut reader = Reader {
-        symbols: Symbols::default(),
+pub(super) fn read(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+    let mut reader = JsonLinesParser {
+        symbols: SymbolTable::default(),
         calls: Vec::new(),
         accesses: Vec::new(),
         metadata: ExportMetadata::default(),
@@ -39,14 +39,14 @@ pub(super) fn read(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryErr
         processes: Vec::new(),
         known: BTreeMap::new(),
     };
-    let mut form = Form::default();
+    let mut form = SyntaxTree::default();
     stream.enter(Notation::Json);
     while stream.next(&mut form, Notation::Json)? {
         let line = stream.line_of(form.span(0).start);
         let text = stream.text();
         reader
-            .operation(&Fields { form: &form, text, node: 0 }, line)
-            .map_err(|wrong| stream.error(wrong))?;
+            .operation(&JsonObject { form: &form, text, node: 0 }, line)
+            .map_err(|error| stream.error(error))?;
     }
     if reader.calls.is_empty() && reader.metadata.skipped > 0 {
         let what = "there is no model for the operations in this history";
@@ -58,13 +58,13 @@ pub(super) fn read(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryErr
 
 /// A view of a JSON object.
 #[derive(Clone, Copy)]
-struct Fields<'a> {
-    form: &'a Form,
+struct JsonObject<'a> {
+    form: &'a SyntaxTree,
     text: &'a [u8],
     node: usize,
 }
 
-impl<'a> Fields<'a> {
+impl<'a> JsonObject<'a> {
     fn get(&self, name: &str) -> Option<usize> {
         let mut items = self.form.items(self.node);
         while let (Some(key), value) = (items.next(), items.next()) {
@@ -92,7 +92,8 @@ impl<'a> Fields<'a> {
 
     /// Reads an integer field. Values above 2^53 are written as strings.
     fn number(&self, name: &str) -> Result<Option<u64>, ParseError> {
-        let Some(node) = self.get(name).filter(|node| self.form.kind(*node) != Kind::Nil) else {
+        let Some(node) = self.get(name).filter(|node| self.form.kind(*node) != NodeKind::Nil)
+        else {
             return Ok(None);
         };
         let written = String::from_utf8_lossy(self.written(node));
@@ -101,7 +102,7 @@ impl<'a> Fields<'a> {
             Err(_) => {
                 let what = format!(
                     "`{name}` is {}, which is not a non-negative integer",
-                    shown(self.written(node))
+                    excerpt(self.written(node))
                 );
                 Err(ParseError::at(
                     self.form.span(node),
@@ -117,17 +118,17 @@ impl<'a> Fields<'a> {
         time: &str,
         order: &str,
         otherwise: u64,
-    ) -> Result<Option<Moment>, ParseError> {
+    ) -> Result<Option<EventTime>, ParseError> {
         let (time, order) = (self.number(time)?, self.number(order)?);
         Ok(time.map(|time| (time, order.unwrap_or(otherwise))))
     }
 }
 
-impl Reader {
-    fn operation(&mut self, fields: &Fields<'_>, line: u64) -> Result<(), ParseError> {
-        let Fields { form, text, .. } = *fields;
-        if form.kind(0) != Kind::Map {
-            let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
+impl JsonLinesParser {
+    fn operation(&mut self, fields: &JsonObject<'_>, line: u64) -> Result<(), ParseError> {
+        let JsonObject { form, text, .. } = *fields;
+        if form.kind(0) != NodeKind::Map {
+            let what = format!("`{}` is not an operation", excerpt(&text[form.span(0)]));
             return Err(ParseError::at(form.span(0), what, "each operation must be a JSON object"));
         }
         if self.calls.is_empty()
@@ -136,7 +137,7 @@ impl Reader {
             let name = String::from_utf8_lossy(word(fields.written(node)));
             self.metadata.check = Some(name.into_owned());
         }
-        let reading = fields.get("reading").filter(|node| form.kind(*node) == Kind::Map);
+        let reading = fields.get("reading").filter(|node| form.kind(*node) == NodeKind::Map);
         if reading.is_none() && fields.is_true("sim_skip") {
             self.metadata.skipped += 1;
             return Ok(());
@@ -149,7 +150,7 @@ impl Reader {
             Some((_, b"\"refused\"")) => Outcome::Failed,
             Some((_, b"\"unknown\"")) => Outcome::Unknown,
             Some((node, other)) => {
-                let what = format!("{} is not a valid outcome", shown(other));
+                let what = format!("{} is not a valid outcome", excerpt(other));
                 return Err(ParseError::at(
                     form.span(node),
                     what,
@@ -190,18 +191,20 @@ impl Reader {
         let example =
             r#""reading": {"function": "read", "object": "x", "given": null, "found": 7}"#;
         let reading = reading.ok_or_else(|| fields.missing("reading", example))?;
-        let reading = Fields { node: reading, ..*fields };
-        let what = self.what(&reading)?;
-        let mark = if reading.is_true("final") { Annotation::Final } else { Annotation::None };
+        let reading = JsonObject { node: reading, ..*fields };
+        let body = self.call_body(&reading)?;
+        let mark =
+            if reading.is_true("final") { CallAnnotation::Final } else { CallAnnotation::None };
         let lines = [line, 0];
-        self.calls.push(Call { process, lines, invoked: 0, ended: None, outcome, mark, what });
+        self.calls.push(Call { process, lines, invoked: 0, ended: None, outcome, mark, body });
         self.moments.push([Some(invoked), ended]);
         Ok(())
     }
 
-    fn what(&mut self, reading: &Fields<'_>) -> Result<CallBody, ParseError> {
-        let Fields { form, text, .. } = *reading;
-        if let Some(steps) = reading.get("steps").filter(|node| form.kind(*node) == Kind::List) {
+    fn call_body(&mut self, reading: &JsonObject<'_>) -> Result<CallBody, ParseError> {
+        let JsonObject { form, text, .. } = *reading;
+        if let Some(steps) = reading.get("steps").filter(|node| form.kind(*node) == NodeKind::List)
+        {
             return transaction(&mut self.symbols, &mut self.accesses, form, steps, text);
         }
         let function = reading.get("function");
@@ -209,14 +212,14 @@ impl Reader {
             function.ok_or_else(|| reading.missing("function", r#""function": "read""#))?;
         let function = String::from_utf8_lossy(reading.written(function)).replace('"', "");
         let mut value = |node: Option<usize>| node.map(|node| self.symbols.of(form, node, text));
-        let (key, given) = (value(reading.get("object")), value(reading.get("given")));
-        let found = match value(reading.get("found")) {
+        let (key, argument) = (value(reading.get("object")), value(reading.get("given")));
+        let result = match value(reading.get("found")) {
             _ if reading.is_true("declined") => CallResult::Declined,
-            Some(found) => CallResult::Value(found),
+            Some(result) => CallResult::Value(result),
             None => CallResult::Unknown,
         };
         let function = self.symbols.word(&function);
-        Ok(CallBody::One { function, key, given: given.unwrap_or(Symbol::NIL), found })
+        Ok(CallBody::One { function, key, argument: argument.unwrap_or(Symbol::NIL), result })
     }
 
     /// Sorts all invocations and returns, and builds the history.

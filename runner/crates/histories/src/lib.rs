@@ -15,8 +15,8 @@
 //! - `accesses`, `transactions`: convert operations for the transaction checker. `initial` infers initial values.
 //! - `workloads`: converts operations for the Jepsen and Maelstrom workload checkers.
 //! - `verdict`: the result and its evidence. `explain_operations` and `explain_transactions` write the explanations.
-//! - `checking`: the verdict of `sim check`, with the assumptions that it makes about an incomplete file.
-//! - `exported`: the check that a history from `sim replay --export` asks for.
+//! - `checking`: implements `sim check`, and reports the assumptions that it makes about an incomplete file.
+//! - `exported`: reads the metadata that says how to check a history from `sim replay --export`.
 //!
 //! ```
 //! use sim_histories::{CheckRequest, Verdict};
@@ -29,8 +29,8 @@
 //!             {:process 1, :type :invoke, :f :read, :value nil}
 //!             {:process 1, :type :ok, :f :read, :value 2}";
 //! let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
-//! let question = CheckRequest::about(&history).expect("reads and writes are known");
-//! let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else { panic!() };
+//! let request = CheckRequest::about(&history).expect("reads and writes are known");
+//! let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else { panic!() };
 //! assert_eq!(found.operations.len(), 2);
 //! ```
 
@@ -54,7 +54,6 @@ mod objects;
 mod operations;
 mod order;
 mod pairing;
-mod released;
 mod sessions;
 mod specification;
 mod stream;
@@ -77,8 +76,8 @@ use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
 pub use self::specification::{ErasedSpecification, Specification, Specified, Value};
-use self::stream::Stream;
-use self::symbols::{Symbol, Symbols};
+use self::stream::InputStream;
+use self::symbols::{Symbol, SymbolTable};
 pub use self::unsupported::unreadable;
 pub use self::verdict::{
     CheckRequest, Consistency, Edge, Explanation, FormattedOperation, ShouldContinue, Verdict,
@@ -143,13 +142,13 @@ pub struct RecordedHistory {
     has_times: bool,
     /// Whether the events are on separate lines. If not, messages refer to them by index.
     has_lines: bool,
-    /// Whether the file contains nemesis events.
+    /// Whether the file contains events from the nemesis, Jepsen's fault injector.
     has_faults: bool,
     /// Whether an operation failed with Maelstrom's error for a key that does not exist.
     has_missing_keys: bool,
     /// Whether values are `jepsen.independent` (key, value) tuples.
     has_tuples: bool,
-    symbols: Symbols,
+    symbols: SymbolTable,
     /// The process names used in the file.
     processes: Vec<Symbol>,
     /// The operations, in invocation order.
@@ -183,7 +182,9 @@ impl RecordedHistory {
 
 impl fmt::Debug for RecordedHistory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Recorded").field("operations", &self.operations()).finish_non_exhaustive()
+        f.debug_struct("RecordedHistory")
+            .field("operations", &self.operations())
+            .finish_non_exhaustive()
     }
 }
 
@@ -198,8 +199,8 @@ pub(crate) struct Call {
     pub(crate) invoked: u64,
     pub(crate) ended: Option<u64>,
     pub(crate) outcome: Outcome,
-    pub(crate) mark: Annotation,
-    pub(crate) what: CallBody,
+    pub(crate) mark: CallAnnotation,
+    pub(crate) body: CallBody,
 }
 
 /// How an operation ended.
@@ -212,9 +213,9 @@ pub(crate) enum Outcome {
     Unknown,
 }
 
-/// An annotation on an operation.
+/// Extra information about an operation that affects how it is checked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Annotation {
+pub(crate) enum CallAnnotation {
     None,
     /// A final read, made at the end of the test.
     Final,
@@ -232,11 +233,11 @@ pub(crate) enum CallBody {
         function: Symbol,
         /// The object's key, if the file gives it in a separate field.
         key: Option<Symbol>,
-        /// The argument. The result is in `found`.
-        given: Symbol,
-        found: CallResult,
+        /// The function's argument.
+        argument: Symbol,
+        result: CallResult,
     },
-    /// A range in the history's `accesses`.
+    /// A transaction, whose reads and writes are `accesses[from..to]` in the history.
     Transaction { from: u32, to: u32 },
 }
 
@@ -334,10 +335,10 @@ fn recorded(
     source: &mut dyn Read,
     format: Option<Format>,
 ) -> Result<RecordedHistory, HistoryError> {
-    let stream = Stream::new(source)?;
+    let stream = InputStream::new(source)?;
     let beginning = stream.beginning();
-    if let Some(wrong) = unreadable(beginning) {
-        return Err(wrong);
+    if let Some(error) = unreadable(beginning) {
+        return Err(error);
     }
     let format = match format.or_else(|| recognised(beginning)) {
         Some(format) => format,
@@ -379,7 +380,8 @@ fn recognised(beginning: &[u8]) -> Option<Format> {
     match first {
         b'{' | b'[' if has(b"\"invoked_ns\"") => Some(Format::History),
         b'{' | b'[' | b'(' | b';' | b'#' => Some(Format::Jepsen),
-        // A test's log may have a long setup phase before the first operation.
+        // A Jepsen log may have a long setup phase before the first operation, so also recognise it by its logger
+        // names.
         _ if has(b":invoke") || has(b" jepsen.") => Some(Format::Log),
         b'r' | b'w' => match beginning.trim_ascii_start()[1..] {
             [b'(', ..] => Some(Format::Plume),
@@ -403,7 +405,7 @@ fn skip_comments(text: &[u8]) -> &[u8] {
     text
 }
 
-/// Tells JSON from EDN by whether the first key is quoted.
+/// Distinguishes JSON from EDN by whether the first key is quoted.
 fn notation_of(beginning: &[u8]) -> Notation {
     let mut letters = beginning.iter().filter(|byte| !byte.is_ascii_whitespace());
     match letters.find(|byte| !b"[(".contains(byte)) {

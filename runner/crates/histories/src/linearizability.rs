@@ -14,12 +14,12 @@ use super::{Call, HistoryError, RecordedHistory, minimise};
 
 /// Checks a history, exploring at most `budget` search states. On return, `initial` holds the values that the verdict
 /// assumes.
-pub(crate) fn judge(
+pub(crate) fn check(
     recorded: &RecordedHistory,
     model: Model,
     initial: &mut InitialValues,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<Verdict, HistoryError> {
     loop {
         let history = objects::history(recorded, &recorded.calls, model, initial)?;
@@ -29,17 +29,18 @@ pub(crate) fn judge(
         if let Some((read, add)) = objects::missing(&history).first() {
             return Ok(Verdict::Violated(Explanation::of_missing(recorded, *read, *add)));
         }
-        let found = match Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on) {
-            CheckerVerdict::Linearizable => return Ok(Verdict::Holds),
-            CheckerVerdict::Unknown { .. } => return Ok(Verdict::Exhausted),
-            CheckerVerdict::Violated(found) => found,
-        };
+        let found =
+            match Checker::<BuiltInModel>::new(budget).check_while(&history, should_continue) {
+                CheckerVerdict::Linearizable => return Ok(Verdict::Holds),
+                CheckerVerdict::Unknown { .. } => return Ok(Verdict::Exhausted),
+                CheckerVerdict::Violated(found) => found,
+            };
         // The history may still pass with different initial values.
-        if !try_others(recorded, model, initial, budget, goes_on)? {
+        if !try_other_initial_values(recorded, model, initial, budget, should_continue)? {
             let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
             let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.key.name());
             let about = (model, &*initial, object);
-            return Ok(Verdict::Violated(explanation(recorded, about, &found, goes_on)));
+            return Ok(Verdict::Violated(explanation(recorded, about, &found, should_continue)));
         }
     }
 }
@@ -49,9 +50,9 @@ fn explanation(
     recorded: &RecordedHistory,
     (model, initial, object): (Model, &InitialValues, Symbol),
     found: &Counterexample,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Explanation {
-    match minimise::part(recorded, (model, initial), object, goes_on) {
+    match minimise::minimal_violation(recorded, (model, initial), object, should_continue) {
         Some((indexes, found)) => {
             Explanation::of_object(recorded, (model, object), &found, Some(indexes))
         }
@@ -65,11 +66,11 @@ pub(crate) fn anomalies(
     model: Model,
     initial: &InitialValues,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<Vec<Explanation>, HistoryError> {
     let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
     for (index, call) in recorded.calls.iter().enumerate() {
-        let single = recorded.single(call).map_err(|error| call.error(error))?;
+        let single = recorded.decode_single(call).map_err(|error| call.error(error))?;
         objects.entry(single.object).or_default().push(index);
     }
     let mut all = Vec::new();
@@ -88,27 +89,27 @@ pub(crate) fn anomalies(
         if all.len() > before {
             continue;
         }
-        let verdict = Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on);
+        let verdict = Checker::<BuiltInModel>::new(budget).check_while(&history, should_continue);
         if let CheckerVerdict::Violated(found) = verdict {
-            let found = minimise::named(found, &indexes);
-            all.push(explanation(recorded, (model, initial, object), &found, goes_on));
+            let found = minimise::with_original_indexes(found, &indexes);
+            all.push(explanation(recorded, (model, initial, object), &found, should_continue));
         }
     }
     Ok(all)
 }
 
 /// Tries the candidate initial values for each register that fails. Returns `true` if that fixed any of them.
-fn try_others(
+fn try_other_initial_values(
     recorded: &RecordedHistory,
     model: Model,
     initial: &mut InitialValues,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<bool, HistoryError> {
-    let possible = std::mem::take(&mut initial.possible);
+    let possible = std::mem::take(&mut initial.candidates);
     let mut calls: BTreeMap<Symbol, Vec<Call>> = BTreeMap::new();
     for call in recorded.calls.iter().filter(|_| !possible.is_empty()) {
-        let single = recorded.single(call).map_err(|error| call.error(error))?;
+        let single = recorded.decode_single(call).map_err(|error| call.error(error))?;
         if possible.contains_key(&single.object) {
             calls.entry(single.object).or_default().push(*call);
         }
@@ -120,7 +121,7 @@ fn try_others(
         let holds = |initial: &InitialValues| {
             let history = objects::history(recorded, calls, model, initial)?;
             Ok::<bool, HistoryError>(
-                Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on)
+                Checker::<BuiltInModel>::new(budget).check_while(&history, should_continue)
                     == CheckerVerdict::Linearizable,
             )
         };

@@ -6,33 +6,34 @@
 //! that fails without an error means that the comparison failed.
 
 use super::calls::CallError;
-use super::notation::{Form, Kind as Node, Notation, ParseStatus};
-use super::operations::{OperationFields, is_missing_key, is_nemesis, what};
-use super::pairing::{Event, HistoryBuilder, Kind, ProcessName};
-use super::stream::Stream;
+use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree};
+use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis};
+use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
+use super::stream::InputStream;
 use super::symbols::Symbol;
 use super::{
-    Annotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError, RecordedHistory,
+    CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
+    RecordedHistory,
 };
 
-pub(super) fn read(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
-    let mut pairing = HistoryBuilder::new();
-    let mut form = Form::default();
+pub(super) fn read(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+    let mut builder = HistoryBuilder::new();
+    let mut form = SyntaxTree::default();
     while let Some(line) = stream.next_line()? {
         let number = stream.line_of(line.start);
-        let Some(words) = operation(&stream.text()[line.clone()]) else { continue };
-        let event = event(&mut pairing, &mut form, &words, number);
-        if let Err((what, help)) = event.and_then(|event| pairing.add(event)) {
+        let Some(fields) = operation(&stream.text()[line.clone()]) else { continue };
+        let event = event(&mut builder, &mut form, &fields, number);
+        if let Err((what, help)) = event.and_then(|event| builder.add(event)) {
             return Err(stream.error(ParseError::at(line, what, help)));
         }
     }
-    pairing.finish(Format::Log)
+    builder.finish(Format::Log)
 }
 
 /// The fields of a log line that describes an event.
 struct LogLine<'a> {
     process: &'a str,
-    kind: Kind,
+    kind: EventKind,
     function: &'a str,
     /// The value, followed by the error if the operation failed.
     value: &'a str,
@@ -43,10 +44,10 @@ struct LogLine<'a> {
 fn operation(line: &[u8]) -> Option<LogLine<'_>> {
     let line = std::str::from_utf8(line).ok()?;
     for (word, kind) in [
-        (":invoke", Kind::Invoked),
-        (":ok", Kind::Returned(Outcome::Ok)),
-        (":fail", Kind::Returned(Outcome::Failed)),
-        (":info", Kind::Returned(Outcome::Unknown)),
+        (":invoke", EventKind::Invoked),
+        (":ok", EventKind::Returned(Outcome::Ok)),
+        (":fail", EventKind::Returned(Outcome::Failed)),
+        (":info", EventKind::Returned(Outcome::Unknown)),
     ] {
         let Some((before, after)) = line.split_once(word) else { continue };
         let process = before.split_whitespace().next_back()?;
@@ -65,21 +66,21 @@ fn operation(line: &[u8]) -> Option<LogLine<'_>> {
 }
 
 fn event(
-    pairing: &mut HistoryBuilder,
-    form: &mut Form,
-    words: &LogLine<'_>,
+    builder: &mut HistoryBuilder,
+    form: &mut SyntaxTree,
+    fields: &LogLine<'_>,
     line: u64,
 ) -> Result<Event, CallError> {
-    let LogLine { process, kind, function, value, is_old } = *words;
+    let LogLine { process, kind, function, value, is_old } = *fields;
     let name = match process.parse() {
-        Ok(number) => ProcessName { symbol: pairing.symbols.number(number), is_number: true },
-        Err(_) => ProcessName { symbol: pairing.symbols.word(process), is_number: false },
+        Ok(number) => ProcessName { symbol: builder.symbols.number(number), is_number: true },
+        Err(_) => ProcessName { symbol: builder.symbols.word(process), is_number: false },
     };
-    let is_value = matches!(kind, Kind::Invoked | Kind::Returned(Outcome::Ok));
-    pairing.has_missing_keys |= !is_value && is_missing_key(value.as_bytes());
+    let is_value = matches!(kind, EventKind::Invoked | EventKind::Returned(Outcome::Ok));
+    builder.has_missing_keys |= !is_value && is_missing_key(value.as_bytes());
     let end = form.read(value.as_bytes(), 0, Notation::Edn, false);
     let value_node = match end {
-        Ok(ParseStatus::Whole(_)) => Some(0),
+        Ok(ParseStatus::Complete(_)) => Some(0),
         _ if is_value => {
             return Err((
                 format!("`{value}` is not a valid value"),
@@ -90,22 +91,22 @@ fn event(
     };
     let operation_fields =
         OperationFields { function: function.as_bytes(), value: value_node, key: None };
-    let done = what(pairing, form, value.as_bytes(), &operation_fields, kind);
-    let mut done = done.map_err(|mistake| (mistake.what, mistake.help))?;
+    let body = decode_operation(builder, form, value.as_bytes(), &operation_fields, kind);
+    let mut body = body.map_err(|error| (error.what, error.help))?;
     let mut kind = kind;
-    if let (CallBody::One { found, .. }, true) = (&mut done, is_old) {
+    if let (CallBody::One { result, .. }, true) = (&mut body, is_old) {
         let has_reason =
-            matches!(end, Ok(ParseStatus::Whole(end)) if !value[end..].trim().is_empty());
+            matches!(end, Ok(ParseStatus::Complete(end)) if !value[end..].trim().is_empty());
         match (kind, function) {
-            (Kind::Returned(Outcome::Failed), "cas") if !has_reason => {
-                (kind, *found) = (Kind::Returned(Outcome::Ok), CallResult::Declined);
+            (EventKind::Returned(Outcome::Failed), "cas") if !has_reason => {
+                (kind, *result) = (EventKind::Returned(Outcome::Ok), CallResult::Declined);
             }
-            (Kind::Returned(Outcome::Ok), "read") if form.kind(0) == Node::Nil => {
-                *found = CallResult::Value(Symbol::NIL);
+            (EventKind::Returned(Outcome::Ok), "read") if form.kind(0) == NodeKind::Nil => {
+                *result = CallResult::Value(Symbol::NIL);
             }
             _ => {}
         }
     }
-    let (index, time, mark) = (None, None, Annotation::None);
-    Ok(Event { process: Some(name), kind, line, index, time, mark, what: done })
+    let (index, time, mark) = (None, None, CallAnnotation::None);
+    Ok(Event { process: Some(name), kind, line, index, time, mark, body })
 }

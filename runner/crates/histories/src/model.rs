@@ -54,7 +54,7 @@ impl Model {
         Self::Specified(ErasedSpecification::by::<S>())
     }
 
-    /// Whether this is a [`ErasedSpecification`](Self::Specified) model that has every function the history calls.
+    /// Returns whether this is a workload or user-defined model that supports every function that the history calls.
     #[must_use]
     pub fn describes(self, history: &RecordedHistory) -> bool {
         matches!(self, Self::Specified(specified) if specified.describes(history))
@@ -68,29 +68,29 @@ impl Model {
 
     /// Iterates over the Jepsen and Maelstrom workloads that have a dedicated checker.
     pub fn workloads() -> impl Iterator<Item = Self> {
-        workloads::ALL.iter().map(|about| Self::Specified(ErasedSpecification::of(about)))
+        workloads::ALL.iter().map(|info| Self::Specified(ErasedSpecification::of(info)))
     }
 
     /// Looks up a workload by its name, or by its alias in Jepsen or Maelstrom.
     #[must_use]
     pub fn workload(name: &str) -> Option<Self> {
-        let is_it = |about: &&WorkloadInfo| about.name == name || about.aliases.contains(&name);
+        let is_match = |info: &&WorkloadInfo| info.name == name || info.aliases.contains(&name);
         workloads::ALL
             .iter()
-            .find(is_it)
-            .map(|about| Self::Specified(ErasedSpecification::of(about)))
+            .find(is_match)
+            .map(|info| Self::Specified(ErasedSpecification::of(info)))
     }
 
     /// Describes a workload's guarantee. Returns `None` for a data type, whose consistency model can be chosen.
     #[must_use]
     pub fn promise(self) -> Option<&'static str> {
-        self.about().map(|about| about.promise)
+        self.workload_info().map(|info| info.promise)
     }
 
     /// Whether the guarantee concerns only the final state, rather than every operation.
     #[must_use]
     pub fn is_eventual(self) -> bool {
-        self.about().is_some_and(|about| about.is_eventual)
+        self.workload_info().is_some_and(|info| info.is_eventual)
     }
 
     /// Returns the eventually consistent counterpart of this model, if there is one.
@@ -100,22 +100,25 @@ impl Model {
             Self::Set => Workload::GrowOnlySet,
             Self::UnorderedQueue | Self::FifoQueue => Workload::TotalQueue,
             _ if self.is_eventual() => return Some(self),
-            _ if self.about().is_some_and(|it| it.workload == Workload::Counter) => {
+            _ if self.workload_info().is_some_and(|it| it.workload == Workload::Counter) => {
                 Workload::PnCounter
             }
             _ => return None,
         };
-        Some(Self::Specified(ErasedSpecification::of(workload.about())))
+        Some(Self::Specified(ErasedSpecification::of(workload.workload_info())))
     }
 
-    /// Returns the counterpart of this model that is checked by ordering all operations, if there is one.
+    /// Returns the variant of this model that can be checked for linearizability, such as `set` for `grow-only-set`, if
+    /// there is one. A model that is not a workload is returned unchanged.
     #[must_use]
     pub fn in_order(self) -> Option<Self> {
-        let Some(about) = self.about() else { return Some(self) };
-        match about.workload {
+        let Some(info) = self.workload_info() else { return Some(self) };
+        match info.workload {
             Workload::GrowOnlySet => Some(Self::Set),
             Workload::TotalQueue => Some(Self::UnorderedQueue),
-            Workload::Counter | Workload::PnCounter => Some(Self::specified::<Counter>()),
+            Workload::Counter | Workload::PnCounter => {
+                Some(Self::specified::<CounterSpecification>())
+            }
             _ => None,
         }
     }
@@ -123,14 +126,15 @@ impl Model {
     /// Whether this is the linearizable counter that [`in_order`](Self::in_order) returns, or a user-defined model with
     /// the same name.
     pub(crate) fn is_built_in_counter(self) -> bool {
-        self.about().is_none() && self.name() == Counter::NAME
+        self.workload_info().is_none() && self.name() == CounterSpecification::NAME
     }
 
-    pub(crate) fn about(self) -> Option<&'static WorkloadInfo> {
+    pub(crate) fn workload_info(self) -> Option<&'static WorkloadInfo> {
         match self {
             Self::Specified(ErasedSpecification {
-                judge: CheckMethod::Workload(workload), ..
-            }) => Some(workload.about()),
+                method: CheckMethod::Workload(workload),
+                ..
+            }) => Some(workload.workload_info()),
             _ => None,
         }
     }
@@ -150,11 +154,11 @@ impl Model {
     /// Detects the model from the functions that a history calls.
     pub(crate) fn of(history: &RecordedHistory) -> Result<Self, HistoryError> {
         if let Some(workload) = Workload::of(history) {
-            return Ok(Self::Specified(ErasedSpecification::of(workload.about())));
+            return Ok(Self::Specified(ErasedSpecification::of(workload.workload_info())));
         }
         let mut found = None;
         for call in &history.calls {
-            let function = match call.what {
+            let function = match call.body {
                 CallBody::Transaction { .. } => {
                     let is_append = |access: &super::Access| access.kind == AccessKind::Append;
                     let appends = history.accesses.iter().any(is_append);
@@ -169,7 +173,7 @@ impl Model {
                     continue;
                 }
                 (_, Some(Self::KeyValue)) => {
-                    let has_key = matches!(call.what, CallBody::One { key: Some(_), .. });
+                    let has_key = matches!(call.body, CallBody::One { key: Some(_), .. });
                     if !has_key && !history.has_tuples {
                         let what = format!("line {}: `{function}` has no key", call.lines[0]);
                         let help = "write {:f :put, :key :x, :value 1}, or pass --model key-value if the store has \
@@ -206,15 +210,15 @@ pub(crate) const FUNCTIONS: &str = "the supported functions are read, write, cas
     locks; txn for transactions; and those of the Jepsen and Maelstrom workloads";
 
 /// The sequential specification of a counter.
-struct Counter;
+struct CounterSpecification;
 
-impl Specification for Counter {
+impl Specification for CounterSpecification {
     const NAME: &'static str = "counter";
     const FUNCTIONS: &'static [&'static str] = &["add", "read"];
     type State = i64;
 
-    fn apply(count: &i64, function: &str, given: &Value) -> (i64, Value) {
-        let number = match given {
+    fn apply(count: &i64, function: &str, argument: &Value) -> (i64, Value) {
+        let number = match argument {
             Value::Number(number) => i64::try_from(*number).ok(),
             Value::Name(name) => name.parse().ok(),
             Value::Nil | Value::List(_) => None,
@@ -222,8 +226,8 @@ impl Specification for Counter {
         if function == "add" {
             return (count.saturating_add(number.unwrap_or(0)), Value::Nil);
         }
-        let told =
+        let reply =
             u64::try_from(*count).map_or_else(|_| Value::Name(count.to_string()), Value::Number);
-        (*count, told)
+        (*count, reply)
     }
 }

@@ -5,9 +5,9 @@
 
 use super::ParseError;
 
-/// The kind of a node.
+/// The type of value that a node in the syntax tree represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
+pub(super) enum NodeKind {
     /// `nil` or `null`.
     Nil,
     Number,
@@ -23,8 +23,8 @@ pub(super) enum Kind {
 
 /// A node in the syntax tree, which is stored in preorder.
 #[derive(Clone, Copy, Debug)]
-struct Node {
-    kind: Kind,
+struct SyntaxNode {
+    kind: NodeKind,
     /// The node's byte range in the input.
     from: usize,
     to: usize,
@@ -36,13 +36,13 @@ struct Node {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ParseStatus {
     /// A complete form ends at this byte offset.
-    Whole(usize),
+    Complete(usize),
     /// The input ends inside a form that starts at this byte offset.
-    CutOff(usize),
+    Incomplete(usize),
     /// The rest of the input is whitespace and comments.
     Blank,
     /// There is an unmatched closing bracket at this byte offset.
-    Closed(usize),
+    UnmatchedBracket(usize),
 }
 
 /// The syntax of a file.
@@ -54,14 +54,14 @@ pub(super) enum Notation {
 
 /// A parsed EDN or JSON value.
 #[derive(Default)]
-pub(super) struct Form {
-    nodes: Vec<Node>,
-    open: Vec<Frame>,
+pub(super) struct SyntaxTree {
+    nodes: Vec<SyntaxNode>,
+    open: Vec<ParserFrame>,
 }
 
 /// An entry on the parser's stack: a construct that has been opened but not closed.
 #[derive(Clone, Copy)]
-enum Frame {
+enum ParserFrame {
     Brackets {
         node: usize,
         closing: u8,
@@ -72,9 +72,9 @@ enum Frame {
     },
 }
 
-impl Form {
-    /// Parses the form at byte offset `at`. If more input `may_follow`, a token at the very end is treated as
-    /// incomplete.
+impl SyntaxTree {
+    /// Parses the value at byte offset `at`. If `may_follow` is set, more input may follow, so a token at the very end
+    /// of `text` is treated as incomplete.
     pub(super) fn read(
         &mut self,
         text: &[u8],
@@ -92,30 +92,34 @@ impl Form {
             }
             let Some(&first) = text.get(at) else {
                 let is_blank = self.nodes.is_empty() && self.open.is_empty();
-                return Ok(if is_blank { ParseStatus::Blank } else { ParseStatus::CutOff(begins) });
+                return Ok(if is_blank {
+                    ParseStatus::Blank
+                } else {
+                    ParseStatus::Incomplete(begins)
+                });
             };
             let from = at;
             let kind = match first {
                 b'[' | b'(' => {
-                    at = self.open(Kind::List, at, 1, if first == b'[' { b']' } else { b')' });
+                    at = self.open(NodeKind::List, at, 1, if first == b'[' { b']' } else { b')' });
                     continue;
                 }
                 b'{' => {
-                    at = self.open(Kind::Map, at, 1, b'}');
+                    at = self.open(NodeKind::Map, at, 1, b'}');
                     continue;
                 }
                 b']' | b')' | b'}' => match self.open.pop() {
-                    None => return Ok(ParseStatus::Closed(at)),
-                    Some(Frame::Brackets { node, closing }) if closing == first => {
+                    None => return Ok(ParseStatus::UnmatchedBracket(at)),
+                    Some(ParserFrame::Brackets { node, closing }) if closing == first => {
                         at += 1;
                         self.nodes[node].to = at;
                         self.nodes[node].subtree_end = self.nodes.len();
                         if self.is_whole() {
-                            return Ok(ParseStatus::Whole(at));
+                            return Ok(ParseStatus::Complete(at));
                         }
                         continue;
                     }
-                    Some(Frame::Brackets { closing, .. }) => {
+                    Some(ParserFrame::Brackets { closing, .. }) => {
                         let what = format!(
                             "`{}` does not match the last opening bracket",
                             char::from(first)
@@ -123,7 +127,7 @@ impl Form {
                         let help = format!("expected `{}` first", char::from(closing));
                         return Err(ParseError::at(at..at + 1, what, help));
                     }
-                    Some(Frame::Discarded { .. }) => {
+                    Some(ParserFrame::Discarded { .. }) => {
                         return Err(ParseError::at(
                             at..at + 1,
                             "`#_` is not followed by a value to discard",
@@ -134,18 +138,18 @@ impl Form {
                 b'"' => match end_of_text(text, at + 1) {
                     Some(end) => {
                         at = end;
-                        Kind::Text
+                        NodeKind::Text
                     }
-                    None => return Ok(ParseStatus::CutOff(begins)),
+                    None => return Ok(ParseStatus::Incomplete(begins)),
                 },
                 b'#' if notation == Notation::Edn => match text.get(at + 1) {
-                    None => return Ok(ParseStatus::CutOff(begins)),
+                    None => return Ok(ParseStatus::Incomplete(begins)),
                     Some(b'{') => {
-                        at = self.open(Kind::Set, at, 2, b'}');
+                        at = self.open(NodeKind::Set, at, 2, b'}');
                         continue;
                     }
                     Some(b'_') => {
-                        self.open.push(Frame::Discarded { node: self.nodes.len() });
+                        self.open.push(ParserFrame::Discarded { node: self.nodes.len() });
                         at += 2;
                         continue;
                     }
@@ -153,14 +157,14 @@ impl Form {
                     Some(_) => {
                         at = end_of_word(text, at + 1);
                         if at == text.len() {
-                            return Ok(ParseStatus::CutOff(begins));
+                            return Ok(ParseStatus::Incomplete(begins));
                         }
                         continue;
                     }
                 },
                 b'\\' if notation == Notation::Edn => {
                     at = end_of_word(text, (at + 2).min(text.len()));
-                    Kind::Name
+                    NodeKind::Name
                 }
                 _ => {
                     at = end_of_word(text, at);
@@ -168,7 +172,8 @@ impl Form {
                         Some(kind) => kind,
                         None => {
                             let to = at.max(from + 1);
-                            let what = format!("`{}` is not a valid value", shown(&text[from..to]));
+                            let what =
+                                format!("`{}` is not a valid value", excerpt(&text[from..to]));
                             let help =
                                 "a value is a number, a \"string\", a name, a list, a set or a map";
                             return Err(ParseError::at(from..to, what, help));
@@ -176,26 +181,26 @@ impl Form {
                     }
                 }
             };
-            if at == text.len() && may_follow && kind != Kind::Text {
-                return Ok(ParseStatus::CutOff(begins));
+            if at == text.len() && may_follow && kind != NodeKind::Text {
+                return Ok(ParseStatus::Incomplete(begins));
             }
             let subtree_end = self.nodes.len() + 1;
-            self.nodes.push(Node { kind, from, to: at, subtree_end });
+            self.nodes.push(SyntaxNode { kind, from, to: at, subtree_end });
             if self.is_whole() {
-                return Ok(ParseStatus::Whole(at));
+                return Ok(ParseStatus::Complete(at));
             }
         }
     }
 
-    fn open(&mut self, kind: Kind, at: usize, length: usize, closing: u8) -> usize {
-        self.open.push(Frame::Brackets { node: self.nodes.len(), closing });
-        self.nodes.push(Node { kind, from: at, to: at, subtree_end: 0 });
+    fn open(&mut self, kind: NodeKind, at: usize, length: usize, closing: u8) -> usize {
+        self.open.push(ParserFrame::Brackets { node: self.nodes.len(), closing });
+        self.nodes.push(SyntaxNode { kind, from: at, to: at, subtree_end: 0 });
         at + length
     }
 
     /// Called after each value. Drops the value if it follows `#_`, and returns whether the top-level form is complete.
     fn is_whole(&mut self) -> bool {
-        if let Some(&Frame::Discarded { node }) = self.open.last() {
+        if let Some(&ParserFrame::Discarded { node }) = self.open.last() {
             self.open.pop();
             self.nodes.truncate(node);
             return false;
@@ -203,7 +208,7 @@ impl Form {
         self.open.is_empty()
     }
 
-    pub(super) fn kind(&self, node: usize) -> Kind {
+    pub(super) fn kind(&self, node: usize) -> NodeKind {
         self.nodes[node].kind
     }
 
@@ -213,18 +218,18 @@ impl Form {
     }
 
     /// Iterates over the children of a list, set or map. For a map, keys and values alternate.
-    pub(super) fn items(&self, node: usize) -> Items<'_> {
-        Items { form: self, next: node + 1, end: self.nodes[node].subtree_end }
+    pub(super) fn items(&self, node: usize) -> ChildNodes<'_> {
+        ChildNodes { form: self, next: node + 1, end: self.nodes[node].subtree_end }
     }
 }
 
-pub(super) struct Items<'a> {
-    form: &'a Form,
+pub(super) struct ChildNodes<'a> {
+    form: &'a SyntaxTree,
     next: usize,
     end: usize,
 }
 
-impl Iterator for Items<'_> {
+impl Iterator for ChildNodes<'_> {
     type Item = usize;
 
     fn next(&mut self) -> Option<usize> {
@@ -282,25 +287,25 @@ static ENDS_WORD: [bool; 256] = {
     table
 };
 
-fn kind_of_word(word: &[u8]) -> Option<Kind> {
+fn kind_of_word(word: &[u8]) -> Option<NodeKind> {
     let digits = word.strip_prefix(b"-").or_else(|| word.strip_prefix(b"+")).unwrap_or(word);
     match word {
-        [b'0'..=b'9', ..] => Some(Kind::Number),
-        b"nil" | b"null" => Some(Kind::Nil),
-        _ if digits.first().is_some_and(u8::is_ascii_digit) => Some(Kind::Number),
+        [b'0'..=b'9', ..] => Some(NodeKind::Number),
+        b"nil" | b"null" => Some(NodeKind::Nil),
+        _ if digits.first().is_some_and(u8::is_ascii_digit) => Some(NodeKind::Number),
         [] | [b'@' | b'`' | b'~' | b'^' | b'\'' | 0..=31 | 127, ..] => None,
-        _ => Some(Kind::Name),
+        _ => Some(NodeKind::Name),
     }
 }
 
 /// Decodes and truncates a piece of the input for an error message.
-pub(super) fn shown(part: &[u8]) -> String {
+pub(super) fn excerpt(part: &[u8]) -> String {
     let text = String::from_utf8_lossy(&part[..part.len().min(200)]);
-    let mut shown: String = text.chars().take(40).collect();
+    let mut excerpt: String = text.chars().take(40).collect();
     if text.chars().nth(40).is_some() {
-        shown.push('…');
+        excerpt.push('…');
     }
-    shown
+    excerpt
 }
 
 #[cfg(test)]
@@ -309,9 +314,9 @@ mod tests {
 
     /// Parses a form and prints its tree, labelling each collection with its kind.
     fn written(text: &str, notation: Notation) -> Result<(String, ParseStatus), ParseError> {
-        fn write(form: &Form, node: usize, text: &str, out: &mut String) {
+        fn write(form: &SyntaxTree, node: usize, text: &str, out: &mut String) {
             match form.kind(node) {
-                Kind::List | Kind::Set | Kind::Map => {
+                NodeKind::List | NodeKind::Set | NodeKind::Map => {
                     out.push_str(&format!("{:?}(", form.kind(node)));
                     for item in form.items(node) {
                         write(form, item, text, out);
@@ -322,10 +327,10 @@ mod tests {
                 _ => out.push_str(&text[form.span(node)]),
             }
         }
-        let mut form = Form::default();
+        let mut form = SyntaxTree::default();
         let end = form.read(text.as_bytes(), 0, notation, false)?;
         let mut out = String::new();
-        if let ParseStatus::Whole(_) = end {
+        if let ParseStatus::Complete(_) = end {
             write(&form, 0, text, &mut out);
         }
         Ok((out, end))
@@ -336,7 +341,7 @@ mod tests {
         let edn = |text| written(text, Notation::Edn).expect("the text is valid EDN");
         let map = "  {:a [1 2N], :b #{:x \"}\\\"\"} ;c\n :c (nil)} x";
         assert_eq!(edn(map).0, "Map(:a List(1 2N ) :b Set(:x \"}\\\"\" ) :c List(nil ) )");
-        assert_eq!(edn(map).1, ParseStatus::Whole(map.len() - 2));
+        assert_eq!(edn(map).1, ParseStatus::Complete(map.len() - 2));
         assert_eq!(edn("#a.b.Op{:a #_[1 2] #_ #_ 3 4 5}").0, "Map(:a 5 )");
         assert_eq!(edn("\\{ 1").0, "\\{");
         assert_eq!(edn(" ; only a comment").1, ParseStatus::Blank);
@@ -348,11 +353,11 @@ mod tests {
     fn every_prefix_of_a_form_is_incomplete() {
         let text = "{:a [1 \"b\\\" \" #{2}] :c #d (4)}";
         for length in 1..text.len() {
-            let mut form = Form::default();
+            let mut form = SyntaxTree::default();
             let end = form.read(&text.as_bytes()[..length], 0, Notation::Edn, true);
             assert_eq!(
                 end.expect("nothing is wrong yet"),
-                ParseStatus::CutOff(0),
+                ParseStatus::Incomplete(0),
                 "{}",
                 &text[..length]
             );
@@ -366,7 +371,7 @@ mod tests {
         }
         assert_eq!(
             written("] 1", Notation::Edn).expect("the caller handles an unmatched bracket").1,
-            ParseStatus::Closed(0)
+            ParseStatus::UnmatchedBracket(0)
         );
     }
 
@@ -382,7 +387,7 @@ mod tests {
                 })
                 .collect();
             for notation in [Notation::Edn, Notation::Json] {
-                let _ = Form::default().read(&text, 0, notation, false);
+                let _ = SyntaxTree::default().read(&text, 0, notation, false);
             }
         }
     }

@@ -21,7 +21,7 @@ use super::symbols::Symbol;
 
 /// Identifies an object, and determines its type and initial state.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) enum Key {
+pub(crate) enum ObjectKey {
     Register {
         name: Symbol,
         initial: Symbol,
@@ -46,7 +46,7 @@ pub(crate) enum Key {
     },
 }
 
-impl Key {
+impl ObjectKey {
     /// Returns the object's name in the file, or `nil` if it has none.
     pub(crate) const fn name(&self) -> Symbol {
         match self {
@@ -63,35 +63,36 @@ impl Key {
 /// An operation on an object.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Invocation {
-    /// The object's index in order of first appearance. This keeps keys nearly sorted, which helps with millions of
-    /// objects.
+    /// The object's index in order of first appearance. Using it as the start of the key means that keys arrive nearly
+    /// sorted, which is faster when there are millions of objects.
     pub(crate) index: u32,
-    pub(crate) key: Key,
-    pub(crate) what: Function,
-    /// For a string, the sorted values that reads of it returned.
+    pub(crate) key: ObjectKey,
+    pub(crate) function: ObjectOperation,
+    /// For an operation on a string object, all the values that reads of that object returned, sorted.
     read: Option<Rc<[Rc<str>]>>,
 }
 
 impl Invocation {
-    const fn new(key: Key, what: Function) -> Self {
-        Self { index: 0, key, what, read: None }
+    const fn new(key: ObjectKey, function: ObjectOperation) -> Self {
+        Self { index: 0, key, function, read: None }
     }
 
     /// Returns the state of a string object with the given contents.
     ///
     /// Strings that are not a prefix of any value read are equivalent, because no appends can make them match a read.
     /// Merging them keeps the state space small when many clients append concurrently.
-    fn state(&self, text: Rc<str>) -> State {
+    fn state(&self, text: Rc<str>) -> ObjectState {
         let is_read = self.read.as_ref().is_none_or(|read| {
             let next = read.partition_point(|other| **other < *text);
             read.get(next).is_some_and(|other| other.starts_with(&*text))
         });
-        if is_read { State::Text(text) } else { State::Unread }
+        if is_read { ObjectState::Text(text) } else { ObjectState::Unread }
     }
 }
 
+/// An operation on one of the built-in data types, with its arguments.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Function {
+pub(crate) enum ObjectOperation {
     Read,
     Write(Symbol),
     Cas(Symbol, Symbol),
@@ -116,7 +117,7 @@ pub(crate) enum Response {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) enum State {
+pub(crate) enum ObjectState {
     Value(Symbol),
     Text(Rc<str>),
     /// A string that is not a prefix of any value that was read.
@@ -128,7 +129,7 @@ pub(crate) enum State {
 }
 
 /// This output is shown to users in explanations.
-impl std::fmt::Debug for State {
+impl std::fmt::Debug for ObjectState {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Value(value) => write!(f, "{value:?}"),
@@ -150,77 +151,91 @@ pub(crate) struct BuiltInModel;
 impl linearizable::Model for BuiltInModel {
     type Operation = Invocation;
     type Result = Response;
-    type Key = (u32, Key);
-    type State = State;
+    type Key = (u32, ObjectKey);
+    type State = ObjectState;
 
-    fn key(operation: &Invocation) -> (u32, Key) {
+    fn key(operation: &Invocation) -> (u32, ObjectKey) {
         (operation.index, operation.key.clone())
     }
 
-    fn initial((_, key): &(u32, Key)) -> State {
+    fn initial((_, key): &(u32, ObjectKey)) -> ObjectState {
         match key {
-            Key::Register { initial, .. } => State::Value(*initial),
-            Key::Text { .. } => State::Text("".into()),
-            Key::Members { .. } => State::Members(ValueSet::default()),
-            Key::Element { .. } => State::Count(0),
-            Key::Queue { .. } => State::Queue(Rc::default()),
-            Key::Mutex { .. } => State::Held(false),
+            ObjectKey::Register { initial, .. } => ObjectState::Value(*initial),
+            ObjectKey::Text { .. } => ObjectState::Text("".into()),
+            ObjectKey::Members { .. } => ObjectState::Members(ValueSet::default()),
+            ObjectKey::Element { .. } => ObjectState::Count(0),
+            ObjectKey::Queue { .. } => ObjectState::Queue(Rc::default()),
+            ObjectKey::Mutex { .. } => ObjectState::Held(false),
         }
     }
 
-    fn apply(state: &State, operation: &Invocation) -> (State, Response) {
+    fn apply(state: &ObjectState, operation: &Invocation) -> (ObjectState, Response) {
         let declined = || (state.clone(), Response::Declined);
-        match (state, &operation.what) {
-            (State::Value(value), Function::Read) => (state.clone(), Response::Value(*value)),
-            (State::Value(_), Function::Write(value)) => (State::Value(*value), Response::Done),
-            (State::Value(value), Function::Cas(expected, new)) if value == expected => {
-                (State::Value(*new), Response::Done)
+        match (state, &operation.function) {
+            (ObjectState::Value(value), ObjectOperation::Read) => {
+                (state.clone(), Response::Value(*value))
             }
-            (State::Text(text), Function::Read) => (state.clone(), Response::Text(Rc::clone(text))),
-            (State::Text(_) | State::Unread, Function::Put(text)) => {
+            (ObjectState::Value(_), ObjectOperation::Write(value)) => {
+                (ObjectState::Value(*value), Response::Done)
+            }
+            (ObjectState::Value(value), ObjectOperation::Cas(expected, new))
+                if value == expected =>
+            {
+                (ObjectState::Value(*new), Response::Done)
+            }
+            (ObjectState::Text(text), ObjectOperation::Read) => {
+                (state.clone(), Response::Text(Rc::clone(text)))
+            }
+            (ObjectState::Text(_) | ObjectState::Unread, ObjectOperation::Put(text)) => {
                 (operation.state(Rc::clone(text)), Response::Done)
             }
-            (State::Text(text), Function::Append(more)) => {
+            (ObjectState::Text(text), ObjectOperation::Append(more)) => {
                 (operation.state([&**text, &**more].concat().into()), Response::Done)
             }
-            (State::Unread, Function::Append(_)) => (State::Unread, Response::Done),
-            (State::Members(members), Function::Read) => {
+            (ObjectState::Unread, ObjectOperation::Append(_)) => {
+                (ObjectState::Unread, Response::Done)
+            }
+            (ObjectState::Members(members), ObjectOperation::Read) => {
                 (state.clone(), Response::Members(members.clone()))
             }
-            (State::Members(members), Function::Add(element)) => {
-                (State::Members(members.with(*element)), Response::Done)
+            (ObjectState::Members(members), ObjectOperation::Add(element)) => {
+                (ObjectState::Members(members.with(*element)), Response::Done)
             }
-            (State::Members(members), Function::Remove(element)) => {
-                (State::Members(members.without(*element)), Response::Done)
+            (ObjectState::Members(members), ObjectOperation::Remove(element)) => {
+                (ObjectState::Members(members.without(*element)), Response::Done)
             }
-            (State::Count(count), Function::Enqueue(_)) => {
-                (State::Count(count + 1), Response::Done)
+            (ObjectState::Count(count), ObjectOperation::Enqueue(_)) => {
+                (ObjectState::Count(count + 1), Response::Done)
             }
-            (State::Count(1..), Function::Dequeue) => {
-                let State::Count(count) = state else { return declined() };
-                (State::Count(count - 1), Response::Done)
+            (ObjectState::Count(1..), ObjectOperation::Dequeue) => {
+                let ObjectState::Count(count) = state else { return declined() };
+                (ObjectState::Count(count - 1), Response::Done)
             }
-            (State::Queue(queue), Function::Enqueue(element)) => {
+            (ObjectState::Queue(queue), ObjectOperation::Enqueue(element)) => {
                 let mut queue = VecDeque::clone(queue);
                 queue.push_back(*element);
-                (State::Queue(queue.into()), Response::Done)
+                (ObjectState::Queue(queue.into()), Response::Done)
             }
-            (State::Queue(queue), Function::Dequeue) => {
+            (ObjectState::Queue(queue), ObjectOperation::Dequeue) => {
                 let mut queue = VecDeque::clone(queue);
                 let first = queue.pop_front().unwrap_or(Symbol::NIL);
-                (State::Queue(queue.into()), Response::Value(first))
+                (ObjectState::Queue(queue.into()), Response::Value(first))
             }
-            (State::Held(false), Function::Acquire) => (State::Held(true), Response::Done),
-            (State::Held(true), Function::Release) => (State::Held(false), Response::Done),
+            (ObjectState::Held(false), ObjectOperation::Acquire) => {
+                (ObjectState::Held(true), Response::Done)
+            }
+            (ObjectState::Held(true), ObjectOperation::Release) => {
+                (ObjectState::Held(false), Response::Done)
+            }
             _ => declined(),
         }
     }
 
     fn is_read(operation: &Invocation) -> bool {
-        operation.what == Function::Read
+        operation.function == ObjectOperation::Read
     }
 
     fn overwrites(operation: &Invocation) -> bool {
-        matches!(operation.what, Function::Write(_) | Function::Put(_))
+        matches!(operation.function, ObjectOperation::Write(_) | ObjectOperation::Put(_))
     }
 }

@@ -1,8 +1,8 @@
 //! Decodes the operation in a Jepsen event, which is either a function call or a transaction.
 
-use super::notation::{Form, Kind as Node, shown};
-use super::pairing::{HistoryBuilder, Kind};
-use super::symbols::{Symbol, Symbols};
+use super::notation::{NodeKind, SyntaxTree, excerpt};
+use super::pairing::{EventKind, HistoryBuilder};
+use super::symbols::{Symbol, SymbolTable};
 use super::{Access, AccessKind, CallBody, CallResult, Outcome, ParseError};
 
 /// An event's function name, and the node indexes of its value and key.
@@ -13,22 +13,22 @@ pub(super) struct OperationFields<'a> {
 }
 
 /// Decodes an event's operation.
-pub(super) fn what(
-    pairing: &mut HistoryBuilder,
-    form: &Form,
+pub(super) fn decode_operation(
+    builder: &mut HistoryBuilder,
+    form: &SyntaxTree,
     text: &[u8],
     operation_fields: &OperationFields<'_>,
-    kind: Kind,
+    kind: EventKind,
 ) -> Result<CallBody, ParseError> {
     let is_log = operation_fields.value.is_some_and(|node| has_messages(form, node, text));
-    // A failed or indeterminate operation may hold an error instead of a value. Log operations still list their
-    // messages.
-    let is_value = matches!(kind, Kind::Invoked | Kind::Returned(Outcome::Ok)) || is_log;
+    // A failed or indeterminate operation may hold an error instead of a value. Kafka operations are an exception: they
+    // always list their messages.
+    let is_value = matches!(kind, EventKind::Invoked | EventKind::Returned(Outcome::Ok)) || is_log;
     if operation_fields.function == b"txn" && !is_log {
-        let from = index(&pairing.accesses);
+        let from = index(&builder.accesses);
         let read = match operation_fields.value {
-            Some(node) if form.kind(node) == Node::List => {
-                transaction(&mut pairing.symbols, &mut pairing.accesses, form, node, text)
+            Some(node) if form.kind(node) == NodeKind::List => {
+                transaction(&mut builder.symbols, &mut builder.accesses, form, node, text)
             }
             other => {
                 let span = form.span(other.unwrap_or(0));
@@ -40,21 +40,21 @@ pub(super) fn what(
             }
         };
         if read.is_err() && !is_value {
-            pairing.accesses.truncate(from as usize);
+            builder.accesses.truncate(from as usize);
             return Ok(CallBody::Transaction { from, to: from });
         }
         return read;
     }
-    let function = pairing.symbols.word(&String::from_utf8_lossy(operation_fields.function));
-    let mut symbol = |node: usize| pairing.symbols.of(form, node, text);
+    let function = builder.symbols.word(&String::from_utf8_lossy(operation_fields.function));
+    let mut symbol = |node: usize| builder.symbols.of(form, node, text);
     let key = operation_fields.key.map(&mut symbol);
-    let given = operation_fields.value.filter(|_| is_value).map_or(Symbol::NIL, &mut symbol);
-    Ok(CallBody::One { function, key, given, found: CallResult::Unknown })
+    let argument = operation_fields.value.filter(|_| is_value).map_or(Symbol::NIL, &mut symbol);
+    Ok(CallBody::One { function, key, argument, result: CallResult::Unknown })
 }
 
 /// Whether a value starts with a `send` or `poll` step, as in the Kafka workload.
-fn has_messages(form: &Form, value: usize, text: &[u8]) -> bool {
-    let items = |node: usize| Some(node).filter(|node| form.kind(*node) == Node::List);
+fn has_messages(form: &SyntaxTree, value: usize, text: &[u8]) -> bool {
+    let items = |node: usize| Some(node).filter(|node| form.kind(*node) == NodeKind::List);
     let first = items(value).and_then(|value| items(form.items(value).next()?));
     let kind = first.and_then(|access| form.items(access).next());
     kind.is_some_and(|kind| matches!(word(&text[form.span(kind)]), b"send" | b"poll"))
@@ -62,9 +62,9 @@ fn has_messages(form: &Form, value: usize, text: &[u8]) -> bool {
 
 /// Reads a list of steps such as `[:r :x 1]`, and adds them to `accesses`.
 pub(super) fn transaction(
-    symbols: &mut Symbols,
+    symbols: &mut SymbolTable,
     accesses: &mut Vec<Access>,
-    form: &Form,
+    form: &SyntaxTree,
     node: usize,
     text: &[u8],
 ) -> Result<CallBody, ParseError> {
@@ -72,10 +72,10 @@ pub(super) fn transaction(
     for access in form.items(node) {
         let wrong = || {
             let what =
-                format!("`{}` is not a read, write or append", shown(&text[form.span(access)]));
+                format!("`{}` is not a read, write or append", excerpt(&text[form.span(access)]));
             ParseError::at(form.span(access), what, ACCESS)
         };
-        if form.kind(access) != Node::List {
+        if form.kind(access) != NodeKind::List {
             return Err(wrong());
         }
         let mut items = form.items(access);

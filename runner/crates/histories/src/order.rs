@@ -74,13 +74,13 @@ impl EventOrder {
 /// concurrent.
 pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     let mut events: Vec<(u64, bool, u64, usize)> = Vec::with_capacity(2 * calls.len());
-    for (place, call) in calls.iter().enumerate() {
-        events.push((key(call.invoked), false, call.invoked, place));
-        events.extend(call.ended.map(|ended| (key(ended), true, ended, place)));
+    for (index, call) in calls.iter().enumerate() {
+        events.push((key(call.invoked), false, call.invoked, index));
+        events.extend(call.ended.map(|ended| (key(ended), true, ended, index)));
     }
     events.sort_unstable();
-    for (moment, (_, is_return, _, place)) in (1..).zip(events) {
-        let call = &mut calls[place];
+    for (moment, (_, is_return, _, index)) in (1..).zip(events) {
+        let call = &mut calls[index];
         if is_return { call.ended = Some(moment) } else { call.invoked = moment }
     }
     calls.sort_by_key(|call| call.invoked);

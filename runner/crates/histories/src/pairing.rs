@@ -6,23 +6,23 @@ use super::calls::CallError;
 use super::exported::ExportMetadata;
 use super::model::Model;
 use super::order::EventOrder;
-use super::symbols::{Symbol, Symbols};
+use super::symbols::{Symbol, SymbolTable};
 use super::{
-    Access, AccessKind, Annotation, Call, CallBody, CallResult, Format, HistoryError, Outcome,
+    Access, AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome,
     RecordedHistory,
 };
 
 /// An invocation or a return.
 pub(super) struct Event {
-    /// `None` if the file does not identify processes.
+    /// The process that logged the event, or `None` if the file does not identify processes.
     pub(super) process: Option<ProcessName>,
-    pub(super) kind: Kind,
+    pub(super) kind: EventKind,
     pub(super) line: u64,
     /// The event's `:index`, if it has one.
     pub(super) index: Option<u64>,
     pub(super) time: Option<u64>,
-    pub(super) mark: Annotation,
-    pub(super) what: CallBody,
+    pub(super) mark: CallAnnotation,
+    pub(super) body: CallBody,
 }
 
 /// The name of a process.
@@ -34,17 +34,17 @@ pub(super) struct ProcessName {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
+pub(super) enum EventKind {
     Invoked,
     Returned(Outcome),
 }
 
 /// Builds a history from a stream of events.
 pub(super) struct HistoryBuilder {
-    pub(super) symbols: Symbols,
+    pub(super) symbols: SymbolTable,
     pub(super) accesses: Vec<Access>,
     calls: Vec<Call>,
-    processes: Vec<Process>,
+    processes: Vec<ProcessState>,
     indexes: BTreeMap<Symbol, u32>,
     order: EventOrder,
     /// The pending operations that have no process name.
@@ -55,11 +55,12 @@ pub(super) struct HistoryBuilder {
     pub(super) metadata: ExportMetadata,
     tuples: TupleDetector,
     /// The line and process of the first completion that has no invocation.
-    alone: Option<(u64, Symbol)>,
+    first_unmatched_completion: Option<(u64, Symbol)>,
     mismatches: Vec<[String; 2]>,
 }
 
-struct Process {
+/// The state that is tracked for each process while its events are paired.
+struct ProcessState {
     name: Symbol,
     is_number: bool,
     /// Whether any of the process's operations had a definite outcome.
@@ -73,7 +74,7 @@ struct Process {
 impl HistoryBuilder {
     pub(super) fn new() -> Self {
         Self {
-            symbols: Symbols::default(),
+            symbols: SymbolTable::default(),
             accesses: Vec::new(),
             calls: Vec::new(),
             processes: Vec::new(),
@@ -85,7 +86,7 @@ impl HistoryBuilder {
             has_missing_keys: false,
             metadata: ExportMetadata::default(),
             tuples: TupleDetector::default(),
-            alone: None,
+            first_unmatched_completion: None,
             mismatches: Vec::new(),
         }
     }
@@ -95,8 +96,8 @@ impl HistoryBuilder {
             Some(name) => self.process(name),
             None => self.unnamed(&event),
         };
-        let Event { kind, line, index, time, what, mark, .. } = event;
-        let Process { name, is_number, open, .. } = self.processes[process as usize];
+        let Event { kind, line, index, time, body, mark, .. } = event;
+        let ProcessState { name, is_number, open, .. } = self.processes[process as usize];
         if let Some(time) = time {
             let last = &mut self.processes[process as usize].last;
             if let Some((last, of)) = last.filter(|(last, _)| *last > time) {
@@ -112,16 +113,16 @@ impl HistoryBuilder {
             *last = Some((time, line));
         }
         match (kind, open) {
-            (Kind::Invoked, None) => {
+            (EventKind::Invoked, None) => {
                 let invoked = self.order.add(index, time);
                 self.has_invocations = true;
-                self.tuples.see(&self.symbols, what);
+                self.tuples.observe(&self.symbols, body);
                 self.processes[process as usize].open = Some(self.calls.len());
                 let (lines, outcome) = ([line, 0], Outcome::Unknown);
-                self.calls.push(Call { process, lines, invoked, ended: None, outcome, mark, what });
+                self.calls.push(Call { process, lines, invoked, ended: None, outcome, mark, body });
                 Ok(())
             }
-            (Kind::Invoked, Some(open)) => {
+            (EventKind::Invoked, Some(open)) => {
                 let (name, of) = (self.symbols.show(name), self.calls[open].lines[0]);
                 let what =
                     format!("process {name} is still waiting for its operation on line {of}");
@@ -130,7 +131,7 @@ impl HistoryBuilder {
                     "a process runs one operation at a time, so a completion is missing".into(),
                 ))
             }
-            (Kind::Returned(outcome), Some(open)) => {
+            (EventKind::Returned(outcome), Some(open)) => {
                 let ended = self.order.add(index, time);
                 let process = &mut self.processes[process as usize];
                 process.open = None;
@@ -138,9 +139,9 @@ impl HistoryBuilder {
                 let call = &mut self.calls[open];
                 let is_ok = outcome == Outcome::Ok;
                 let mismatch =
-                    is_ok.then(|| mismatch(&self.symbols, &self.accesses, call.what, what));
-                call.what =
-                    returned(call.what, what, outcome, &mut self.accesses).map_err(|function| {
+                    is_ok.then(|| mismatch(&self.symbols, &self.accesses, call.body, body));
+                call.body = merge_completion(call.body, body, outcome, &mut self.accesses)
+                    .map_err(|function| {
                         let [returned, invoked] =
                             function.map(|function| self.symbols.show(function));
                         let of = call.lines[0];
@@ -155,20 +156,20 @@ impl HistoryBuilder {
                 call.lines[1] = line;
                 call.ended = Some(ended);
                 call.outcome = outcome;
-                if mark != Annotation::None {
+                if mark != CallAnnotation::None {
                     call.mark = mark;
                 }
                 if let Some(words) = mismatch.flatten() {
                     let place =
                         u32::try_from(self.mismatches.len()).expect("fewer than 2^32 operations");
-                    call.mark = Annotation::Mismatched(place);
+                    call.mark = CallAnnotation::Mismatched(place);
                     self.mismatches.push(words);
                 }
                 Ok(())
             }
             // Fault injectors have non-numeric names, and log `info` events without an invocation.
-            (Kind::Returned(Outcome::Unknown), None) if !is_number => Ok(()),
-            (Kind::Returned(_), None) if self.has_invocations => {
+            (EventKind::Returned(Outcome::Unknown), None) if !is_number => Ok(()),
+            (EventKind::Returned(_), None) if self.has_invocations => {
                 let what = format!(
                     "process {} completes an operation that it never invoked",
                     self.symbols.show(name)
@@ -176,11 +177,12 @@ impl HistoryBuilder {
                 Err((what, CUT_OFF.into()))
             }
             // Some tools log only completions.
-            (Kind::Returned(outcome), None) => {
+            (EventKind::Returned(outcome), None) => {
                 let moment = self.order.add(index, time);
-                self.alone = self.alone.or(Some((line, name)));
+                self.first_unmatched_completion =
+                    self.first_unmatched_completion.or(Some((line, name)));
                 self.processes[process as usize].is_answered = true;
-                let what = alone(what, outcome);
+                let body = from_completion(body, outcome);
                 let (lines, ended) = ([line, line], Some(moment));
                 self.calls.push(Call {
                     process,
@@ -189,7 +191,7 @@ impl HistoryBuilder {
                     ended,
                     outcome,
                     mark,
-                    what,
+                    body,
                 });
                 Ok(())
             }
@@ -201,13 +203,13 @@ impl HistoryBuilder {
         if let Some(place) = self.indexes.get(&symbol) {
             return *place;
         }
-        let place = self.begin(symbol, is_number);
+        let place = self.add_process(symbol, is_number);
         self.indexes.insert(symbol, place);
         place
     }
 
-    fn begin(&mut self, name: Symbol, is_number: bool) -> u32 {
-        self.processes.push(Process {
+    fn add_process(&mut self, name: Symbol, is_number: bool) -> u32 {
+        self.processes.push(ProcessState {
             name,
             is_number,
             is_answered: false,
@@ -220,21 +222,22 @@ impl HistoryBuilder {
     /// Assigns a process to an event that has none. Each invocation gets a new process, and each completion goes to the
     /// oldest pending operation that matches it.
     fn unnamed(&mut self, event: &Event) -> u32 {
-        if event.kind == Kind::Invoked {
+        if event.kind == EventKind::Invoked {
             self.unnamed.push(self.calls.len());
-            return self.begin(Symbol::NIL, true);
+            return self.add_process(Symbol::NIL, true);
         }
         let fits = |place: &usize| {
-            answers(&self.symbols, &self.accesses, self.calls[*place].what, event.what)
+            could_complete(&self.symbols, &self.accesses, self.calls[*place].body, event.body)
         };
         match self.unnamed.iter().position(fits) {
-            Some(found) => self.calls[self.unnamed.remove(found)].process,
-            None => self.begin(Symbol::NIL, true),
+            Some(position) => self.calls[self.unnamed.remove(position)].process,
+            None => self.add_process(Symbol::NIL, true),
         }
     }
 
     pub(super) fn finish(mut self, format: Format) -> Result<RecordedHistory, HistoryError> {
-        if let (Some((line, name)), true) = (self.alone, self.has_invocations) {
+        if let (Some((line, name)), true) = (self.first_unmatched_completion, self.has_invocations)
+        {
             let name = self.symbols.show(name);
             let what =
                 format!("line {line}: process {name} completes an operation that it never invoked");
@@ -263,13 +266,13 @@ impl HistoryBuilder {
     /// outcomes, and use a function that no client or model uses.
     fn remove_fault_injectors(&mut self) {
         let is_client = |process: u32| {
-            let Process { is_number, is_answered, .. } = self.processes[process as usize];
+            let ProcessState { is_number, is_answered, .. } = self.processes[process as usize];
             is_number || is_answered
         };
         if (0..).zip(&self.processes).all(|(place, _)| is_client(place)) {
             return;
         }
-        let function = |call: &Call| match call.what {
+        let function = |call: &Call| match call.body {
             CallBody::One { function, .. } => function,
             CallBody::Transaction { .. } => Symbol::NIL,
         };
@@ -279,7 +282,7 @@ impl HistoryBuilder {
                 known.push(function(call));
             }
         }
-        let is_fault = |call: &Call| match call.what {
+        let is_fault = |call: &Call| match call.body {
             CallBody::One { function, .. } => {
                 !is_client(call.process)
                     && !known.contains(&function)
@@ -302,33 +305,42 @@ struct TupleDetector {
 }
 
 impl TupleDetector {
-    /// Examines an invocation. `[:x nil]` is a key without a value.
-    fn see(&mut self, symbols: &Symbols, invoked: CallBody) {
-        if let CallBody::One { function, key: None, given, .. } = invoked
+    /// Records whether an invocation of a function that takes no argument has a value such as `[:x nil]`, which must be
+    /// a tuple with the key `:x`.
+    fn observe(&mut self, symbols: &SymbolTable, invoked: CallBody) {
+        if let CallBody::One { function, key: None, argument, .. } = invoked
             && NULLARY_FUNCTIONS.contains(&symbols.written(function))
         {
             self.has_nullary_call = true;
-            let items = symbols.items(given);
-            self.has_key |= matches!(items, Some([_, value]) if is_nothing(symbols, *value));
+            let items = symbols.items(argument);
+            self.has_key |= matches!(items, Some([_, value]) if is_all_nil(symbols, *value));
         }
     }
 
     /// Decides whether the history uses tuples. If every invoked function takes an argument, all values must be pairs,
     /// with a cas written as `[:x [1 2]]`.
-    fn are_used(&self, symbols: &Symbols, calls: &[Call]) -> bool {
+    fn are_used(&self, symbols: &SymbolTable, calls: &[Call]) -> bool {
         let pair = |value| symbols.items(value).filter(|items| items.len() == 2);
-        let is_tuple = |call: &Call| match call.what {
-            CallBody::One { function, key: None, given, .. } => pair(given).is_some_and(|items| {
-                symbols.written(function) != "cas" || pair(items[1]).is_some()
-            }),
+        let is_tuple = |call: &Call| match call.body {
+            CallBody::One { function, key: None, argument, .. } => {
+                pair(argument).is_some_and(|items| {
+                    symbols.written(function) != "cas" || pair(items[1]).is_some()
+                })
+            }
             _ => false,
         };
-        // A client may omit the key from a read's result.
-        let returned = |call: &Call| match call.what {
+        // Some clients omit the key from a read's result, so also check that results repeat the key of their
+        // invocation.
+        let returned = |call: &Call| match call.body {
             CallBody::One {
-                function, key: None, given, found: CallResult::Value(found), ..
+                function,
+                key: None,
+                argument,
+                result: CallResult::Value(result),
+                ..
             } if NULLARY_FUNCTIONS.contains(&symbols.written(function)) => Some(
-                pair(found).is_some_and(|found| pair(given).is_some_and(|it| it[0] == found[0])),
+                pair(result)
+                    .is_some_and(|result| pair(argument).is_some_and(|it| it[0] == result[0])),
             ),
             _ => None,
         };
@@ -340,9 +352,9 @@ impl TupleDetector {
 }
 
 /// Whether a value is `nil` or contains only `nil`s.
-fn is_nothing(symbols: &Symbols, value: Symbol) -> bool {
+fn is_all_nil(symbols: &SymbolTable, value: Symbol) -> bool {
     let has_nothing =
-        |items: &[Symbol]| !items.is_empty() && items.iter().all(|item| is_nothing(symbols, *item));
+        |items: &[Symbol]| !items.is_empty() && items.iter().all(|item| is_all_nil(symbols, *item));
     value == Symbol::NIL || symbols.items(value).is_some_and(has_nothing)
 }
 
@@ -353,7 +365,7 @@ const NULLARY_FUNCTIONS: [&str; 7] =
 const CUT_OFF: &str = "add the missing invocation before this line";
 
 /// Merges an invocation with its completion. If their functions differ, returns both as the error.
-fn returned(
+fn merge_completion(
     invoked: CallBody,
     returned: CallBody,
     outcome: Outcome,
@@ -361,20 +373,20 @@ fn returned(
 ) -> Result<CallBody, [Symbol; 2]> {
     match (invoked, returned) {
         (
-            CallBody::One { function, key, given, .. },
-            CallBody::One { function: other, key: other_key, given: value, found },
+            CallBody::One { function, key, argument, .. },
+            CallBody::One { function: other, key: other_key, argument: value, result },
         ) => {
             if function != other {
                 return Err([other, function]);
             }
             let is_ok = outcome == Outcome::Ok;
             // Some histories only record the written value in the completion.
-            let given = if given == Symbol::NIL && is_ok { value } else { given };
-            let found = match found {
+            let argument = if argument == Symbol::NIL && is_ok { value } else { argument };
+            let result = match result {
                 CallResult::Unknown if value != Symbol::NIL => CallResult::Value(value),
-                found => found,
+                result => result,
             };
-            Ok(CallBody::One { function, key: key.or(other_key), given, found })
+            Ok(CallBody::One { function, key: key.or(other_key), argument, result })
         }
         (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             if outcome != Outcome::Ok {
@@ -406,14 +418,14 @@ fn returned(
 /// Formats the request and the reply if their keys or accesses differ. Pairing keeps only one of the two, so they
 /// cannot be compared later.
 fn mismatch(
-    symbols: &Symbols,
+    symbols: &SymbolTable,
     accesses: &[Access],
     invoked: CallBody,
     returned: CallBody,
 ) -> Option<[String; 2]> {
     match (invoked, returned) {
         (CallBody::One { key: Some(key), .. }, CallBody::One { key: Some(other), .. })
-            if !fits(symbols, key, other) =>
+            if !matches_with_wildcards(symbols, key, other) =>
         {
             Some([key, other].map(|key| format!("key {}", symbols.brief(key))))
         }
@@ -429,7 +441,7 @@ fn mismatch(
             let is_same = request.len() == reply.len() && request.iter().zip(reply).all(answers);
             let words = |accesses: &[Access]| {
                 let words =
-                    accesses.iter().map(|it| it.words(symbols, &|value| symbols.brief(value)));
+                    accesses.iter().map(|it| it.describe(symbols, &|value| symbols.brief(value)));
                 format!("[{}]", words.collect::<Vec<_>>().join(", "))
             };
             (!is_same && !request.is_empty()).then(|| [request, reply].map(words))
@@ -439,26 +451,33 @@ fn mismatch(
 }
 
 /// Builds an operation from a completion that has no invocation.
-fn alone(returned: CallBody, outcome: Outcome) -> CallBody {
+fn from_completion(returned: CallBody, outcome: Outcome) -> CallBody {
     match returned {
-        CallBody::One { function, key, given, found: CallResult::Unknown }
+        CallBody::One { function, key, argument, result: CallResult::Unknown }
             if outcome == Outcome::Ok =>
         {
-            CallBody::One { function, key, given, found: CallResult::Value(given) }
+            CallBody::One { function, key, argument, result: CallResult::Value(argument) }
         }
         other => other,
     }
 }
 
 /// Whether `returned` could be the completion of `invoked`.
-fn answers(symbols: &Symbols, accesses: &[Access], invoked: CallBody, returned: CallBody) -> bool {
+fn could_complete(
+    symbols: &SymbolTable,
+    accesses: &[Access],
+    invoked: CallBody,
+    returned: CallBody,
+) -> bool {
     match (invoked, returned) {
         (
-            CallBody::One { function, key, given, .. },
-            CallBody::One { function: other, key: other_key, given: value, .. },
+            CallBody::One { function, key, argument, .. },
+            CallBody::One { function: other, key: other_key, argument: value, .. },
         ) => {
             let [key, other_key] = [key, other_key].map(|key| key.unwrap_or(Symbol::NIL));
-            function == other && fits(symbols, key, other_key) && fits(symbols, given, value)
+            function == other
+                && matches_with_wildcards(symbols, key, other_key)
+                && matches_with_wildcards(symbols, argument, value)
         }
         (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             let invoked = &accesses[from as usize..to as usize];
@@ -475,10 +494,10 @@ fn answers(symbols: &Symbols, accesses: &[Access], invoked: CallBody, returned: 
 }
 
 /// Whether two values are equal, treating `nil` as a wildcard.
-fn fits(symbols: &Symbols, one: Symbol, other: Symbol) -> bool {
+fn matches_with_wildcards(symbols: &SymbolTable, one: Symbol, other: Symbol) -> bool {
     let is_filled = || match (symbols.items(one), symbols.items(other)) {
         (Some(one), Some(other)) if one.len() == other.len() => {
-            one.iter().zip(other).all(|(one, other)| fits(symbols, *one, *other))
+            one.iter().zip(other).all(|(one, other)| matches_with_wildcards(symbols, *one, *other))
         }
         _ => false,
     };

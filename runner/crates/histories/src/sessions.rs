@@ -10,17 +10,17 @@
 use std::collections::HashMap;
 
 use super::exported::ExportMetadata;
-use super::stream::Stream;
-use super::symbols::{FastHasher, Symbol, Symbols};
+use super::stream::InputStream;
+use super::symbols::{FastHasher, Symbol, SymbolTable};
 use super::{
-    Access, AccessKind, Annotation, Call, CallBody, Format, HistoryError, Outcome, ParseError,
+    Access, AccessKind, Call, CallAnnotation, CallBody, Format, HistoryError, Outcome, ParseError,
     RecordedHistory,
 };
 
 /// The sessions and transactions read so far.
 #[derive(Default)]
-struct Sessions {
-    symbols: Symbols,
+struct SessionHistoryBuilder {
+    symbols: SymbolTable,
     processes: Vec<Symbol>,
     transactions: Vec<Transaction>,
     /// Each access, with the index of its transaction.
@@ -33,7 +33,7 @@ struct Transaction {
     outcome: Outcome,
 }
 
-impl Sessions {
+impl SessionHistoryBuilder {
     fn session(&mut self, name: u64) -> u32 {
         self.processes.push(self.symbols.number(name));
         number(self.processes.len() - 1)
@@ -61,8 +61,8 @@ impl Sessions {
             while self.accesses.get(next).is_some_and(|(of, _)| *of == index) {
                 next += 1;
             }
-            let what = CallBody::Transaction { from: number(from), to: number(next) };
-            sessions[transaction.session as usize].push((transaction, what));
+            let body = CallBody::Transaction { from: number(from), to: number(next) };
+            sessions[transaction.session as usize].push((transaction, body));
         }
         let mut calls = Vec::with_capacity(self.transactions.len());
         let mut left: Vec<_> = sessions.iter().map(|session| session.iter()).collect();
@@ -70,17 +70,17 @@ impl Sessions {
         while !left.is_empty() {
             let from = calls.len();
             left.retain_mut(|session| {
-                let Some(&(&Transaction { session: process, line, outcome }, what)) =
+                let Some(&(&Transaction { session: process, line, outcome }, body)) =
                     session.next()
                 else {
                     return false;
                 };
                 moment += 1;
-                let (lines, invoked, ended, mark) = ([line, 0], moment, None, Annotation::None);
-                calls.push(Call { process, lines, invoked, ended, outcome, mark, what });
+                let (lines, invoked, ended, mark) = ([line, 0], moment, None, CallAnnotation::None);
+                calls.push(Call { process, lines, invoked, ended, outcome, mark, body });
                 true
             });
-            // The transactions in one round are concurrent.
+            // End all of this round's transactions after all of them have started, which makes them concurrent.
             for call in &mut calls[from..] {
                 moment += 1;
                 call.ended = Some(moment);
@@ -108,19 +108,20 @@ fn number(index: usize) -> u32 {
 }
 
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-pub(super) fn plume(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
-    let mut sessions = Sessions::default();
+pub(super) fn plume(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+    let mut sessions = SessionHistoryBuilder::default();
     let mut indexes: HashMap<u64, u32, FastHasher> = HashMap::default();
     // Maps a transaction's number in the file to its index and session.
     let mut transactions: HashMap<u64, (u32, u32), FastHasher> = HashMap::default();
-    // Most accesses belong to the same transaction as the previous line.
+    // Cache the previous line's transaction, because most accesses belong to the same one.
     let mut last = None;
     while let Some(line) = stream.next_line()? {
         let text = &stream.text()[line.clone()];
         if text.trim_ascii().is_empty() {
             continue;
         }
-        let Some(Line { kind, key, value, session, transaction }) = Line::read(text) else {
+        let Some(PlumeLine { kind, key, value, session, transaction }) = PlumeLine::read(text)
+        else {
             return Err(stream.error(ParseError::at(line, "this is not a read or a write", PLUME)));
         };
         let of = match last {
@@ -154,7 +155,7 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryEr
 const PLUME: &str = "write r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION), with a number in each position";
 
 /// One line in Plume's format. `transaction` is `None` for an aborted transaction.
-struct Line {
+struct PlumeLine {
     kind: AccessKind,
     key: u64,
     value: u64,
@@ -162,7 +163,7 @@ struct Line {
     transaction: Option<u64>,
 }
 
-impl Line {
+impl PlumeLine {
     fn read(line: &[u8]) -> Option<Self> {
         let (kind, rest) = kind(line.trim_ascii())?;
         let mut fields = rest.strip_prefix(b"(")?.strip_suffix(b")")?;
@@ -183,8 +184,8 @@ fn field(fields: &mut &[u8]) -> Option<u64> {
     digits(written).or_else(|| digits(written.trim_ascii()))
 }
 
-pub(super) fn awdit(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
-    let mut sessions = Sessions::default();
+pub(super) fn awdit(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+    let mut sessions = SessionHistoryBuilder::default();
     // The current session and transaction.
     let (mut session, mut transaction) = (None, None);
     while let Some(line) = stream.next_line()? {

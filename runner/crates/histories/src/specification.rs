@@ -8,9 +8,9 @@ use std::rc::Rc;
 use sim_core::check::linearizable::{self, Checker, Verdict as CheckerVerdict};
 pub use sim_core::history::Value;
 
-use super::calls::{CallError, SingleCall, TranslatedCalls};
+use super::calls::{CallError, SingleObjectCall, TranslatedCalls};
 use super::model::Model;
-use super::symbols::{Symbol, Symbols};
+use super::symbols::{Symbol, SymbolTable};
 use super::verdict::{Explanation, ShouldContinue, Verdict};
 use super::workloads::{Workload, WorkloadInfo};
 use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
@@ -27,15 +27,15 @@ use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 ///     const FUNCTIONS: &'static [&'static str] = &["add", "read"];
 ///     type State = u64;
 ///
-///     fn apply(count: &u64, function: &str, given: &Value) -> (u64, Value) {
-///         match (function, given) {
+///     fn apply(count: &u64, function: &str, argument: &Value) -> (u64, Value) {
+///         match (function, argument) {
 ///             ("add", Value::Number(more)) => (count + more, Value::Nil),
 ///             _ => (*count, Value::Number(*count)),
 ///         }
 ///     }
 /// }
 ///
-/// let judge = |read: u64| {
+/// let check = |read: u64| {
 ///     let file = format!(
 ///         "{{:process 0, :type :invoke, :f :add, :value 3}}
 ///          {{:process 0, :type :ok, :f :add, :value 3}}
@@ -43,11 +43,11 @@ use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 ///          {{:process 1, :type :ok, :f :read, :value {read}}}"
 ///     );
 ///     let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
-///     let question = CheckRequest::of(&history, Model::specified::<Counter>());
-///     history.judge(&question).expect("the history only calls add and read")
+///     let request = CheckRequest::of(&history, Model::specified::<Counter>());
+///     history.judge(&request).expect("the history only calls add and read")
 /// };
-/// assert_eq!(judge(3), Verdict::Holds);
-/// assert!(matches!(judge(2), Verdict::Violated(_)));
+/// assert_eq!(check(3), Verdict::Holds);
+/// assert!(matches!(check(2), Verdict::Violated(_)));
 /// ```
 pub trait Specification: 'static {
     /// The name to pass to `--model`.
@@ -59,9 +59,10 @@ pub trait Specification: 'static {
 
     /// Applies a call, and returns the new state and the result.
     ///
-    /// A function without a result should return `Nil`, which also matches a completion that repeats the argument, as
-    /// Jepsen's do. A declined call should return the name `declined`.
-    fn apply(state: &Self::State, function: &str, given: &Value) -> (Self::State, Value);
+    /// A function without a result should return `Nil`. That also matches a recorded result that repeats the argument,
+    /// which is Jepsen's convention. A call whose condition fails, such as an unsuccessful compare-and-set, should
+    /// return `Value::Name("declined")`.
+    fn apply(state: &Self::State, function: &str, argument: &Value) -> (Self::State, Value);
 }
 
 /// A type-erased [`Specification`], or a built-in workload.
@@ -69,7 +70,7 @@ pub trait Specification: 'static {
 pub struct ErasedSpecification {
     pub(crate) name: &'static str,
     functions: &'static [&'static str],
-    pub(crate) judge: CheckMethod,
+    pub(crate) method: CheckMethod,
 }
 
 /// The former name of [`ErasedSpecification`], kept for backward compatibility.
@@ -78,9 +79,10 @@ pub use self::ErasedSpecification as Specified;
 /// How a model's histories are checked.
 #[derive(Clone, Copy)]
 pub(crate) enum CheckMethod {
-    /// For linearizability, against a specification. The second argument is the budget.
+    /// Check linearizability against a specification by calling this function. Its second argument is the search
+    /// budget.
     Linearizable(fn(&RecordedHistory, u64, ShouldContinue<'_>) -> Result<Verdict, HistoryError>),
-    /// By the workload's dedicated checker.
+    /// Use the workload's dedicated checker.
     Workload(Workload),
 }
 
@@ -89,19 +91,19 @@ impl ErasedSpecification {
         Self {
             name: S::NAME,
             functions: S::FUNCTIONS,
-            judge: CheckMethod::Linearizable(judge::<S>),
+            method: CheckMethod::Linearizable(check::<S>),
         }
     }
 
-    pub(crate) const fn of(about: &WorkloadInfo) -> Self {
-        let WorkloadInfo { workload, name, functions, .. } = *about;
-        Self { name, functions, judge: CheckMethod::Workload(workload) }
+    pub(crate) const fn of(info: &WorkloadInfo) -> Self {
+        let WorkloadInfo { workload, name, functions, .. } = *info;
+        Self { name, functions, method: CheckMethod::Workload(workload) }
     }
 
     /// Whether this model has every function that the history calls.
     pub(crate) fn describes(&self, history: &RecordedHistory) -> bool {
         let mut known: Vec<Symbol> = Vec::new();
-        history.calls.iter().all(|call| match call.what {
+        history.calls.iter().all(|call| match call.body {
             CallBody::Transaction { .. } => false,
             CallBody::One { function, .. } => {
                 if !known.contains(&function) {
@@ -135,7 +137,7 @@ impl fmt::Debug for ErasedSpecification {
 struct Invocation {
     object: Symbol,
     function: &'static str,
-    given: Rc<Value>,
+    argument: Rc<Value>,
     /// Whether the result is known.
     has_result: bool,
     /// Whether the recorded result just repeats the argument.
@@ -163,43 +165,44 @@ impl<S: Specification> linearizable::Model for SpecificationModel<S> {
     }
 
     fn apply(state: &S::State, asked: &Invocation) -> (S::State, Value) {
-        let (state, response) = S::apply(state, asked.function, &asked.given);
+        let (state, response) = S::apply(state, asked.function, &asked.argument);
         let response = match response {
-            Value::Nil if asked.repeats => Value::clone(&asked.given),
+            Value::Nil if asked.repeats => Value::clone(&asked.argument),
             response => response,
         };
         (state, if asked.has_result { response } else { Value::Nil })
     }
 }
 
-fn judge<S: Specification>(
+fn check<S: Specification>(
     recorded: &RecordedHistory,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<Verdict, HistoryError> {
     let translated = TranslatedCalls::read(&recorded.calls, |call, into| {
-        into.extend(asked::<S>(recorded, call)?);
+        into.extend(translate::<S>(recorded, call)?);
         Ok(())
     })?;
     let history = translated.in_order(&recorded.calls);
-    Ok(match Checker::<SpecificationModel<S>>::new(budget).check_while(&history, goes_on) {
+    Ok(match Checker::<SpecificationModel<S>>::new(budget).check_while(&history, should_continue) {
         CheckerVerdict::Linearizable => Verdict::Holds,
         CheckerVerdict::Unknown { .. } => Verdict::Exhausted,
         CheckerVerdict::Violated(found) => {
             let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
             let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.object);
-            let about = (Model::specified::<S>(), object);
-            Verdict::Violated(Explanation::of_object(recorded, about, &found, None))
+            let info = (Model::specified::<S>(), object);
+            Verdict::Violated(Explanation::of_object(recorded, info, &found, None))
         }
     })
 }
 
 /// Translates a call and its result. Returns `None` if the call had no effect.
-fn asked<S: Specification>(
+fn translate<S: Specification>(
     recorded: &RecordedHistory,
     call: &Call,
 ) -> Result<Option<InvocationAndResult>, CallError> {
-    let SingleCall { function: name, object, given, found } = recorded.single(call)?;
+    let SingleObjectCall { function: name, object, argument, result } =
+        recorded.decode_single(call)?;
     let symbols = &recorded.symbols;
     let Some(function) = S::FUNCTIONS.iter().copied().find(|known| *known == name) else {
         let help = format!("its functions are {}", S::FUNCTIONS.join(", "));
@@ -208,7 +211,7 @@ fn asked<S: Specification>(
     if call.outcome == Outcome::Failed {
         return Ok(None);
     }
-    let (response, repeats) = match found {
+    let (response, repeats) = match result {
         CallResult::Declined => (Some(Value::Name("declined".to_owned())), false),
         // A counter that was never written reads as nil in many stores.
         CallResult::Value(Symbol::NIL)
@@ -216,17 +219,17 @@ fn asked<S: Specification>(
         {
             (Some(Value::Number(0)), false)
         }
-        CallResult::Value(found) => (Some(value(symbols, found)), found == given),
+        CallResult::Value(result) => (Some(value(symbols, result)), result == argument),
         CallResult::Unknown => (None, false),
     };
     let has_result = call.outcome == Outcome::Ok && response.is_some();
     let response = (call.outcome == Outcome::Ok).then(|| response.unwrap_or(Value::Nil));
-    let given = Rc::new(value(symbols, given));
-    Ok(Some((Invocation { object, function, given, has_result, repeats }, response)))
+    let argument = Rc::new(value(symbols, argument));
+    Ok(Some((Invocation { object, function, argument, has_result, repeats }, response)))
 }
 
 /// Converts a symbol to the value type that specifications use.
-fn value(symbols: &Symbols, symbol: Symbol) -> Value {
+fn value(symbols: &SymbolTable, symbol: Symbol) -> Value {
     if symbol == Symbol::NIL {
         return Value::Nil;
     }

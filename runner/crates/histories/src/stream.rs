@@ -1,16 +1,18 @@
-//! Reads a file one form or line at a time, without loading all of it into memory.
+//! Reads a file one value or line at a time, without loading all of it into memory.
 
 use std::io::{self, Read};
 use std::ops::Range;
 
-use super::notation::{Form, Notation, ParseStatus, skip_blanks};
+use super::notation::{Notation, ParseStatus, SyntaxTree, skip_blanks};
 use super::{HistoryError, ParseError};
 
 /// The number of bytes to read at a time.
 const BLOCK: usize = 1 << 18;
 
-pub(super) struct Stream<'a> {
-    /// A trait object, because generic code would be compiled in the calling crate, which may not be optimised.
+/// A buffered reader that yields values or lines, and tracks line numbers for error messages.
+pub(super) struct InputStream<'a> {
+    /// The input. This is a trait object because generic code would be compiled in the calling crate, which may not be
+    /// optimised.
     source: &'a mut dyn Read,
     buffer: Vec<u8>,
     /// The offset of the first unparsed byte.
@@ -18,16 +20,17 @@ pub(super) struct Stream<'a> {
     /// The one-based line number at the byte offset `counted`.
     line: u64,
     counted: usize,
-    is_over: bool,
+    is_at_eof: bool,
     /// The line on which the enclosing top-level list starts, if there is one.
-    within: Option<u64>,
+    list_start_line: Option<u64>,
 }
 
-impl<'a> Stream<'a> {
+impl<'a> InputStream<'a> {
     pub(super) fn new(source: &'a mut dyn Read) -> io::Result<Self> {
         let (buffer, at, line, counted) = (Vec::new(), 0, 1, 0);
-        let mut stream = Self { source, buffer, at, line, counted, is_over: false, within: None };
-        stream.more()?;
+        let mut stream =
+            Self { source, buffer, at, line, counted, is_at_eof: false, list_start_line: None };
+        stream.refill()?;
         if stream.buffer.starts_with(b"\xef\xbb\xbf") {
             stream.at = 3;
         }
@@ -39,7 +42,7 @@ impl<'a> Stream<'a> {
         &self.buffer[self.at..]
     }
 
-    /// Returns the buffer, which the spans of the current form refer to.
+    /// Returns the read buffer. The byte ranges of the most recently parsed value refer to it.
     pub(super) fn text(&self) -> &[u8] {
         &self.buffer
     }
@@ -54,38 +57,40 @@ impl<'a> Stream<'a> {
         self.line - newlines(&self.buffer[at..self.counted])
     }
 
-    /// Parses the next form. Returns `false` at the end of the file.
+    /// Parses the next EDN or JSON value into `form`. Returns `false` at the end of the file.
     pub(super) fn next(
         &mut self,
-        form: &mut Form,
+        form: &mut SyntaxTree,
         notation: Notation,
     ) -> Result<bool, HistoryError> {
         loop {
-            let end = form.read(&self.buffer, self.at, notation, !self.is_over);
-            match end.map_err(|mistake| self.error(mistake))? {
-                ParseStatus::Whole(end) => {
+            let end = form.read(&self.buffer, self.at, notation, !self.is_at_eof);
+            match end.map_err(|error| self.error(error))? {
+                ParseStatus::Complete(end) => {
                     self.at = end;
                     return Ok(true);
                 }
-                ParseStatus::CutOff(_) | ParseStatus::Blank if !self.is_over => self.more()?,
-                ParseStatus::CutOff(from) => {
+                ParseStatus::Incomplete(_) | ParseStatus::Blank if !self.is_at_eof => {
+                    self.refill()?
+                }
+                ParseStatus::Incomplete(from) => {
                     let what = "the file ends in the middle of this value";
                     return Err(self.error(ParseError::at(from..from + 1, what, CUT_OFF)));
                 }
                 ParseStatus::Blank => {
-                    let Some(line) = self.within else { return Ok(false) };
+                    let Some(line) = self.list_start_line else { return Ok(false) };
                     let end = self.buffer.len();
                     let what = format!("the list that starts on line {line} is never closed");
                     return Err(self.error(ParseError::at(end..end, what, CUT_OFF)));
                 }
-                ParseStatus::Closed(at) if self.within.is_some() => {
-                    self.within = None;
+                ParseStatus::UnmatchedBracket(at) if self.list_start_line.is_some() => {
+                    self.list_start_line = None;
                     self.at = at + 1;
-                    if !self.goes_on(notation)? {
+                    if !self.enter_next_list(notation)? {
                         return Ok(false);
                     }
                 }
-                ParseStatus::Closed(at) => {
+                ParseStatus::UnmatchedBracket(at) => {
                     let what = "this closing bracket has no opening bracket";
                     return Err(self.error(ParseError::at(at..at + 1, what, "delete it")));
                 }
@@ -93,36 +98,36 @@ impl<'a> Stream<'a> {
         }
     }
 
-    /// Enters the list that encloses all forms, if there is one.
+    /// Consumes the opening bracket if the file wraps all its operations in one top-level list.
     pub(super) fn enter(&mut self, notation: Notation) {
         let at = skip_blanks(&self.buffer, self.at, notation);
         if matches!(self.buffer.get(at), Some(b'[' | b'(')) {
-            self.within = Some(self.line_of(at));
+            self.list_start_line = Some(self.line_of(at));
             self.at = at + 1;
         }
     }
 
     /// Whether another top-level list follows, as happens when files are concatenated. Any other text is an error.
-    fn goes_on(&mut self, notation: Notation) -> Result<bool, HistoryError> {
+    fn enter_next_list(&mut self, notation: Notation) -> Result<bool, HistoryError> {
         loop {
             self.at = skip_blanks(&self.buffer, self.at, notation);
             if self.at < self.buffer.len() {
                 self.enter(notation);
-                if self.within.is_some() {
+                if self.list_start_line.is_some() {
                     return Ok(true);
                 }
                 let what = "unexpected text after the list of operations";
-                let mistake = ParseError::at(
+                let error = ParseError::at(
                     self.at..self.at + 1,
                     what,
                     "delete it, or move it to a separate file",
                 );
-                return Err(self.error(mistake));
+                return Err(self.error(error));
             }
-            if self.is_over {
+            if self.is_at_eof {
                 return Ok(false);
             }
-            self.more()?;
+            self.refill()?;
         }
     }
 
@@ -135,32 +140,32 @@ impl<'a> Stream<'a> {
                 self.at = line.end + 1;
                 return Ok(Some(line));
             }
-            if self.is_over {
+            if self.is_at_eof {
                 let line = self.at..self.buffer.len();
                 self.at = line.end;
                 return Ok(Some(line).filter(|line| !line.is_empty()));
             }
             let searched_now = self.buffer.len() - self.at;
-            self.more()?;
+            self.refill()?;
             searched = self.at + searched_now;
         }
     }
 
     /// Discards the parsed input and refills the buffer.
-    fn more(&mut self) -> io::Result<()> {
+    fn refill(&mut self) -> io::Result<()> {
         self.line = self.line_of(self.at);
         self.buffer.drain(..self.at);
         (self.at, self.counted) = (0, 0);
         // An incomplete form is parsed again from its start, so double the buffer to keep the total time linear.
         let wanted = BLOCK.max(self.buffer.len()) as u64;
         let read = (&mut *self.source).take(wanted).read_to_end(&mut self.buffer)?;
-        self.is_over = read == 0;
+        self.is_at_eof = read == 0;
         Ok(())
     }
 
     /// Adds the line number and the text of the line to a parse error.
-    pub(super) fn error(&mut self, mistake: ParseError) -> HistoryError {
-        let ParseError { span, what, help } = mistake;
+    pub(super) fn error(&mut self, error: ParseError) -> HistoryError {
+        let ParseError { span, what, help } = error;
         let from = span.start.min(self.buffer.len());
         let number = self.line_of(from);
         let is_newline = |byte: &u8| *byte == b'\n';

@@ -8,7 +8,7 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 use std::rc::Rc;
 
 use super::HistoryError;
-use super::notation::{Form, Kind, Notation, ParseStatus};
+use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree};
 
 /// An interned value. Integers below 2^31 represent themselves, and all other values are indexes into a table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -44,8 +44,8 @@ impl Symbol {
     }
 }
 
-/// Prints small integers directly, and other values as placeholders that [`Symbols::expand`] expands. Checkers print
-/// values without access to the symbol table.
+/// Prints small integers directly, and other values as placeholders that [`SymbolTable::expand`] expands. Checkers
+/// print values without access to the symbol table.
 impl fmt::Debug for Symbol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
@@ -59,7 +59,7 @@ impl fmt::Debug for Symbol {
 const MARK: char = '\u{1}';
 
 /// The value of a symbol.
-enum Value {
+enum InternedValue {
     /// A scalar, as written in the file.
     Word(Rc<str>),
     /// A collection: `LIST`, `SET` or `MAP`, followed by the items. A set's items are sorted.
@@ -123,8 +123,8 @@ impl Hasher for FastHasher {
 
 /// The symbol table.
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-pub(crate) struct Symbols {
-    values: Vec<Value>,
+pub(crate) struct SymbolTable {
+    values: Vec<InternedValue>,
     words: HashMap<Rc<str>, Symbol, FastHasher>,
     lists: HashMap<Rc<[Symbol]>, Symbol, FastHasher>,
     /// A stack of the items in the collections that are currently being interned.
@@ -133,7 +133,7 @@ pub(crate) struct Symbols {
     pub(super) is_json: bool,
 }
 
-impl Default for Symbols {
+impl Default for SymbolTable {
     fn default() -> Self {
         let mut symbols = Self {
             values: Vec::new(),
@@ -148,7 +148,7 @@ impl Default for Symbols {
     }
 }
 
-impl Symbols {
+impl SymbolTable {
     /// Interns a scalar by its source text.
     pub(crate) fn word(&mut self, word: &str) -> Symbol {
         if let Some(known) = self.words.get(word) {
@@ -156,7 +156,7 @@ impl Symbols {
         }
         let symbol = Symbol::index(self.values.len());
         let word: Rc<str> = word.into();
-        self.values.push(Value::Word(Rc::clone(&word)));
+        self.values.push(InternedValue::Word(Rc::clone(&word)));
         self.words.insert(word, symbol);
         symbol
     }
@@ -167,11 +167,11 @@ impl Symbols {
     }
 
     /// Interns a node of a parsed form.
-    pub(super) fn of(&mut self, form: &Form, node: usize, text: &[u8]) -> Symbol {
+    pub(super) fn of(&mut self, form: &SyntaxTree, node: usize, text: &[u8]) -> Symbol {
         let written = || String::from_utf8_lossy(&text[form.span(node)]);
         let kind = match form.kind(node) {
-            Kind::Nil => return Symbol::NIL,
-            Kind::Number => {
+            NodeKind::Nil => return Symbol::NIL,
+            NodeKind::Number => {
                 let digits = &text[form.span(node)];
                 if let Some(number) = small(digits) {
                     return Symbol(number);
@@ -198,11 +198,11 @@ impl Symbols {
                     },
                 };
             }
-            Kind::Text => return self.word(&plain(&written())),
-            Kind::Name => return self.word(&written()),
-            Kind::List => LIST,
-            Kind::Set => SET,
-            Kind::Map => MAP,
+            NodeKind::Text => return self.word(&plain(&written())),
+            NodeKind::Name => return self.word(&written()),
+            NodeKind::List => LIST,
+            NodeKind::Set => SET,
+            NodeKind::Map => MAP,
         };
         let begins = self.items.len();
         self.items.push(kind);
@@ -228,16 +228,16 @@ impl Symbols {
             }
             _ => {}
         }
-        let symbol = self.known(begins);
+        let symbol = self.intern_collection(begins);
         self.items.truncate(begins);
         symbol
     }
 
     /// Parses and interns an EDN value.
     pub(crate) fn read(&mut self, text: &str) -> Result<Symbol, HistoryError> {
-        let mut form = Form::default();
+        let mut form = SyntaxTree::default();
         match form.read(text.as_bytes(), 0, Notation::Edn, false) {
-            Ok(ParseStatus::Whole(end)) if text[end..].trim().is_empty() => {
+            Ok(ParseStatus::Complete(end)) if text[end..].trim().is_empty() => {
                 Ok(self.of(&form, 0, text.as_bytes()))
             }
             _ => Err(HistoryError::whole(
@@ -248,14 +248,14 @@ impl Symbols {
     }
 
     /// Interns the collection in `self.items[begins..]`.
-    fn known(&mut self, begins: usize) -> Symbol {
+    fn intern_collection(&mut self, begins: usize) -> Symbol {
         let items = &self.items[begins..];
         if let Some(known) = self.lists.get(items) {
             return *known;
         }
         let symbol = Symbol::index(self.values.len());
         let items: Rc<[Symbol]> = items.into();
-        self.values.push(Value::Items(Rc::clone(&items)));
+        self.values.push(InternedValue::Items(Rc::clone(&items)));
         self.lists.insert(items, symbol);
         symbol
     }
@@ -263,7 +263,7 @@ impl Symbols {
     /// Returns the source text of a name or string, or `""` for a collection or small integer.
     pub(crate) fn written(&self, symbol: Symbol) -> &str {
         match self.value(symbol) {
-            Some(Value::Word(word)) => word,
+            Some(InternedValue::Word(word)) => word,
             _ => "",
         }
     }
@@ -271,7 +271,7 @@ impl Symbols {
     /// The items of a list or a set.
     pub(crate) fn items(&self, symbol: Symbol) -> Option<&[Symbol]> {
         match self.value(symbol)? {
-            Value::Items(items) if items[0] != MAP => Some(&items[1..]),
+            InternedValue::Items(items) if items[0] != MAP => Some(&items[1..]),
             _ => None,
         }
     }
@@ -279,7 +279,7 @@ impl Symbols {
     /// The keys of a map, with their values.
     pub(crate) fn entries(&self, symbol: Symbol) -> Option<impl Iterator<Item = (Symbol, Symbol)>> {
         match self.value(symbol)? {
-            Value::Items(items) if items[0] == MAP => {
+            InternedValue::Items(items) if items[0] == MAP => {
                 Some(items[1..].chunks_exact(2).map(|pair| (pair[0], pair[1])))
             }
             _ => None,
@@ -290,14 +290,14 @@ impl Symbols {
     pub(crate) fn integer(&self, symbol: Symbol) -> Option<i64> {
         match self.value(symbol) {
             None => Some(symbol.0.into()),
-            Some(Value::Word(word)) => word.parse().ok(),
-            Some(Value::Items(_)) => None,
+            Some(InternedValue::Word(word)) => word.parse().ok(),
+            Some(InternedValue::Items(_)) => None,
         }
     }
 
     /// Whether the value is a list, set or map.
     pub(crate) fn is_collection(&self, symbol: Symbol) -> bool {
-        matches!(self.value(symbol), Some(Value::Items(_)))
+        matches!(self.value(symbol), Some(InternedValue::Items(_)))
     }
 
     /// Like [`show`](Self::show), but removes the quotes from a string.
@@ -309,7 +309,7 @@ impl Symbols {
         }
     }
 
-    fn value(&self, symbol: Symbol) -> Option<&Value> {
+    fn value(&self, symbol: Symbol) -> Option<&InternedValue> {
         symbol.0.checked_sub(TABLE_TAG).map(|index| &self.values[index as usize])
     }
 
@@ -317,8 +317,8 @@ impl Symbols {
     pub(crate) fn show(&self, symbol: Symbol) -> String {
         match self.value(symbol) {
             None => symbol.0.to_string(),
-            Some(Value::Word(word)) => word.to_string(),
-            Some(Value::Items(items)) => {
+            Some(InternedValue::Word(word)) => word.to_string(),
+            Some(InternedValue::Items(items)) => {
                 let shown: Vec<String> = items[1..].iter().map(|item| self.show(*item)).collect();
                 let (opens, closes) = match items[0] {
                     LIST => ("[", "]"),
@@ -330,7 +330,8 @@ impl Symbols {
         }
     }
 
-    /// Like [`show`](Self::show), but shortens a long list or set to its last element and those that `matters` selects.
+    /// Like [`show`](Self::show), but shortens a long list or set, keeping only its last element and those for which
+    /// `matters` returns `true`.
     pub(crate) fn abridged(&self, symbol: Symbol, matters: &dyn Fn(Symbol) -> bool) -> String {
         let items = self.items(symbol).filter(|items| items.len() > FEW);
         let Some(items) = items else { return self.show(symbol) };
@@ -346,7 +347,8 @@ impl Symbols {
                 is_left_out = true;
             }
         }
-        let is_set = matches!(self.value(symbol), Some(Value::Items(items)) if items[0] == SET);
+        let is_set =
+            matches!(self.value(symbol), Some(InternedValue::Items(items)) if items[0] == SET);
         let (opens, closes) = if is_set { ("#{", "}") } else { ("[", "]") };
         format!("{opens}{}{closes}", shown.join(" "))
     }
@@ -421,15 +423,15 @@ fn small(digits: &[u8]) -> Option<u32> {
 mod tests {
     use super::*;
 
-    fn symbol(symbols: &mut Symbols, text: &str) -> Symbol {
-        let mut form = Form::default();
+    fn symbol(symbols: &mut SymbolTable, text: &str) -> Symbol {
+        let mut form = SyntaxTree::default();
         form.read(text.as_bytes(), 0, Notation::Edn, false).expect("the text is valid EDN");
         symbols.of(&form, 0, text.as_bytes())
     }
 
     #[test]
     fn equal_values_have_one_symbol() {
-        let mut symbols = Symbols::default();
+        let mut symbols = SymbolTable::default();
         let mut of = |text| symbol(&mut symbols, text);
         for (one, other) in [
             ("7", "7N"),
@@ -461,7 +463,7 @@ mod tests {
 
     #[test]
     fn placeholders_are_expanded() {
-        let mut symbols = Symbols::default();
+        let mut symbols = SymbolTable::default();
         let value = symbol(&mut symbols, "[:a {\"k\" 7}]");
         let printed = format!("Write({value:?}) 12 {:?}", Symbol::NIL);
         assert_eq!(symbols.expand(&printed), "Write([:a {\"k\" 7}]) 12 nil");

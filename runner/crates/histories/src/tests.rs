@@ -1,4 +1,4 @@
-//! Verdicts on small histories of each model.
+//! Tests the verdicts and explanations for small histories of each model.
 
 mod incomplete;
 mod random;
@@ -19,26 +19,26 @@ fn checked_against(
 ) -> Verdict {
     let mut text = String::new();
     for operation in operations.split(", ") {
-        let (asked, told) = operation.split_once(" > ").unwrap_or((operation, ""));
-        let mut words = asked.splitn(3, ' ');
+        let (invocation, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
+        let mut words = invocation.splitn(3, ' ');
         let mut next = || words.next().unwrap_or("nil");
-        let (process, function, given) = (next(), next(), next());
-        let (kind, found) = match told {
-            "!" => ("fail", given),
+        let (process, function, argument) = (next(), next(), next());
+        let (kind, found) = match reply {
+            "!" => ("fail", argument),
             "?" => ("info", ":timeout"),
-            "" => ("ok", given),
+            "" => ("ok", argument),
             found => ("ok", found),
         };
-        for (kind, value) in [("invoke", given), (kind, found)] {
+        for (kind, value) in [("invoke", argument), (kind, found)] {
             text +=
                 &format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n");
         }
     }
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let mut question = CheckRequest::about(&history).expect("the model is detected");
-    question.model = model.unwrap_or(question.model);
-    question.consistency = consistency.unwrap_or(question.consistency);
-    history.judge(&question).expect("the check applies")
+    let mut request = CheckRequest::about(&history).expect("the model is detected");
+    request.model = model.unwrap_or(request.model);
+    request.consistency = consistency.unwrap_or(request.consistency);
+    history.judge(&request).expect("the check applies")
 }
 
 #[test]
@@ -91,8 +91,8 @@ fn alone(text: &str, found: &Explanation) -> Verdict {
     let lines = (1..).zip(text.lines()).filter(|(number, _)| is_shown(*number));
     let part: String = lines.map(|(_, line)| format!("{line}\n")).collect();
     let mut history = read(part.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("the model is detected");
-    history.judge(&question).expect("the check applies")
+    let request = CheckRequest::about(&history).expect("the model is detected");
+    history.judge(&request).expect("the check applies")
 }
 
 fn event(process: u32, kind: &str, function: &str, value: &str) -> String {
@@ -116,8 +116,8 @@ fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
     }
     text += &(event(2, "invoke", "acquire", "nil") + &event(2, "ok", "acquire", "nil"));
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("locks are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
+    let request = CheckRequest::about(&history).expect("locks are known");
+    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
         panic!("two hold the lock")
     };
     assert!(found.operations.len() <= 4, "{found:#?}");
@@ -140,8 +140,8 @@ fn the_read_that_shows_an_order_is_among_the_operations() {
         })
         .collect();
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("transactions are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
+    let request = CheckRequest::about(&history).expect("transactions are known");
+    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
         panic!("1 was there before 2")
     };
     assert_eq!(found.operations.len(), 3, "{found:#?}");
@@ -172,8 +172,8 @@ fn a_long_list_shows_the_elements_that_matter() {
         .collect();
     let text = adds + &text;
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest { model: Model::Set, ..CheckRequest::of(&history, Model::Set) };
-    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
+    let request = CheckRequest { model: Model::Set, ..CheckRequest::of(&history, Model::Set) };
+    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
         panic!("300 is missing")
     };
     assert!(found.operations.iter().all(|it| it.words.len() < 100), "{found:#?}");
@@ -187,8 +187,8 @@ fn operations_in_one_line_are_named_by_their_index() {
                 {:process 0, :type :invoke, :f :read, :value nil, :index 12}, \
                 {:process 0, :type :ok, :f :read, :value 7, :index 13}]";
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("reads and writes are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
+    let request = CheckRequest::about(&history).expect("reads and writes are known");
+    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
         panic!("nothing wrote 7")
     };
     assert_eq!(history.counted_by(), "index");
@@ -212,8 +212,8 @@ fn all_anomalies_are_listed_on_request() {
         + &event(4, "invoke", "txn", wrong)
         + &event(4, "ok", "txn", wrong);
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("transactions are known");
-    let all = history.anomalies(&question, &|| true).expect("the check applies");
+    let request = CheckRequest::about(&history).expect("transactions are known");
+    let all = history.anomalies(&request, &|| true).expect("the check applies");
     let names: Vec<&str> = all.iter().map(|found| &*found.anomaly).collect();
     let skew = "write skew (G2-item)";
     assert_eq!(names, ["non-repeatable read", "garbage read", skew, skew]);
@@ -232,8 +232,8 @@ fn all_anomalies_are_listed_on_request() {
         })
         .collect();
     let mut history = read(text.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("reads and writes are known");
-    let all = history.anomalies(&question, &|| true).expect("the check applies");
+    let request = CheckRequest::about(&history).expect("reads and writes are known");
+    let all = history.anomalies(&request, &|| true).expect("the check applies");
     let objects: Vec<Option<&str>> = all.iter().map(|found| found.object.as_deref()).collect();
     assert_eq!(objects, [Some("0"), Some("1"), Some("2")], "{all:#?}");
 }
@@ -253,7 +253,7 @@ fn registers_support_weaker_consistency_models() {
         (back, Sequential, false),
         (back, Causal, false),
         (back, MonotonicWrites, false),
-        // The second write may have taken effect first.
+        // Monotonic reads allows this history, because the second write may have taken effect before the first.
         (back, MonotonicReads, true),
         (forgotten, ReadYourWrites, true),
         (forgotten, Sequential, false),
@@ -323,11 +323,11 @@ fn damaged_files_do_not_cause_a_panic() {
             text.splice(from..to, part.bytes());
         }
         let Ok(mut history) = read(&*text, None) else { continue };
-        let Ok(question) = CheckRequest::about(&history) else { continue };
+        let Ok(request) = CheckRequest::about(&history) else { continue };
         for consistency in <Consistency as clap::ValueEnum>::value_variants() {
-            let question =
-                CheckRequest { consistency: *consistency, budget: 1_000, ..question.clone() };
-            checked += usize::from(history.judge(&question).is_ok());
+            let request =
+                CheckRequest { consistency: *consistency, budget: 1_000, ..request.clone() };
+            checked += usize::from(history.judge(&request).is_ok());
         }
     }
     assert!(checked > 10_000, "{checked} verdicts");

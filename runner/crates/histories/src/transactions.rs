@@ -20,7 +20,7 @@ pub(crate) fn read(
     initial: &InitialValues,
 ) -> Result<Transactions, HistoryError> {
     let mut history = Transactions::default();
-    let emptied = begin(recorded, initial, &mut history)?;
+    let emptied = set_initial_values(recorded, initial, &mut history)?;
     let mut accesses: Vec<Access> = Vec::new();
     let mut lists: Vec<u32> = Vec::new();
     // For each access, the end of its range in `lists`.
@@ -38,7 +38,7 @@ pub(crate) fn read(
             ends.push(lists.len());
         }
         let mut begins = 0;
-        let judged = accesses.iter().zip(&ends).map(|(&Access { kind, key, value }, &end)| {
+        let converted = accesses.iter().zip(&ends).map(|(&Access { kind, key, value }, &end)| {
             let (object, is_list) = (key.bits(), model == Model::ListAppend);
             let values = &lists[std::mem::replace(&mut begins, end)..end];
             let is_there = value != Symbol::NIL && value != initial.get(key)
@@ -52,14 +52,14 @@ pub(crate) fn read(
                 AccessKind::Append => CheckerAccess::Append { object, value: value.bits() },
             }
         });
-        history.add(call.process, call.fate(), call.open(), &judged.collect::<Vec<_>>());
+        history.add(call.process, call.fate(), call.open(), &converted.collect::<Vec<_>>());
     }
     Ok(history)
 }
 
 /// Tells the checker the known initial values. Returns the registers that are later cleared or rewritten with their
 /// initial value.
-fn begin(
+fn set_initial_values(
     recorded: &RecordedHistory,
     initial: &InitialValues,
     history: &mut Transactions,
@@ -119,20 +119,20 @@ fn add_list(
 }
 
 /// Checks a history, searching for at most `budget` steps.
-pub(crate) fn judge(
+pub(crate) fn check(
     recorded: &RecordedHistory,
     history: &Transactions,
     consistency: Consistency,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Verdict {
-    let (level, keeps) = consistency.level();
-    match history.judge_while(level, keeps, budget, goes_on) {
+    let (level, required_order) = consistency.level();
+    match history.judge_while(level, required_order, budget, should_continue) {
         CheckerVerdict::Holds => Verdict::Holds,
         CheckerVerdict::Exhausted => Verdict::Exhausted,
         CheckerVerdict::Unknown(why) => Verdict::Unknown(why),
         CheckerVerdict::Violated(found) => {
-            Verdict::Violated(explain_transactions::explanation(recorded, &found, keeps))
+            Verdict::Violated(explain_transactions::explanation(recorded, &found, required_order))
         }
     }
 }
@@ -143,9 +143,12 @@ pub(crate) fn anomalies(
     history: &Transactions,
     consistency: Consistency,
     budget: u64,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Vec<Explanation> {
-    let (level, keeps) = consistency.level();
-    let found = history.anomalies(level, keeps, budget, goes_on);
-    found.iter().map(|found| explain_transactions::explanation(recorded, found, keeps)).collect()
+    let (level, required_order) = consistency.level();
+    let found = history.anomalies(level, required_order, budget, should_continue);
+    found
+        .iter()
+        .map(|found| explain_transactions::explanation(recorded, found, required_order))
+        .collect()
 }

@@ -154,7 +154,7 @@ impl Consistency {
 }
 
 /// Specifies what to check a history against.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CheckRequest {
     /// The data type or workload.
     pub model: Model,
@@ -205,7 +205,7 @@ pub enum Verdict {
     Holds,
     /// The history violates the guarantee.
     Violated(Explanation),
-    /// The budget ran out.
+    /// The search reached its budget, or was cancelled, before it could decide.
     Exhausted,
     /// The history does not contain enough information to decide, for the given reason.
     Unknown(String),
@@ -220,7 +220,7 @@ pub struct Explanation {
     pub object: Option<String>,
     /// The operations, in invocation order.
     pub operations: Vec<FormattedOperation>,
-    /// The steps of the argument, one sentence each.
+    /// The reasoning that shows why the operations are a violation, with one sentence per step.
     pub because: Vec<String>,
     /// The index of the operation that cannot be ordered with the others.
     pub stuck: Option<usize>,
@@ -240,13 +240,13 @@ pub struct Edge {
 }
 
 /// An operation, formatted for display.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FormattedOperation {
     /// The name of the calling process.
     pub process: String,
     /// The line of the invocation.
     pub line: u64,
-    /// The line of the completion, if it has one of its own.
+    /// The line number of the completion, if the file records it separately from the invocation.
     pub returned: Option<u64>,
     /// The positions of the invocation and the return in the order of all events. Only a successful operation has an
     /// end.
@@ -262,29 +262,29 @@ impl RecordedHistory {
     /// # Errors
     ///
     /// If the operations do not belong to the model, or the consistency model does not apply to it.
-    pub fn judge(&mut self, question: &CheckRequest) -> Result<Verdict, HistoryError> {
-        self.judge_while(question, &|| true)
+    pub fn judge(&mut self, request: &CheckRequest) -> Result<Verdict, HistoryError> {
+        self.judge_while(request, &|| true)
     }
 
-    /// Like [`judge`](Self::judge), but gives up soon after `goes_on` returns `false`. Use this to limit time or
-    /// memory.
+    /// Like [`judge`](Self::judge), but gives up soon after `should_continue` returns `false`. Use this to limit time
+    /// or memory.
     ///
     /// # Errors
     ///
     /// If the operations do not belong to the model, or the consistency model does not apply to it.
     pub fn judge_while(
         &mut self,
-        question: &CheckRequest,
-        goes_on: ShouldContinue<'_>,
+        request: &CheckRequest,
+        should_continue: ShouldContinue<'_>,
     ) -> Result<Verdict, HistoryError> {
-        let CheckRequest { model, consistency, budget, .. } = question;
+        let CheckRequest { model, consistency, budget, .. } = request;
         self.supports(*model, *consistency)?;
         let verdict = match model {
-            Model::Specified(ErasedSpecification { judge, .. }) => match judge {
-                CheckMethod::Linearizable(judge) => judge(self, *budget, goes_on)?,
-                CheckMethod::Workload(workload) => workloads::judge(self, *workload)?,
+            Model::Specified(ErasedSpecification { method, .. }) => match method {
+                CheckMethod::Linearizable(check) => check(self, *budget, should_continue)?,
+                CheckMethod::Workload(workload) => workloads::check(self, *workload)?,
             },
-            _ => self.judged(question, goes_on)?,
+            _ => self.check_built_in(request, should_continue)?,
         };
         match self.untested(*model) {
             Some(why) if verdict == Verdict::Holds => Ok(Verdict::Unknown(why.to_owned())),
@@ -323,27 +323,27 @@ impl RecordedHistory {
     /// # Errors
     ///
     /// If the operations do not belong to the model.
-    pub fn notes(&self, question: &CheckRequest) -> Result<Vec<Explanation>, HistoryError> {
-        let found = question
+    pub fn notes(&self, request: &CheckRequest) -> Result<Vec<Explanation>, HistoryError> {
+        let found = request
             .model
-            .about()
+            .workload_info()
             .map(|about| WorkloadFindings::of(self, about.workload, InitialState::default()));
         Ok(found.transpose()?.map_or_else(Vec::new, |found| found.notes))
     }
 
     /// Checks a history of a built-in data type.
-    fn judged(
+    fn check_built_in(
         &mut self,
-        question: &CheckRequest,
-        goes_on: ShouldContinue<'_>,
+        request: &CheckRequest,
+        should_continue: ShouldContinue<'_>,
     ) -> Result<Verdict, HistoryError> {
-        let CheckRequest { model, consistency, budget, .. } = question;
-        let mut initial = self.initial(question)?;
+        let CheckRequest { model, consistency, budget, .. } = request;
+        let mut initial = self.initial(request)?;
         if *consistency == Consistency::Linearizable {
-            return linearizability::judge(self, *model, &mut initial, *budget, goes_on);
+            return linearizability::check(self, *model, &mut initial, *budget, should_continue);
         }
         let history = transactions::read(self, *model, &initial)?;
-        Ok(transactions::judge(self, &history, *consistency, *budget, goes_on))
+        Ok(transactions::check(self, &history, *consistency, *budget, should_continue))
     }
 
     /// Determines the initial values of the registers.
@@ -366,38 +366,38 @@ impl RecordedHistory {
     /// If the operations do not belong to the model, or the consistency model does not apply to it.
     pub fn anomalies(
         &mut self,
-        question: &CheckRequest,
-        goes_on: ShouldContinue<'_>,
+        request: &CheckRequest,
+        should_continue: ShouldContinue<'_>,
     ) -> Result<Vec<Explanation>, HistoryError> {
-        let CheckRequest { model, consistency, budget, .. } = question;
-        let Verdict::Violated(first) = self.judge_while(question, goes_on)? else {
+        let CheckRequest { model, consistency, budget, .. } = request;
+        let Verdict::Violated(first) = self.judge_while(request, should_continue)? else {
             return Ok(Vec::new());
         };
         let all = match model {
-            Model::Specified(_) => match model.about() {
+            Model::Specified(_) => match model.workload_info() {
                 Some(about) => {
                     WorkloadFindings::of(self, about.workload, InitialState::default())?.violations
                 }
                 None => Vec::new(),
             },
             _ if *consistency == Consistency::Linearizable => {
-                let mut initial = self.initial(question)?;
-                linearizability::judge(self, *model, &mut initial, *budget, goes_on)?;
-                linearizability::anomalies(self, *model, &initial, *budget, goes_on)?
+                let mut initial = self.initial(request)?;
+                linearizability::check(self, *model, &mut initial, *budget, should_continue)?;
+                linearizability::anomalies(self, *model, &initial, *budget, should_continue)?
             }
             _ => {
-                let initial = self.initial(question)?;
+                let initial = self.initial(request)?;
                 let history = transactions::read(self, *model, &initial)?;
-                transactions::anomalies(self, &history, *consistency, *budget, goes_on)
+                transactions::anomalies(self, &history, *consistency, *budget, should_continue)
             }
         };
         Ok(if all.is_empty() { vec![first] } else { all })
     }
 
-    /// Returns the reason why a pass would be vacuous, if it would be.
+    /// If the history is too empty for a pass to mean anything, returns the reason.
     fn untested(&self, model: Model) -> Option<&'static str> {
         let answered = || self.calls.iter().filter(|call| call.is_ok());
-        let is_read = |call: &Call| match call.what {
+        let is_read = |call: &Call| match call.body {
             CallBody::One { function, .. } => self.symbols.written(function) == "read",
             CallBody::Transaction { .. } => true,
         };
@@ -409,7 +409,7 @@ impl RecordedHistory {
     }
 
     /// Formats the operations at the given indexes for display.
-    pub(crate) fn shown(&self, indexes: Vec<usize>) -> Vec<FormattedOperation> {
+    pub(crate) fn format_operations(&self, indexes: Vec<usize>) -> Vec<FormattedOperation> {
         let shown = indexes.iter().map(|index| {
             let call = &self.calls[*index];
             FormattedOperation {
@@ -417,14 +417,14 @@ impl RecordedHistory {
                 line: call.lines[0],
                 returned: Some(call.lines[1]).filter(|line| *line > 0),
                 open: (call.invoked, call.ended.filter(|_| call.outcome == Outcome::Ok)),
-                words: self.words(call, &indexes),
+                words: self.describe(call, &indexes),
             }
         });
         shown.collect()
     }
 
     /// Formats a location in the file, such as `line 7`.
-    pub(crate) fn at(&self, number: u64) -> String {
+    pub(crate) fn location(&self, number: u64) -> String {
         format!("{} {number}", self.counted_by())
     }
 
@@ -436,17 +436,17 @@ impl RecordedHistory {
 
     /// Formats an operation, as in `write 3` or `cas [1 2] (failed)`. A long list is shortened to the elements that
     /// `others` wrote.
-    pub(crate) fn words(&self, call: &Call, others: &[usize]) -> String {
+    pub(crate) fn describe(&self, call: &Call, others: &[usize]) -> String {
         let show = |value| {
             self.symbols.abridged(value, &|element| {
                 others.iter().any(|other| self.writes(&self.calls[*other], element))
             })
         };
-        let text = match call.what {
-            CallBody::One { function, given, found, .. } => {
-                let shown = match found {
+        let text = match call.body {
+            CallBody::One { function, argument, result, .. } => {
+                let shown = match result {
                     CallResult::Value(value) if call.outcome == Outcome::Ok => value,
-                    _ => given,
+                    _ => argument,
                 };
                 let function = self.symbols.show(function);
                 let value = if shown == Symbol::NIL && function != "read" {
@@ -454,12 +454,12 @@ impl RecordedHistory {
                 } else {
                     format!(" {}", show(shown))
                 };
-                let declined = if found == CallResult::Declined { ", declined" } else { "" };
+                let declined = if result == CallResult::Declined { ", declined" } else { "" };
                 format!("{function}{value}{declined}")
             }
             CallBody::Transaction { from, to } => {
                 let accesses = &self.accesses[from as usize..to as usize];
-                let words = accesses.iter().map(|access| access.words(&self.symbols, &show));
+                let words = accesses.iter().map(|access| access.describe(&self.symbols, &show));
                 words.collect::<Vec<_>>().join(", ")
             }
         };
@@ -472,8 +472,8 @@ impl RecordedHistory {
 
     /// Whether a call tried to write the given value or element.
     fn writes(&self, call: &Call, value: Symbol) -> bool {
-        match call.what {
-            CallBody::One { given, .. } => given == value,
+        match call.body {
+            CallBody::One { argument, .. } => argument == value,
             CallBody::Transaction { from, to } => self.accesses[from as usize..to as usize]
                 .iter()
                 .any(|access| access.kind != AccessKind::Read && access.value == value),

@@ -10,10 +10,10 @@ use sim_core::check::workload::{
     Anomaly, Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
 };
 
-use super::calls::{CallError, SingleCall};
-use super::symbols::{Symbol, Symbols};
+use super::calls::{CallError, SingleObjectCall};
+use super::symbols::{Symbol, SymbolTable};
 use super::verdict::{Explanation, Verdict};
-use super::{Annotation, Call, CallResult, HistoryError, Outcome, RecordedHistory};
+use super::{Call, CallAnnotation, CallResult, HistoryError, Outcome, RecordedHistory};
 
 /// A workload that has a dedicated checker.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,7 +44,7 @@ pub(crate) struct WorkloadInfo {
     pub(crate) is_eventual: bool,
 }
 
-const fn about(
+const fn info(
     workload: Workload,
     [name, promise]: [&'static str; 2],
     aliases: &'static [&'static str],
@@ -56,94 +56,94 @@ const fn about(
 
 /// All supported workloads.
 pub(crate) const ALL: [WorkloadInfo; 11] = [
-    about(
+    info(
         Workload::GrowOnlySet,
         ["grow-only-set", "every added element is eventually present"],
         &["set-full", "g-set", "broadcast"],
         &["add", "broadcast", "read"],
         true,
     ),
-    about(
+    info(
         Workload::TotalQueue,
         ["total-queue", "every enqueued element is dequeued"],
         &[],
         &["enqueue", "dequeue", "drain"],
         true,
     ),
-    about(
+    info(
         Workload::Kafka,
         ["kafka", "no message is lost, duplicated or reordered"],
         &["log"],
         &["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"],
         true,
     ),
-    about(
+    info(
         Workload::Counter,
         ["counter", "every read returns a value that the counter could have had"],
         &[],
         &["add", "read"],
         false,
     ),
-    about(
+    info(
         Workload::PnCounter,
         ["pn-counter", "the counter converges to the correct sum"],
         &["g-counter"],
         &["add", "read"],
         true,
     ),
-    about(
+    info(
         Workload::Bank,
         ["bank", "no money is created or lost, and no account is overdrawn"],
         &[],
         &["transfer", "read"],
         false,
     ),
-    about(
+    info(
         Workload::OverdraftBank,
         ["overdraft-bank", "no money is created or lost"],
         &[],
         &["transfer", "read"],
         false,
     ),
-    about(
+    info(
         Workload::LongFork,
         ["long-fork", "all reads agree on the order of writes"],
         &[],
         &["read", "write"],
         false,
     ),
-    about(
+    info(
         Workload::Comments,
         ["comments", "no write is visible before an earlier one"],
         &["causal-reverse"],
         &["read", "write"],
         false,
     ),
-    about(
+    info(
         Workload::UniqueIds,
         ["unique-ids", "every identifier is unique"],
         &[],
         &["generate"],
         false,
     ),
-    about(Workload::Echo, ["echo", "every request is echoed"], &[], &["echo"], false),
+    info(Workload::Echo, ["echo", "every request is echoed"], &[], &["echo"], false),
 ];
 
 impl Workload {
-    pub(crate) fn about(self) -> &'static WorkloadInfo {
-        ALL.iter().find(|about| about.workload == self).expect("every workload is listed in ALL")
+    pub(crate) fn workload_info(self) -> &'static WorkloadInfo {
+        ALL.iter().find(|info| info.workload == self).expect("every workload is listed in ALL")
     }
 
     /// Detects the workload from a history's functions and values.
     pub(crate) fn of(history: &RecordedHistory) -> Option<Self> {
         let (mut functions, mut first_read, mut is_marked) = (Vec::new(), None, false);
         for call in &history.calls {
-            let single = history.single(call).ok()?;
+            let single = history.decode_single(call).ok()?;
             if !functions.contains(&single.function) {
                 functions.push(single.function);
             }
             first_read = first_read.or_else(|| read(call, single).filter(|it| *it != Symbol::NIL));
-            is_marked |= call.mark == Annotation::Final;
+            is_marked |= call.mark == CallAnnotation::Final;
         }
         let symbols = &history.symbols;
         let has = |function: &str| functions.contains(&function);
@@ -163,7 +163,8 @@ impl Workload {
         if has("add") && only(&["add", "read"]) {
             let is_counter = match first_read {
                 Some(found) => symbols.integer(found).is_some(),
-                // A set workload never adds the same element twice.
+                // Without a read, a repeated value indicates a counter, because a set workload never adds the same
+                // element twice.
                 None => adds_again(history),
             };
             return Some(match is_counter {
@@ -174,8 +175,10 @@ impl Workload {
         }
         let read = first_read.filter(|_| only(&["read", "write"]))?;
         let writes_lists = || {
-            let given = history.calls.iter().filter_map(|call| history.single(call).ok());
-            given.filter(|it| it.function == "write").any(|it| symbols.is_collection(it.given))
+            let argument = history.calls.iter().filter_map(|call| history.decode_single(call).ok());
+            argument
+                .filter(|it| it.function == "write")
+                .any(|it| symbols.is_collection(it.argument))
         };
         match () {
             () if accesses(symbols, read).is_some() => Some(Self::LongFork),
@@ -190,15 +193,15 @@ impl Workload {
 
 /// Whether a value is added more than once.
 fn adds_again(history: &RecordedHistory) -> bool {
-    let added = history.calls.iter().filter_map(|call| history.single(call).ok());
+    let added = history.calls.iter().filter_map(|call| history.decode_single(call).ok());
     let mut added: Vec<(Symbol, Symbol)> =
-        added.filter(|it| it.function == "add").map(|it| (it.object, it.given)).collect();
+        added.filter(|it| it.function == "add").map(|it| (it.object, it.argument)).collect();
     added.sort_unstable();
     added.windows(2).any(|pair| pair[0] == pair[1])
 }
 
 /// Checks each object in a history, and returns the combined verdict.
-pub(crate) fn judge(
+pub(crate) fn check(
     history: &RecordedHistory,
     workload: Workload,
 ) -> Result<Verdict, HistoryError> {
@@ -218,7 +221,7 @@ pub(crate) struct InitialState {
 #[derive(Default)]
 pub(crate) struct WorkloadFindings {
     pub(crate) violations: Vec<Explanation>,
-    /// The anomaly of each violation.
+    /// The kind of anomaly for each entry in `violations`.
     pub(crate) kinds: Vec<Anomaly>,
     pub(crate) notes: Vec<Explanation>,
     /// If no object could be checked, the reason.
@@ -244,60 +247,61 @@ impl WorkloadFindings {
         // messages.
         let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
         for (index, call) in history.calls.iter().enumerate() {
-            let single = history.single(call).map_err(|error| call.error(error))?;
-            if !workload.about().functions.contains(&single.function) {
+            let single = history.decode_single(call).map_err(|error| call.error(error))?;
+            if !workload.workload_info().functions.contains(&single.function) {
                 let what = format!(
                     "the model {} has no function `{}`",
-                    workload.about().name,
+                    workload.workload_info().name,
                     single.function
                 );
-                let help = format!("its functions are {}", workload.about().functions.join(", "));
+                let help =
+                    format!("its functions are {}", workload.workload_info().functions.join(", "));
                 return Err(call.error((what, help)));
             }
             objects.entry(single.object).or_default().push(index);
         }
-        let mut judged = Self::default();
+        let mut findings = Self::default();
         let mut is_tested = false;
         for (object, calls) in objects {
-            let mut reader = Reader { history, known, indexes: Vec::new() };
+            let mut reader = CheckerAdapter { history, known, indexes: Vec::new() };
             let report = reader.report(workload, &calls)?;
             let explain = |finding: &Finding| reader.explain(object, finding);
-            judged.violations.extend(report.violations.iter().map(explain));
-            judged.kinds.extend(report.violations.iter().map(|finding| finding.anomaly));
-            judged
+            findings.violations.extend(report.violations.iter().map(explain));
+            findings.kinds.extend(report.violations.iter().map(|finding| finding.anomaly));
+            findings
                 .unchecked
                 .extend(report.untested.map(|why| (history.symbols.brief(object), why)));
-            judged.notes.extend(report.notes.iter().map(explain));
+            findings.notes.extend(report.notes.iter().map(explain));
             is_tested |= report.untested.is_none();
-            judged.untested = judged.untested.or(report.untested);
+            findings.untested = findings.untested.or(report.untested);
         }
-        judged.untested = judged.untested.filter(|_| !is_tested);
-        Ok(judged)
+        findings.untested = findings.untested.filter(|_| !is_tested);
+        Ok(findings)
     }
 }
 
 /// Feeds calls to a workload checker.
-struct Reader<'a> {
+struct CheckerAdapter<'a> {
     history: &'a RecordedHistory,
     known: InitialState,
     /// The indexes of the calls that have been passed to the checker.
     indexes: Vec<usize>,
 }
 
-impl Reader<'_> {
+impl CheckerAdapter<'_> {
     fn report(&mut self, workload: Workload, calls: &[usize]) -> Result<Report, HistoryError> {
         match workload {
             Workload::GrowOnlySet | Workload::Comments => {
                 let mut elements = Elements::default();
                 self.each(calls, |history, call, single| {
                     if single.function != "read" {
-                        elements.add(call.fate(), call.open(), single.given.bits());
+                        elements.add(call.fate(), call.open(), single.argument.bits());
                         return Ok(true);
                     }
                     let Some(found) = read(call, single) else { return Ok(false) };
                     let (function, help) = ("`read` of a set", "it must return a set or a list");
                     let found = elements_of(&history.symbols, found, function, help)?;
-                    elements.read(call.open(), &found, call.mark == Annotation::Final);
+                    elements.read(call.open(), &found, call.mark == CallAnnotation::Final);
                     Ok(true)
                 })?;
                 let is_set = workload == Workload::GrowOnlySet;
@@ -318,17 +322,18 @@ impl Reader<'_> {
                             (what, "the values of a counter must be integers".to_owned())
                         })
                     };
-                    match (single.function, single.found) {
+                    match (single.function, single.result) {
                         ("read", CallResult::Value(found)) if call.is_ok() => {
                             let found = if found == Symbol::NIL { 0 } else { number(found)? };
-                            counter.read(call.open(), found, call.mark == Annotation::Final);
+                            counter.read(call.open(), found, call.mark == CallAnnotation::Final);
                         }
                         ("read", _) => return Ok(false),
-                        _ => counter.add(call.fate(), call.open(), number(single.given)?),
+                        _ => counter.add(call.fate(), call.open(), number(single.argument)?),
                     }
                     Ok(true)
                 })?;
-                // Event positions start at 1, so the initial value precedes every call.
+                // Model the initial value as an addition at position 0. Event positions start at 1, so it precedes
+                // every call.
                 counter.add(Fate::Committed, 0..0, self.known.start);
                 let is_always = workload == Workload::Counter;
                 Ok(if is_always { counter.within_bounds() } else { counter.in_the_end() })
@@ -352,7 +357,7 @@ impl Reader<'_> {
             Workload::UniqueIds => {
                 let mut ids = Ids::default();
                 self.each(calls, |_, call, single| {
-                    let CallResult::Value(id) = single.found else { return Ok(false) };
+                    let CallResult::Value(id) = single.result else { return Ok(false) };
                     if call.is_ok() {
                         ids.add(id.bits());
                     }
@@ -368,12 +373,12 @@ impl Reader<'_> {
     fn each(
         &mut self,
         calls: &[usize],
-        mut add: impl FnMut(&RecordedHistory, &Call, SingleCall<'_>) -> Result<bool, CallError>,
+        mut add: impl FnMut(&RecordedHistory, &Call, SingleObjectCall<'_>) -> Result<bool, CallError>,
     ) -> Result<(), HistoryError> {
         for &index in calls {
             let call = &self.history.calls[index];
             let added =
-                self.history.single(call).and_then(|single| add(self.history, call, single));
+                self.history.decode_single(call).and_then(|single| add(self.history, call, single));
             if added.map_err(|error| call.error(error))? {
                 self.indexes.push(index);
             }
@@ -394,7 +399,7 @@ impl Reader<'_> {
                     matches!(symbols.written(key).trim_matches(['"', ':']), "from" | "to")
                 };
                 let ends = symbols
-                    .entries(single.given)
+                    .entries(single.argument)
                     .into_iter()
                     .flatten()
                     .filter(|(key, _)| is_end(*key));
@@ -424,8 +429,8 @@ impl Reader<'_> {
     fn queue(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
         let mut queue = Queue::default();
         self.each(calls, |history, call, single| {
-            match (single.function, single.found) {
-                ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.given.bits()),
+            match (single.function, single.result) {
+                ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.argument.bits()),
                 ("dequeue", CallResult::Value(found)) if call.is_ok() => {
                     queue.dequeue(found.bits())
                 }
@@ -454,9 +459,9 @@ impl Reader<'_> {
         let mut log = Log::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
-            let value = match single.found {
+            let value = match single.result {
                 CallResult::Value(found) => found,
-                _ => single.given,
+                _ => single.argument,
             };
             match single.function {
                 "assign" | "subscribe" => {
@@ -471,7 +476,7 @@ impl Reader<'_> {
                         (what, help.to_owned())
                     })?;
                     log.add(call.process, call.fate(), call.open(), &sent, &polled);
-                    if call.mark == Annotation::Rebalanced {
+                    if call.mark == CallAnnotation::Rebalanced {
                         let keys: Vec<u32> = polled.iter().map(|message| message.key).collect();
                         log.rebalance(&keys);
                     }
@@ -488,14 +493,14 @@ impl Reader<'_> {
         let mut echoes = Echoes::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
-            let (true, CallResult::Value(found)) = (call.is_ok(), single.found) else {
+            let (true, CallResult::Value(found)) = (call.is_ok(), single.result) else {
                 return Ok(false);
             };
             let echo = symbols.entries(found).and_then(|mut entries| {
                 entries.find(|(key, _)| symbols.written(*key).trim_matches(['"', ':']) == "echo")
             });
             let reply = echo.map_or(found, |(_, value)| value);
-            echoes.add(single.given.bits(), reply.bits());
+            echoes.add(single.argument.bits(), reply.bits());
             Ok(true)
         })?;
         Ok(echoes.report())
@@ -505,7 +510,7 @@ impl Reader<'_> {
     fn explain(&self, object: Symbol, finding: &Finding) -> Explanation {
         let symbols = &self.history.symbols;
         let call = |index: u32| &self.history.calls[self.indexes[index as usize]];
-        let line = |index: u32| self.history.at(call(index).last_line());
+        let line = |index: u32| self.history.location(call(index).last_line());
         let because = finding.words(&|value| symbols.show(Symbol::from_bits(value)), &line);
         let mut indexes: Vec<usize> =
             finding.among.iter().map(|index| self.indexes[*index as usize]).collect();
@@ -516,8 +521,8 @@ impl Reader<'_> {
 }
 
 /// Returns the result of a call if it is a successful read.
-fn read(call: &Call, single: SingleCall<'_>) -> Option<Symbol> {
-    match (single.function, single.found) {
+fn read(call: &Call, single: SingleObjectCall<'_>) -> Option<Symbol> {
+    match (single.function, single.result) {
         ("read", CallResult::Value(found)) if call.is_ok() => Some(found),
         _ => None,
     }
@@ -525,7 +530,7 @@ fn read(call: &Call, single: SingleCall<'_>) -> Option<Symbol> {
 
 /// The elements of a set or list that a function returned.
 fn elements_of(
-    symbols: &Symbols,
+    symbols: &SymbolTable,
     found: Symbol,
     function: &str,
     help: &str,
@@ -538,7 +543,7 @@ fn elements_of(
 }
 
 /// Parses a read such as `[[:r 1 5] [:r 2 nil]]` into (register, value) pairs.
-fn accesses(symbols: &Symbols, value: Symbol) -> Option<Vec<(u32, Option<u32>)>> {
+fn accesses(symbols: &SymbolTable, value: Symbol) -> Option<Vec<(u32, Option<u32>)>> {
     let read = |access: &Symbol| match symbols.items(*access)? {
         [kind, key, value] if matches!(symbols.written(*kind), ":r" | "\"r\"" | "r") => {
             Some((key.bits(), Some(*value).filter(|it| *it != Symbol::NIL).map(Symbol::bits)))
@@ -550,7 +555,7 @@ fn accesses(symbols: &Symbols, value: Symbol) -> Option<Vec<(u32, Option<u32>)>>
 }
 
 /// Parses account balances, given as either a map or a list.
-fn balances(symbols: &Symbols, value: Symbol) -> Result<Vec<(u32, Option<i64>)>, CallError> {
+fn balances(symbols: &SymbolTable, value: Symbol) -> Result<Vec<(u32, Option<i64>)>, CallError> {
     let balance = |value: Symbol| match symbols.integer(value) {
         None if value != Symbol::NIL => {
             let what = format!("`read` returned the balance {}", symbols.brief(value));
@@ -571,8 +576,8 @@ fn balances(symbols: &Symbols, value: Symbol) -> Result<Vec<(u32, Option<i64>)>,
     (0..).zip(listed).map(|(account, value)| Ok((account, balance(*value)?))).collect()
 }
 
-/// The messages that an operation sent, and those that it polled.
-fn messages(symbols: &Symbols, value: Symbol) -> Option<[Vec<Message>; 2]> {
+/// Parses a Kafka operation into the messages that it sent and the messages that it polled.
+fn messages(symbols: &SymbolTable, value: Symbol) -> Option<[Vec<Message>; 2]> {
     let offset = |offset: Symbol| symbols.integer(offset).and_then(|it| u64::try_from(it).ok());
     let (mut sent, mut polled) = (Vec::new(), Vec::new());
     for access in symbols.items(value)? {

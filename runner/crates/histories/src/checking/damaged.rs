@@ -1,4 +1,5 @@
-//! Damages correct histories of every model, and compares each verdict with brute force or with the model's definition.
+//! Injects errors into correct histories of every model, and compares each verdict with that of a simple reference
+//! checker.
 //!
 //! Use `ROUNDS=1000 cargo test -p sim-histories damaged` for a longer run.
 
@@ -11,16 +12,17 @@ use crate::{CheckRequest, Model, Settings, Verdict, read};
 struct Operation {
     /// A unique ID, which is also the value that a write writes.
     number: u32,
-    /// What a read returned; `None` for a write.
+    /// The values that a read returned, or `None` for a write.
     result: Option<Vec<u32>>,
-    /// Whether the reply is `nil`, or for a transaction `[]`.
+    /// Whether the reply is replaced by an empty one: `[]` for a transaction, and `nil` otherwise.
     is_emptied: bool,
     invoked: u32,
     returned: u32,
 }
 
+/// The kind of error to inject into a correct history.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Damage {
+enum InjectedError {
     None,
     /// A write is acknowledged but has no effect.
     LosesWrite,
@@ -48,7 +50,7 @@ fn correct(model: &str, number: u32, state: &mut Vec<u32>) -> Vec<u32> {
     }
 }
 
-/// The function, the request and the reply, in EDN.
+/// Returns an operation's function name, request value and reply value, formatted as EDN.
 fn edn(model: &str, operation: &Operation) -> (&'static str, String, String) {
     let n = operation.number;
     let Some(result) = &operation.result else {
@@ -193,7 +195,11 @@ fn is_correct(model: &str, all: &[Operation]) -> bool {
 const LENGTH: u32 = 7;
 
 /// Generates a correct history and then damages it. Adjacent operations may overlap, except for the final read.
-fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Vec<Operation> {
+fn history(
+    model: &str,
+    damage: InjectedError,
+    below: &mut dyn FnMut(u32) -> u32,
+) -> Vec<Operation> {
     let (mut state, mut all) = (Vec::new(), Vec::new());
     let victim = 1 + below(LENGTH - 1);
     for number in 1..=LENGTH {
@@ -204,14 +210,14 @@ fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Ve
         };
         let result = (!is_write).then(|| correct(model, number, &mut state));
         let is_victim = is_write && number == victim;
-        if is_write && !(is_victim && damage == Damage::LosesWrite) {
+        if is_write && !(is_victim && damage == InjectedError::LosesWrite) {
             state.push(number);
         }
         // Adding the operation's number below makes all timestamps distinct.
         let middle = 100 * number + if number == LENGTH { 1_000 } else { 0 } + 100;
         let [invoked, returned] =
             [middle - 1 - below(90), middle + below(90)].map(|it| 10 * it + number);
-        if !(is_victim && damage == Damage::DropsWrite) {
+        if !(is_victim && damage == InjectedError::DropsWrite) {
             all.push(Operation { number, result, is_emptied: false, invoked, returned });
         }
     }
@@ -220,14 +226,16 @@ fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Ve
         |count: usize| below(u32::try_from(count).expect("the history is short")) as usize;
     let [one, other] = [(); 2].map(|()| reads[pick(reads.len())]);
     match damage {
-        Damage::SwapsReply => all[one].result = all[other].result.clone(),
-        Damage::DropsElement => {
+        InjectedError::SwapsReply => all[one].result = all[other].result.clone(),
+        InjectedError::DropsElement => {
             let result = all[one].result.as_mut().filter(|it| !it.is_empty());
             result.map(|it| it.remove(pick(it.len())));
         }
-        Damage::EmptiesResult => (all[one].result, all[one].is_emptied) = (Some(Vec::new()), true),
-        Damage::RemovesReads => all.retain(|it| it.result.is_none()),
-        Damage::None | Damage::LosesWrite | Damage::DropsWrite => {}
+        InjectedError::EmptiesResult => {
+            (all[one].result, all[one].is_emptied) = (Some(Vec::new()), true)
+        }
+        InjectedError::RemovesReads => all.retain(|it| it.result.is_none()),
+        InjectedError::None | InjectedError::LosesWrite | InjectedError::DropsWrite => {}
     }
     all
 }
@@ -252,7 +260,9 @@ fn file(model: &str, all: &[Operation]) -> String {
 
 #[test]
 fn verdicts_on_damaged_histories_are_right_or_inconclusive() {
-    use Damage::{DropsElement, DropsWrite, EmptiesResult, LosesWrite, RemovesReads, SwapsReply};
+    use InjectedError::{
+        DropsElement, DropsWrite, EmptiesResult, LosesWrite, RemovesReads, SwapsReply,
+    };
     let rounds = option_env!("ROUNDS").map_or(20, |rounds| rounds.parse().expect("a number"));
     let mut seed = 49_u64;
     let mut below = |bound: u32| {
@@ -260,7 +270,7 @@ fn verdicts_on_damaged_histories_are_right_or_inconclusive() {
         u32::try_from(seed >> 33).expect("31 bits") % bound
     };
     let damages = [
-        Damage::None,
+        InjectedError::None,
         LosesWrite,
         DropsWrite,
         SwapsReply,
@@ -280,16 +290,16 @@ fn verdicts_on_damaged_histories_are_right_or_inconclusive() {
             let settings = Settings::from(CheckRequest::of(&history, model));
             let checked = history.check(&settings, &|| true);
             let verdict =
-                checked.unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{file}")).verdict;
+                checked.unwrap_or_else(|error| panic!("{name}: {error:?}\n{file}")).verdict;
             let is_right = match verdict {
                 Verdict::Holds => {
                     is_correct(name, &all) && (damage != RemovesReads || name == "mutex")
                 }
                 Verdict::Violated(_) => {
                     violations += 1;
-                    !is_correct(name, &all) && damage != Damage::None
+                    !is_correct(name, &all) && damage != InjectedError::None
                 }
-                Verdict::Unknown(_) => damage != Damage::None,
+                Verdict::Unknown(_) => damage != InjectedError::None,
                 Verdict::Exhausted => false,
             };
             assert!(is_right, "{name}, {damage:?}: {verdict:?}\n{file}");

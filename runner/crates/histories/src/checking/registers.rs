@@ -1,8 +1,8 @@
-//! The initial values of registers: given by the user, conventional, or guessed.
+//! Determines the initial values of registers, which come from the user, from convention, or from the first reads.
 
 use std::collections::BTreeMap;
 
-use super::{CheckReport, Guarantee, Settings, some_of, uncommitted};
+use super::{CheckReport, Guarantee, Settings, abbreviated_list, uncommitted};
 use crate::initial::{self, InitialValues};
 use crate::symbols::Symbol;
 use crate::{Consistency, Format, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict};
@@ -14,27 +14,28 @@ pub(super) const fn has_registers(model: Model) -> bool {
 
 /// Checks the operations of a built-in data type.
 ///
-/// Registers conventionally all start as `nil`, or all as 0. If the history is violated from there but passes from other
-/// initial values, it may equally show data left by an earlier test or a real bug, and only the user can tell which.
+/// By convention, registers all start as `nil` or all start as 0. If the history fails with those initial values but
+/// passes with others, the verdict is unknown: the cause may be data left by an earlier test or a real bug, and only
+/// the user can tell which.
 pub(super) fn check(
     history: &mut RecordedHistory,
     settings: &Settings,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<CheckReport, HistoryError> {
     let model = settings.model;
-    let given = settings.initial.as_ref().map(|text| history.symbols.read(text)).transpose()?;
+    let specified = settings.initial.as_ref().map(|text| history.symbols.read(text)).transpose()?;
     let history = &*history;
     if !has_registers(model) {
-        return run(history, settings, &mut InitialValues::default(), goes_on);
+        return run(history, settings, &mut InitialValues::default(), should_continue);
     }
     let starting_as = |value: Symbol, source: &str| {
         let mut initial = InitialValues::of(history, model, Some(value));
         let text = format!("every register starts as {} ({source})", history.symbols.brief(value));
         Ok::<_, HistoryError>(
-            run(history, settings, &mut initial, goes_on)?.assuming("initial", text),
+            run(history, settings, &mut initial, should_continue)?.assuming("initial", text),
         )
     };
-    if let Some(value) = given {
+    if let Some(value) = specified {
         return starting_as(value, "from --initial");
     }
     let usual = if history.format == Format::Plume { Symbol::ZERO } else { Symbol::NIL };
@@ -53,7 +54,7 @@ pub(super) fn check(
         from_zero = Some(zero);
     }
     let mut initial = InitialValues::inferred(history);
-    let mut inferred = run(history, settings, &mut initial, goes_on)?;
+    let mut inferred = run(history, settings, &mut initial, should_continue)?;
     let guesses = initial.guesses(history);
     if guesses.is_empty() && inferred.verdict != Verdict::Holds {
         return Ok(conventional);
@@ -64,7 +65,7 @@ pub(super) fn check(
     if let Some(zero) = from_zero.filter(|_| are_zero && inferred.is_violated()) {
         return Ok(zero);
     }
-    let values = described(history, &guesses);
+    let values = describe_guesses(history, &guesses);
     if inferred.verdict == Verdict::Holds && !settings.infers_initial {
         let mut all = guesses.values();
         let same = all.next().filter(|first| all.all(|other| other == *first));
@@ -87,7 +88,7 @@ pub(super) fn check(
 }
 
 /// Describes the guessed initial values, as in `the register starts as 3`.
-fn described(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol>) -> String {
+fn describe_guesses(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol>) -> String {
     let one = |(register, value): (&Symbol, &Symbol)| {
         let value = history.symbols.brief(*value);
         match *register {
@@ -98,36 +99,48 @@ fn described(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol>) -> S
     if guesses.is_empty() {
         return "some registers are not empty at the start".to_owned();
     }
-    some_of(guesses.iter().map(one))
+    abbreviated_list(guesses.iter().map(one))
 }
 
-/// Checks the history from these initial values.
+/// Runs the checker for the requested guarantee, assuming the given initial values.
 fn run(
     history: &RecordedHistory,
     settings: &Settings,
     initial: &mut InitialValues,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Result<CheckReport, HistoryError> {
     let Settings { model, budget, lists_anomalies, .. } = *settings;
     let mut checked;
     match settings.guarantee {
         Guarantee::Consistency(Consistency::Linearizable) => {
-            checked =
-                CheckReport::new(linearizability::judge(history, model, initial, budget, goes_on)?);
+            checked = CheckReport::new(linearizability::check(
+                history,
+                model,
+                initial,
+                budget,
+                should_continue,
+            )?);
             if lists_anomalies && checked.is_violated() {
                 checked.anomalies =
-                    linearizability::anomalies(history, model, initial, budget, goes_on)?;
+                    linearizability::anomalies(history, model, initial, budget, should_continue)?;
             }
         }
         Guarantee::Consistency(level) => {
             let read = transactions::read(history, model, initial)?;
-            checked = CheckReport::new(transactions::judge(history, &read, level, budget, goes_on));
+            checked = CheckReport::new(transactions::check(
+                history,
+                &read,
+                level,
+                budget,
+                should_continue,
+            ));
             if lists_anomalies && checked.is_violated() {
-                checked.anomalies = transactions::anomalies(history, &read, level, budget, goes_on);
+                checked.anomalies =
+                    transactions::anomalies(history, &read, level, budget, should_continue);
             }
         }
         Guarantee::ReadUncommitted => {
-            // This rejects operations that do not belong to the model.
+            // The conversion is only run for its validation: it rejects operations that do not belong to the model.
             transactions::read(history, model, initial)?;
             checked = CheckReport::new(uncommitted::check(history, model, initial)?);
         }

@@ -1,11 +1,11 @@
 //! Validates replies: what `nil` means, whether each reply matches its request, and whether any reply is checkable.
 
 use super::{Assumption, CheckReport, workloads};
-use crate::calls::SingleCall;
-use crate::symbols::{Symbol, Symbols};
+use crate::calls::SingleObjectCall;
+use crate::symbols::{Symbol, SymbolTable};
 use crate::workloads::Workload;
 use crate::{
-    AccessKind, Annotation, Call, CallBody, CallResult, Explanation, Format, Model,
+    AccessKind, Call, CallAnnotation, CallBody, CallResult, Explanation, Format, Model,
     RecordedHistory, Verdict,
 };
 
@@ -17,9 +17,9 @@ enum NilMeaning {
     Unchecked(&'static str),
 }
 
-/// The meaning of `nil` as the result of a function; `None` if the function has no result.
+/// Returns what a `nil` result means for the given function, or `None` if the function has no result.
 fn nil(model: Model, function: &str) -> Option<NilMeaning> {
-    let workload = model.about().map(|about| about.workload);
+    let workload = model.workload_info().map(|info| info.workload);
     Some(match (model, function) {
         (Model::CasRegister, "read" | "get") => NilMeaning::Unchecked(
             "a read that returns nil is not checked, because Jepsen uses nil for an unknown result",
@@ -60,31 +60,33 @@ pub(super) fn with_nil_resolved(
     model: Model,
 ) -> (Option<Vec<Call>>, Option<Assumption>) {
     let (mut calls, mut assumption): (Option<Vec<Call>>, _) = (None, None);
-    // Only Jepsen writes nil both for an empty result and for none at all.
+    // In Jepsen's formats, `nil` can mean either an empty result or a missing one. The other formats distinguish the
+    // two.
     let is_ambiguous = matches!(history.format, Format::Jepsen | Format::Log);
     for (index, call) in history.calls.iter().enumerate().filter(|(_, call)| call.is_ok()) {
-        let (CallBody::One { function, key, .. }, Ok(single)) = (call.what, history.single(call))
+        let (CallBody::One { function, key, .. }, Ok(single)) =
+            (call.body, history.decode_single(call))
         else {
             continue;
         };
-        let is_nil = match single.found {
+        let is_nil = match single.result {
             CallResult::Unknown => is_ambiguous,
-            found => found == CallResult::Value(Symbol::NIL),
+            result => result == CallResult::Value(Symbol::NIL),
         };
-        let (found, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
+        let (result, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
             Some(NilMeaning::Result(text)) => (CallResult::Value(Symbol::NIL), text),
             Some(NilMeaning::Unchecked(text))
-                if single.found == CallResult::Unknown || single.function == "dequeue" =>
+                if single.result == CallResult::Unknown || single.function == "dequeue" =>
             {
                 (CallResult::Unknown, text)
             }
             _ => continue,
         };
         assumption.get_or_insert_with(|| Assumption::new("nil", text));
-        if found != single.found {
+        if result != single.result {
             let key = if history.has_tuples { Some(single.object) } else { key };
-            calls.get_or_insert_with(|| history.calls.clone())[index].what =
-                CallBody::One { function, key, given: single.given, found };
+            calls.get_or_insert_with(|| history.calls.clone())[index].body =
+                CallBody::One { function, key, argument: single.argument, result };
         }
     }
     (calls, assumption)
@@ -114,7 +116,7 @@ pub(super) fn review(
         let why = "no operation succeeded; the test's log may say why";
         checked.verdict = Verdict::Unknown(why.to_owned());
     } else if let Some((_, call)) = successful().find(|(_, it)| lacks_result(history, model, it)) {
-        let at = history.at(call.last_line());
+        let at = history.location(call.last_line());
         checked.verdict =
             Verdict::Unknown(format!("the read at {at} succeeded, but its result is not recorded"));
         checked.lacks_results = true;
@@ -133,21 +135,21 @@ fn mismatch(
     call: &Call,
 ) -> Option<Explanation> {
     let symbols = &history.symbols;
-    let [request, reply] = match (call.mark, call.what) {
-        (Annotation::Mismatched(number), _) => history.mismatches[number as usize].clone(),
-        (_, CallBody::One { key, given, found: CallResult::Value(found), .. }) => {
-            let single = history.single(call).ok()?;
+    let [request, reply] = match (call.mark, call.body) {
+        (CallAnnotation::Mismatched(number), _) => history.mismatches[number as usize].clone(),
+        (_, CallBody::One { key, argument, result: CallResult::Value(result), .. }) => {
+            let single = history.decode_single(call).ok()?;
             let key_of = |value| symbols.items(value).and_then(<[Symbol]>::first);
             let has_other_key =
-                history.has_tuples && key.is_none() && key_of(given) != key_of(found);
+                history.has_tuples && key.is_none() && key_of(argument) != key_of(result);
             if !has_other_key && has_requested_steps(symbols, model, single) {
                 return None;
             }
-            [given, found].map(|value| symbols.brief(value))
+            [argument, result].map(|value| symbols.brief(value))
         }
         _ => return None,
     };
-    let [invoked, returned] = call.lines.map(|line| history.at(line));
+    let [invoked, returned] = call.lines.map(|line| history.location(line));
     let because =
         format!("{invoked} requested {request}, but the reply at {returned} contains {reply}");
     let anomaly = "reply does not match request";
@@ -155,19 +157,20 @@ fn mismatch(
 }
 
 /// Whether a reply has the same steps as its request, for workloads with multi-step operations.
-fn has_requested_steps(symbols: &Symbols, model: Model, single: SingleCall<'_>) -> bool {
-    let has_steps = match model.about().map(|about| about.workload) {
+fn has_requested_steps(symbols: &SymbolTable, model: Model, single: SingleObjectCall<'_>) -> bool {
+    let has_steps = match model.workload_info().map(|info| info.workload) {
         Some(Workload::Kafka) => matches!(single.function, "send" | "poll" | "txn"),
         workload => workload == Some(Workload::LongFork),
     };
-    let (true, CallResult::Value(found)) = (has_steps, single.found) else { return true };
+    let (true, CallResult::Value(result)) = (has_steps, single.result) else { return true };
     let steps = |value| -> Option<Vec<[Symbol; 3]>> {
         let step = |step: &Symbol| {
             let (&kind, rest) = symbols.items(*step)?.split_first()?;
             Some(match (symbols.written(kind).trim_matches(['"', ':']), rest) {
                 ("r", &[key, ..]) => [kind, key, Symbol::NIL],
                 ("w", &[key, value]) => [kind, key, value],
-                // The reply puts the offset before the message.
+                // In a reply, the value of a `send` is `[offset message]`. Only the message is compared with the
+                // request.
                 ("send", &[key, value]) => match symbols.items(value) {
                     Some(&[_, message]) => [kind, key, message],
                     _ => [kind, key, value],
@@ -179,7 +182,7 @@ fn has_requested_steps(symbols: &Symbols, model: Model, single: SingleCall<'_>) 
         steps.sort_unstable();
         Some(steps)
     };
-    steps(single.given).is_none_or(|requested| steps(found) == Some(requested))
+    steps(single.argument).is_none_or(|requested| steps(result) == Some(requested))
 }
 
 /// Explains the ambiguity if a write completes with a different value than it was invoked with. A plain
@@ -187,71 +190,75 @@ fn has_requested_steps(symbols: &Symbols, model: Model, single: SingleCall<'_>) 
 fn altered_write(history: &RecordedHistory, model: Model, call: &Call) -> Option<String> {
     const WRITES: [&str; 9] =
         ["write", "cas", "put", "append", "add", "remove", "enqueue", "broadcast", "transfer"];
-    let is_own = matches!(model, Model::Specified(_)) && model.about().is_none();
+    let is_own = matches!(model, Model::Specified(_)) && model.workload_info().is_none();
     if is_own
         || history.format == Format::History
-        || matches!(call.what, CallBody::Transaction { .. })
+        || matches!(call.body, CallBody::Transaction { .. })
     {
         return None;
     }
-    let SingleCall { function, given, found: CallResult::Value(found), .. } =
-        history.single(call).ok()?
+    let SingleObjectCall { function, argument, result: CallResult::Value(result), .. } =
+        history.decode_single(call).ok()?
     else {
         return None;
     };
     let symbols = &history.symbols;
     let kind = |value| (symbols.integer(value).is_some(), symbols.is_collection(value));
     let is_acknowledgement =
-        || matches!(symbols.text(found).trim_start_matches(':'), "ok" | "OK" | "true");
+        || matches!(symbols.text(result).trim_start_matches(':'), "ok" | "OK" | "true");
     // A completion may add fields to a map, such as a timestamp.
-    let extends = || match (symbols.entries(given), symbols.entries(found)) {
-        (Some(mut given), Some(found)) => {
-            let found: Vec<_> = found.collect();
-            given.all(|entry| found.contains(&entry))
+    let extends = || match (symbols.entries(argument), symbols.entries(result)) {
+        (Some(mut argument), Some(result)) => {
+            let result: Vec<_> = result.collect();
+            argument.all(|entry| result.contains(&entry))
         }
         _ => false,
     };
-    if found == given
+    if result == argument
         || !WRITES.contains(&function)
-        || kind(found) != kind(given)
+        || kind(result) != kind(argument)
         || is_acknowledgement()
         || extends()
     {
         return None;
     }
-    let [invoked, returned] = call.lines.map(|line| history.at(line));
-    let [given, found] = [given, found].map(|value| symbols.brief(value));
+    let [invoked, returned] = call.lines.map(|line| history.location(line));
+    let [argument, result] = [argument, result].map(|value| symbols.brief(value));
     Some(format!(
-        "{invoked} invoked `{function} {given}`, but {returned} completed it with {found}, so it is unclear which value \
+        "{invoked} invoked `{function} {argument}`, but {returned} completed it with {result}, so it is unclear which value \
          was written. Record the same value in both"
     ))
 }
 
 /// Whether a successful read has no result, not even `nil`.
 fn lacks_result(history: &RecordedHistory, model: Model, call: &Call) -> bool {
-    let is_long_fork = model.about().is_some_and(|about| about.workload == Workload::LongFork);
+    let is_long_fork =
+        model.workload_info().is_some_and(|info| info.workload == Workload::LongFork);
     (history.format == Format::History || is_long_fork)
-        && history.single(call).is_ok_and(|single| {
-            matches!(single.function, "read" | "get") && single.found == CallResult::Unknown
+        && history.decode_single(call).is_ok_and(|single| {
+            matches!(single.function, "read" | "get") && single.result == CallResult::Unknown
         })
 }
 
 /// Whether the reply of a successful operation depends on the state, so that a faulty system could have got it wrong.
 fn could_be_wrong(history: &RecordedHistory, model: Model, call: &Call) -> bool {
-    if let CallBody::Transaction { from, to } = call.what {
+    if let CallBody::Transaction { from, to } = call.body {
         let accesses = &history.accesses[from as usize..to as usize];
         return accesses.iter().any(|access| access.kind == AccessKind::Read);
     }
-    let Ok(SingleCall { function, given, found, .. }) = history.single(call) else { return false };
+    let Ok(SingleObjectCall { function, argument, result, .. }) = history.decode_single(call)
+    else {
+        return false;
+    };
     match function {
         "cas" | "acquire" | "release" | "drain" | "poll" | "txn" => true,
-        "read" | "get" | "dequeue" | "generate" | "echo" => found != CallResult::Unknown,
-        // The functions of a user's own model can have any name.
+        "read" | "get" | "dequeue" | "generate" | "echo" => result != CallResult::Unknown,
+        // A user-defined model's functions can have any name, so assume that their replies are checkable.
         _ => {
             matches!(model, Model::Specified(_))
-                && model.about().is_none()
+                && model.workload_info().is_none()
                 && !(model.is_built_in_counter()
-                    && [CallResult::Unknown, CallResult::Value(given)].contains(&found))
+                    && [CallResult::Unknown, CallResult::Value(argument)].contains(&result))
         }
     }
 }

@@ -9,14 +9,14 @@ fn edn(operations: &str) -> String {
     let events = operations.split("; ").flat_map(|operation| {
         let (request, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
         let mut words = request.splitn(3, ' ');
-        let [process, function, given] = [(); 3].map(|()| words.next().unwrap_or("nil"));
+        let [process, function, argument] = [(); 3].map(|()| words.next().unwrap_or("nil"));
         let end = match reply {
-            "!" => ("fail", given),
-            "?" => ("info", given),
-            "" => ("ok", given),
+            "!" => ("fail", argument),
+            "?" => ("info", argument),
+            "" => ("ok", argument),
             reply => ("ok", reply),
         };
-        [("invoke", given), end].map(|(kind, value)| {
+        [("invoke", argument), end].map(|(kind, value)| {
             format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
         })
     });
@@ -110,9 +110,9 @@ fn an_unconventional_initial_value_needs_a_flag() {
         3,
         "--initial 0",
     );
-    // An earlier run of this test may have left the 0.
+    // The history itself writes 0, so an initial 0 may be left over from an earlier run and is not assumed.
     expect("0 read [:x nil] > [:x 0]; 0 write [:x 0]", "", 3, "--initial 0");
-    // No initial value explains this.
+    // Reading 3 again after the write of 1 is a violation, whatever the initial value was.
     expect("0 read nil > 3; 0 write 1; 0 read nil > 3", "", 1, "starts as 3");
     expect_of("r(1,7,1,1)\n", "", 3, "--initial 7");
     expect_of("r(1,0,1,1)\n", "", 0, "starts as 0");
@@ -179,7 +179,7 @@ fn without_marks_the_last_reads_are_final() {
     expect(&format!("{stale}; 1 read nil > 4"), "model=g-counter", 0, "line 6 and line 8");
     expect(&format!("{stale}; 1 read nil > 4"), "", 1, "--consistency eventual");
     expect(&format!("{stale}; 1 read nil > 3"), "model=g-counter", 1, "line 8 read 3");
-    // Process 1 has no final read in these.
+    // In the following histories, process 1 has no successful read after the last addition.
     expect(&format!("{stale}; 1 read nil > ?"), "model=g-counter", 0, "(line 6)");
     expect("1 read nil > 0; 0 add 4; 0 read nil > 4", "model=g-counter", 0, "(line 6)");
     expect("1 read nil > 0; 0 add 4", "model=g-counter", 3, "no final read");
@@ -285,7 +285,7 @@ fn operations_of_one_process_are_ordered_despite_equal_timestamps() {
     ] {
         expect_of(&timed(operations).join("\n"), "", code, "equal timestamps");
     }
-    // Logs that were concatenated are ordered by their times.
+    // When several logs are concatenated, their events are ordered by timestamp rather than by line.
     let joined = edn(
         "0 write 1 :time 5 > 1 :time 6; 0 write 2 :time 6 > 2 :time 7; 0 read nil :time 7 > 1 :time 8; 1 write 3 :time 1 > 3 :time 2",
     );

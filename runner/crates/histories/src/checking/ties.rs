@@ -1,8 +1,9 @@
 //! Handles ties within a process, where one operation returns at the same timestamp as the next is invoked.
 //!
-//! The readers treat all events with equal timestamps as concurrent, which loses the order within a process. Restoring it is
-//! exact if only one process is affected at each timestamp. With several, a single sequence of events must also order them
-//! against each other. A pass is then still valid, but a violation must be confirmed without the added order.
+//! The parsers treat all events with equal timestamps as concurrent, which loses the order of operations within a
+//! process. This module restores that order. If several processes have a tie at the same timestamp, doing so also
+//! imposes an arbitrary order between those processes. A pass is then still valid, but a violation might be caused by
+//! the arbitrary order, so it is confirmed by restoring one process at a time.
 
 use std::collections::BTreeMap;
 
@@ -41,7 +42,8 @@ pub(super) fn check(
     for pair in touching {
         processes.entry(history.calls[pair[0]].process).or_default().push(pair);
     }
-    // The processes in the counterexample are the most likely to confirm it.
+    // Try the processes that appear in the counterexample first, since they are the most likely to confirm the
+    // violation.
     let mut processes: Vec<_> = processes.into_iter().collect();
     processes.sort_by_cached_key(|(process, _)| {
         let name = history.symbols.text(history.processes[*process as usize]);
@@ -87,7 +89,8 @@ fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
         let process = calls[first].process;
         is_exact &= *owners.entry(blocks[first][1]).or_insert(process) == process;
     }
-    // The pairs go between the other invocations and the other returns, so they stay concurrent with both.
+    // Within a block, sort the separated events after the other invocations and before the other returns, so that they
+    // stay concurrent with the other calls.
     events.sort_by_key(|&(_, is_return, index)| {
         let end = usize::from(is_return);
         match is_moved[index][end] {

@@ -10,7 +10,8 @@ use crate::initial::InitialValues;
 use crate::symbols::Symbol;
 use crate::{Access, AccessKind, Edge, Explanation, HistoryError, Model, RecordedHistory, Verdict};
 
-/// Maps each transaction to those that it overwrote, with the key and the reader that proves it.
+/// Maps each transaction to the transactions that it overwrote. Each edge records the key, and the transaction whose
+/// read revealed the order.
 type WriteGraph = BTreeMap<usize, BTreeMap<usize, (Symbol, usize)>>;
 
 pub(super) fn check(
@@ -35,8 +36,8 @@ pub(super) fn check(
             if kind != AccessKind::Read || value == Symbol::NIL {
                 continue;
             }
-            let wrong = |anomaly: &str, value: Symbol, why: &str| {
-                let at = history.at(calls[reader].lines[0]);
+            let violation = |anomaly: &str, value: Symbol, why: &str| {
+                let at = history.location(calls[reader].lines[0]);
                 let [value, name] = [value, key].map(|it| history.symbols.brief(it));
                 let because = format!("{at} read {value} from {name}, {why}");
                 Ok(Verdict::Violated(history.explanation(
@@ -63,14 +64,18 @@ pub(super) fn check(
                     *count += 1;
                     match writers.get(&(key, element)).map(Vec::as_slice) {
                         None => {
-                            return wrong(
+                            return violation(
                                 "garbage read",
                                 element,
                                 "but no transaction appended it",
                             );
                         }
                         Some(all) if all.len() < *count => {
-                            return wrong("duplicate", element, "more often than it was appended");
+                            return violation(
+                                "duplicate",
+                                element,
+                                "more often than it was appended",
+                            );
                         }
                         Some(&[writer]) if calls[writer].is_ok() => {
                             last.replace(writer)
@@ -87,7 +92,7 @@ pub(super) fn check(
             let is_initial = value == initial.get(key);
             match writers.get(&(key, value)).map(Vec::as_slice) {
                 None if is_initial => {}
-                None => return wrong("garbage read", value, "but no transaction wrote it"),
+                None => return violation("garbage read", value, "but no transaction wrote it"),
                 Some(&[writer]) if !is_initial => {
                     let last = transactions[writer].iter().rfind(is_write);
                     if overwrites
@@ -114,27 +119,27 @@ pub(super) fn check(
 fn cycle(overwritten: &WriteGraph) -> Option<Vec<usize>> {
     let earlier = |index: usize| overwritten.get(&index).into_iter().flat_map(BTreeMap::keys);
     // For each visited transaction, whether the depth-first search has finished with it.
-    let mut is_left: BTreeMap<usize, bool> = BTreeMap::new();
+    let mut is_finished: BTreeMap<usize, bool> = BTreeMap::new();
     for &start in overwritten.keys() {
-        if is_left.contains_key(&start) {
+        if is_finished.contains_key(&start) {
             continue;
         }
-        is_left.insert(start, false);
+        is_finished.insert(start, false);
         let mut path = vec![(start, earlier(start))];
         while let Some((index, rest)) = path.last_mut() {
             let Some(&next) = rest.next() else {
-                is_left.insert(*index, true);
+                is_finished.insert(*index, true);
                 path.pop();
                 continue;
             };
-            match is_left.get(&next) {
+            match is_finished.get(&next) {
                 Some(true) => {}
                 Some(false) => {
                     let from = path.iter().position(|(index, _)| *index == next)?;
                     return Some(path[from..].iter().rev().map(|(index, _)| *index).collect());
                 }
                 None => {
-                    is_left.insert(next, false);
+                    is_finished.insert(next, false);
                     path.push((next, earlier(next)));
                 }
             }
@@ -154,7 +159,7 @@ fn explanation(
     let reason = |(from, to): (usize, usize)| {
         let (key, reader) = overwritten[&to][&from];
         let [from, to, reader] =
-            [from, to, reader].map(|it| history.at(history.calls[it].lines[0]));
+            [from, to, reader].map(|it| history.location(history.calls[it].lines[0]));
         let key = history.symbols.brief(key);
         format!("{from} wrote to {key} before {to} did, as the read by {reader} shows")
     };
@@ -166,6 +171,6 @@ fn explanation(
         because: pairs().map(reason).collect(),
         stuck: None,
         cycle: pairs().map(edge).collect(),
-        operations: history.shown(indexes),
+        operations: history.format_operations(indexes),
     }
 }

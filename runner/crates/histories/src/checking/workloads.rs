@@ -5,20 +5,26 @@ use std::collections::BTreeMap;
 
 use sim_core::check::workload::Anomaly;
 
-use super::{CheckReport, Settings, some_of};
+use super::{CheckReport, Settings, abbreviated_list};
 use crate::symbols::Symbol;
 use crate::workloads::{InitialState, Workload, WorkloadFindings};
-use crate::{Annotation, Call, CallResult, HistoryError, Model, Outcome, RecordedHistory, Verdict};
+use crate::{
+    Call, CallAnnotation, CallResult, HistoryError, Model, Outcome, RecordedHistory, Verdict,
+};
 
-/// The `:total-amount` of `jepsen.tests.bank`.
+/// The default total balance in Jepsen's bank test (`:total-amount` in `jepsen.tests.bank`).
 const USUAL_TOTAL: i64 = 100;
 
 pub(super) fn is_bank(model: Model) -> bool {
-    model.about().is_some_and(|it| matches!(it.workload, Workload::Bank | Workload::OverdraftBank))
+    model
+        .workload_info()
+        .is_some_and(|it| matches!(it.workload, Workload::Bank | Workload::OverdraftBank))
 }
 
 pub(super) fn is_counter(model: Model) -> bool {
-    model.about().is_some_and(|it| matches!(it.workload, Workload::Counter | Workload::PnCounter))
+    model
+        .workload_info()
+        .is_some_and(|it| matches!(it.workload, Workload::Counter | Workload::PnCounter))
 }
 
 /// Checks the history of a workload.
@@ -36,7 +42,7 @@ pub(super) fn check(
         Workload::Kafka => Ok(log(history, run(history)?)),
         Workload::TotalQueue => Ok(queue(history, run(history)?)),
         Workload::GrowOnlySet => {
-            let text = match history.calls.iter().any(|call| call.mark == Annotation::Final) {
+            let text = match history.calls.iter().any(|call| call.mark == CallAnnotation::Final) {
                 true => "the last read and every read marked `:final?` count as final reads",
                 false => {
                     "no read is marked `:final?`, so only the last read counts as a final read"
@@ -48,40 +54,41 @@ pub(super) fn check(
     }
 }
 
-fn checked(judged: WorkloadFindings) -> CheckReport {
-    let checked = CheckReport::new(judged.verdict());
-    let WorkloadFindings { violations, notes, unchecked, .. } = judged;
+fn checked(findings: WorkloadFindings) -> CheckReport {
+    let checked = CheckReport::new(findings.verdict());
+    let WorkloadFindings { violations, notes, unchecked, .. } = findings;
     let checked = CheckReport { anomalies: violations, notes, ..checked };
     if unchecked.is_empty() || checked.verdict != Verdict::Holds {
         return checked;
     }
-    let keys = some_of(unchecked.into_iter().map(|(key, why)| format!("{key} ({why})")));
+    let keys = abbreviated_list(unchecked.into_iter().map(|(key, why)| format!("{key} ({why})")));
     checked.assuming(
         "unchecked_keys",
         format!("the verdict excludes the keys that could not be checked: {keys}"),
     )
 }
 
-/// The successful calls of a function.
+/// Iterates over the successful calls of the named function.
 fn successful<'a>(
     history: &'a RecordedHistory,
     function: &'a str,
 ) -> impl Iterator<Item = &'a Call> {
-    let is_it = move |call: &&Call| history.single(call).is_ok_and(|it| it.function == function);
-    history.calls.iter().filter(|call| call.is_ok()).filter(is_it)
+    let is_match =
+        move |call: &&Call| history.decode_single(call).is_ok_and(|it| it.function == function);
+    history.calls.iter().filter(|call| call.is_ok()).filter(is_match)
 }
 
 fn bank(
     history: &RecordedHistory,
     workload: Workload,
-    given: Option<i64>,
+    specified: Option<i64>,
 ) -> Result<CheckReport, HistoryError> {
     let run = |total| {
         WorkloadFindings::of(history, workload, InitialState { total, ..InitialState::default() })
     };
-    if let Some(total) = given {
+    if let Some(total) = specified {
         let text = format!("the bank holds {total} in total (from --total)");
-        return Ok(checked(run(given)?).assuming("total", text));
+        return Ok(checked(run(specified)?).assuming("total", text));
     }
     let usual = run(Some(USUAL_TOTAL))?;
     let other = usual.kinds.iter().find_map(|kind| match kind {
@@ -94,7 +101,8 @@ fn bank(
         );
         return Ok(checked(usual).assuming("total", text));
     };
-    // Reads that disagree with each other are wrong whatever the total is.
+    // Check again without assuming a total, because reads that disagree with each other are a violation whatever the
+    // total is.
     let mut checked = checked(run(None)?);
     if checked.is_violated() {
         let text = "the bank's total is unknown but constant (use --total to specify it)";
@@ -139,14 +147,15 @@ fn counter(
                     pass --consistency eventual";
         return Ok(checked.assuming("consistency", text));
     }
-    if history.calls.iter().any(|call| call.mark == Annotation::Final) {
+    if history.calls.iter().any(|call| call.mark == CallAnnotation::Final) {
         return Ok(run(history)?
             .assuming("final_reads", "only the reads marked `:final?` must return the full sum"));
     }
     let mut calls = history.calls.clone();
     let finals = last_reads(history);
-    finals.iter().for_each(|index| calls[*index].mark = Annotation::Final);
-    let lines = some_of(finals.iter().map(|index| history.at(calls[*index].last_line())));
+    finals.iter().for_each(|index| calls[*index].mark = CallAnnotation::Final);
+    let lines =
+        abbreviated_list(finals.iter().map(|index| history.location(calls[*index].last_line())));
     let lines = if finals.is_empty() { "there are none".to_owned() } else { lines };
     let text = format!(
         "no read is marked `:final?`, so the last read of each process counts as final if it started after all additions \
@@ -161,7 +170,7 @@ fn last_reads(history: &RecordedHistory) -> Vec<usize> {
     let mut last: BTreeMap<(Symbol, u32), Option<usize>> = BTreeMap::new();
     let mut added: BTreeMap<Symbol, u64> = BTreeMap::new();
     for (index, call) in history.calls.iter().enumerate() {
-        let Ok(single) = history.single(call) else { continue };
+        let Ok(single) = history.decode_single(call) else { continue };
         let is_read = single.function == "read";
         last.insert((single.object, call.process), (is_read && call.is_ok()).then_some(index));
         if !is_read && call.outcome != Outcome::Failed {
@@ -181,24 +190,25 @@ fn last_reads(history: &RecordedHistory) -> Vec<usize> {
 
 /// Drops the violations that the history cannot prove. The verdict is unknown unless others remain.
 fn without_unproven(
-    mut judged: WorkloadFindings,
+    mut findings: WorkloadFindings,
     is_unproven: fn(&Anomaly) -> bool,
     why: String,
 ) -> CheckReport {
-    let mut kinds = judged.kinds.iter();
-    judged.violations.retain(|_| !kinds.next().is_some_and(is_unproven));
-    let mut checked = checked(judged);
+    let mut kinds = findings.kinds.iter();
+    findings.violations.retain(|_| !kinds.next().is_some_and(is_unproven));
+    let mut checked = checked(findings);
     if !checked.is_violated() {
         checked.verdict = Verdict::Unknown(why);
     }
     checked
 }
 
-fn log(history: &RecordedHistory, judged: WorkloadFindings) -> CheckReport {
+fn log(history: &RecordedHistory, findings: WorkloadFindings) -> CheckReport {
     let symbols = &history.symbols;
     let polls = |call: &Call| -> Vec<&[Symbol]> {
-        let Ok(single) = history.single(call) else { return Vec::new() };
-        let value = if let CallResult::Value(found) = single.found { found } else { single.given };
+        let Ok(single) = history.decode_single(call) else { return Vec::new() };
+        let value =
+            if let CallResult::Value(found) = single.result { found } else { single.argument };
         let steps = symbols.items(value).unwrap_or_default().iter();
         let is_poll = |step: &&[Symbol]| {
             step.first()
@@ -219,36 +229,36 @@ fn log(history: &RecordedHistory, judged: WorkloadFindings) -> CheckReport {
         let why = format!(
             "the poll at {} succeeded, but its result is not recorded. Try the test's \
              history.txt, which may contain the result",
-            history.at(call.last_line())
+            history.location(call.last_line())
         );
-        let checked = without_unproven(judged, is_unseen, why);
+        let checked = without_unproven(findings, is_unseen, why);
         return CheckReport { lacks_results: !checked.is_violated(), ..checked };
     }
     if successful().all(|call| polls(call).is_empty()) {
-        return without_unproven(judged, is_unseen, "no poll succeeded".to_owned());
+        return without_unproven(findings, is_unseen, "no poll succeeded".to_owned());
     }
-    checked(judged).assuming(
+    checked(findings).assuming(
         "final_reads",
         "consumers polled every partition to its end before the test stopped",
     )
 }
 
-fn queue(history: &RecordedHistory, judged: WorkloadFindings) -> CheckReport {
+fn queue(history: &RecordedHistory, findings: WorkloadFindings) -> CheckReport {
     let is_lost = |kind: &Anomaly| matches!(kind, Anomaly::LeftBehind { .. });
-    if !judged.kinds.iter().any(is_lost) {
-        return checked(judged);
+    if !findings.kinds.iter().any(is_lost) {
+        return checked(findings);
     }
     if successful(history, "drain").next().is_none() {
         let why = "some elements were never dequeued, but no drain succeeded, so they may still be in the queue";
-        return without_unproven(judged, is_lost, why.to_owned());
+        return without_unproven(findings, is_lost, why.to_owned());
     }
     let text = "a dequeue with an unknown outcome removed nothing, as in Jepsen";
     let is_in_doubt = |call: &Call| {
         call.outcome == Outcome::Unknown
-            && history.single(call).is_ok_and(|it| it.function == "dequeue")
+            && history.decode_single(call).is_ok_and(|it| it.function == "dequeue")
     };
     match history.calls.iter().any(is_in_doubt) {
-        true => checked(judged).assuming("unknown_outcomes", text),
-        false => checked(judged),
+        true => checked(findings).assuming("unknown_outcomes", text),
+        false => checked(findings),
     }
 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use sim_core::history::{History, Outcome};
 
-use super::{Function, Invocation, Key, Response};
+use super::{Invocation, ObjectKey, ObjectOperation, Response};
 use crate::symbols::{FastHasher, Symbol};
 
 /// Yields the index of each call that read an unwritten value, together with that value (`nil` for a string).
@@ -22,12 +22,12 @@ pub(crate) fn find(
     let mut lengths: Vec<usize> = Vec::new();
     for operation in history.operations() {
         let object = operation.asked.index;
-        match &operation.asked.what {
-            Function::Write(value)
-            | Function::Cas(_, value)
-            | Function::Add(value)
-            | Function::Enqueue(value) => drop(values.insert((object, *value), ())),
-            Function::Put(text) | Function::Append(text) => {
+        match &operation.asked.function {
+            ObjectOperation::Write(value)
+            | ObjectOperation::Cas(_, value)
+            | ObjectOperation::Add(value)
+            | ObjectOperation::Enqueue(value) => drop(values.insert((object, *value), ())),
+            ObjectOperation::Put(text) | ObjectOperation::Append(text) => {
                 if !lengths.contains(&text.len()) {
                     lengths.push(text.len());
                 }
@@ -38,17 +38,23 @@ pub(crate) fn find(
     }
     let garbage = move |asked: &Invocation, response: &Response| {
         let unknown = |value: &Symbol| !values.contains_key(&(asked.index, *value));
-        match (&asked.what, response, &asked.key) {
-            (Function::Read, Response::Value(value), Key::Register { initial, .. })
-            | (Function::Cas(value, _), Response::Done, Key::Register { initial, .. }) => {
-                Some(*value).filter(|value| value != initial && unknown(value))
-            }
-            (Function::Read, Response::Members(members), _) => members.iter().find(unknown),
-            (Function::Dequeue, Response::Value(value), _) => {
+        match (&asked.function, response, &asked.key) {
+            (
+                ObjectOperation::Read,
+                Response::Value(value),
+                ObjectKey::Register { initial, .. },
+            )
+            | (
+                ObjectOperation::Cas(value, _),
+                Response::Done,
+                ObjectKey::Register { initial, .. },
+            ) => Some(*value).filter(|value| value != initial && unknown(value)),
+            (ObjectOperation::Read, Response::Members(members), _) => members.iter().find(unknown),
+            (ObjectOperation::Dequeue, Response::Value(value), _) => {
                 Some(*value).filter(|value| *value != Symbol::NIL && unknown(value))
             }
             // A string must end with the argument of some put or append.
-            (Function::Read, Response::Text(text), _) if !text.is_empty() => {
+            (ObjectOperation::Read, Response::Text(text), _) if !text.is_empty() => {
                 let is_end = |length: &usize| {
                     let end = text.len().checked_sub(*length).and_then(|from| text.get(from..));
                     end.is_some_and(|end| texts.contains_key(&(asked.index, end.into())))

@@ -71,7 +71,7 @@ impl ValueSet {
         })
     }
 
-    /// The members, in order.
+    /// Iterates over the members in ascending order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = Symbol> {
         self.chunks.iter().flat_map(|(chunk, bits)| {
             let is_member = |bit: &u32| bits[(bit / 64) as usize] & 1 << (bit % 64) != 0;

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use sim_core::history::{History, Moment, Operation, Outcome};
 
 use super::members::ValueSet;
-use super::{Function, Invocation, Response};
+use super::{Invocation, ObjectOperation, Response};
 use crate::symbols::Symbol;
 
 /// Returns (read, add) call indexes for each read that lacks a previously added element.
@@ -17,10 +17,12 @@ pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize
     let mut removed: Vec<(u32, Symbol)> = Vec::new();
     let mut moments: Vec<(Moment, usize)> = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
-        match (&operation.asked.what, &operation.outcome, operation.ended) {
-            (Function::Remove(element), ..) => removed.push((operation.asked.index, *element)),
-            (Function::Add(_), Outcome::Ok(_), Some(ended)) => moments.push((ended, index)),
-            (Function::Read, Outcome::Ok(Response::Members(_)), _) => {
+        match (&operation.asked.function, &operation.outcome, operation.ended) {
+            (ObjectOperation::Remove(element), ..) => {
+                removed.push((operation.asked.index, *element))
+            }
+            (ObjectOperation::Add(_), Outcome::Ok(_), Some(ended)) => moments.push((ended, index)),
+            (ObjectOperation::Read, Outcome::Ok(Response::Members(_)), _) => {
                 moments.push((operation.invoked, index));
             }
             _ => {}
@@ -33,23 +35,23 @@ pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize
     for (moment, index) in moments {
         let Operation { asked, outcome, .. } = &operations[index];
         let known = added.entry(asked.index).or_default();
-        match (&asked.what, outcome) {
-            (Function::Add(element), _)
+        match (&asked.function, outcome) {
+            (ObjectOperation::Add(element), _)
                 if removed.binary_search(&(asked.index, *element)).is_err() =>
             {
                 *known = known.with(*element);
             }
             (_, Outcome::Ok(Response::Members(found))) => {
                 let Some(element) = found.lacks(known) else { continue };
-                let is_it = |add: &&Operation<Invocation, Response>| {
+                let is_match = |add: &&Operation<Invocation, Response>| {
                     add.asked.index == asked.index
-                        && add.asked.what == Function::Add(element)
+                        && add.asked.function == ObjectOperation::Add(element)
                         && matches!(add.outcome, Outcome::Ok(_))
                         && add.ended.is_some_and(|ended| ended < moment)
                 };
                 let number =
                     |operation: &Operation<Invocation, Response>| operation.id.number as usize;
-                let add = operations.iter().find(is_it);
+                let add = operations.iter().find(is_match);
                 missing.extend(add.map(|add| (number(&operations[index]), number(add))));
             }
             _ => {}

@@ -7,11 +7,11 @@ use std::rc::Rc;
 
 use sim_core::history::History;
 
-use super::{Function, Invocation, Key, Response};
-use crate::calls::{CallError, SingleCall, TranslatedCalls};
+use super::{Invocation, ObjectKey, ObjectOperation, Response};
+use crate::calls::{CallError, SingleObjectCall, TranslatedCalls};
 use crate::initial::InitialValues;
 use crate::model::{FUNCTIONS, Model};
-use crate::symbols::{FastHasher, Symbol, Symbols};
+use crate::symbols::{FastHasher, Symbol, SymbolTable};
 use crate::{Call, CallResult, HistoryError, Outcome, RecordedHistory};
 
 /// Translates `calls` into a history. Each operation's request number is its index in `calls`.
@@ -22,18 +22,18 @@ pub(crate) fn history(
     model: Model,
     initial: &InitialValues,
 ) -> Result<History<Invocation, Response>, HistoryError> {
-    let reader = Reader { recorded, symbols: &recorded.symbols, model, initial };
+    let reader = CallTranslator { recorded, symbols: &recorded.symbols, model, initial };
     let mut translated = TranslatedCalls::read(calls, |call, into| reader.operations(call, into))?;
     if model == Model::KeyValue {
         attach_reads(&mut translated.operations);
     }
-    let mut indexes: HashMap<Key, u32, FastHasher> = HashMap::default();
-    for (asked, _) in &mut translated.operations {
-        asked.index = match indexes.get(&asked.key) {
+    let mut indexes: HashMap<ObjectKey, u32, FastHasher> = HashMap::default();
+    for (invocation, _) in &mut translated.operations {
+        invocation.index = match indexes.get(&invocation.key) {
             Some(index) => *index,
             None => {
                 let index = u32::try_from(indexes.len()).expect("fewer than 2^32 objects");
-                indexes.insert(asked.key.clone(), index);
+                indexes.insert(invocation.key.clone(), index);
                 index
             }
         };
@@ -43,63 +43,65 @@ pub(crate) fn history(
 
 /// Attaches to each string operation the values that reads of its key returned.
 fn attach_reads(translated: &mut [(Invocation, Option<Response>)]) {
-    let mut read: BTreeMap<Key, Vec<Rc<str>>> = BTreeMap::new();
-    for (asked, response) in translated.iter() {
+    let mut read: BTreeMap<ObjectKey, Vec<Rc<str>>> = BTreeMap::new();
+    for (invocation, response) in translated.iter() {
         if let Some(Response::Text(text)) = response {
-            read.entry(asked.key.clone()).or_default().push(Rc::clone(text));
+            read.entry(invocation.key.clone()).or_default().push(Rc::clone(text));
         }
     }
-    let in_order = |(key, mut texts): (Key, Vec<Rc<str>>)| {
+    let in_order = |(key, mut texts): (ObjectKey, Vec<Rc<str>>)| {
         texts.sort_unstable();
         texts.dedup();
         (key, texts.into())
     };
-    let read: BTreeMap<Key, Rc<[Rc<str>]>> = read.into_iter().map(in_order).collect();
+    let read: BTreeMap<ObjectKey, Rc<[Rc<str>]>> = read.into_iter().map(in_order).collect();
     let none = Rc::default();
-    for (asked, _) in translated.iter_mut() {
-        asked.read = Some(Rc::clone(read.get(&asked.key).unwrap_or(&none)));
+    for (invocation, _) in translated.iter_mut() {
+        invocation.read = Some(Rc::clone(read.get(&invocation.key).unwrap_or(&none)));
     }
 }
 
-struct Reader<'a> {
+/// Translates recorded calls into operations on one built-in data type.
+struct CallTranslator<'a> {
     recorded: &'a RecordedHistory,
-    symbols: &'a Symbols,
+    symbols: &'a SymbolTable,
     model: Model,
     initial: &'a InitialValues,
 }
 
-impl Reader<'_> {
-    /// Translates a call into operations. A call that constrains nothing produces none.
+impl CallTranslator<'_> {
+    /// Translates a call into model operations. A call that cannot affect the verdict, such as a failed one, produces
+    /// none.
     fn operations(
         &self,
         call: &Call,
         into: &mut Vec<(Invocation, Option<Response>)>,
     ) -> Result<(), CallError> {
-        let single = self.recorded.single(call)?;
+        let single = self.recorded.decode_single(call)?;
         if call.outcome == Outcome::Failed {
             return Ok(());
         }
-        let SingleCall { function, object: name, given, found } = single;
+        let SingleObjectCall { function, object: name, argument, result } = single;
         if WRITE.contains(&function) {
-            single.writes_as_given(self.symbols)?;
+            single.check_write_result(self.symbols)?;
         }
         let is_ok = call.outcome == Outcome::Ok;
-        let done = is_ok.then_some(match found {
+        let done = is_ok.then_some(match result {
             CallResult::Declined => Response::Declined,
             _ => Response::Done,
         });
-        let mut one = |key: Key, what: Function, response: Option<Response>| {
-            into.push((Invocation::new(key, what), response));
+        let mut one = |key: ObjectKey, function: ObjectOperation, response: Option<Response>| {
+            into.push((Invocation::new(key, function), response));
             Ok(())
         };
         // In Jepsen, `nil` is an unknown result that matches any state. Other formats record an empty result
         // explicitly.
-        let value = match found {
+        let value = match result {
             CallResult::Value(value) if is_ok => Some(value),
             _ => None,
         };
         let unclear = |what: &str| {
-            let value = self.symbols.brief(given);
+            let value = self.symbols.brief(argument);
             Err((
                 format!("`{function}` has the invalid value {value}"),
                 format!("its value must be a {what}"),
@@ -108,17 +110,19 @@ impl Reader<'_> {
         match (self.model, function) {
             (Model::CasRegister, "read") => match value {
                 Some(value) => {
-                    one(self.register(name), Function::Read, Some(Response::Value(value)))
+                    one(self.register(name), ObjectOperation::Read, Some(Response::Value(value)))
                 }
                 None => Ok(()),
             },
-            (Model::CasRegister, "write") => one(self.register(name), Function::Write(given), done),
-            (Model::CasRegister, "delete") => {
-                one(self.register(name), Function::Write(Symbol::NIL), done)
+            (Model::CasRegister, "write") => {
+                one(self.register(name), ObjectOperation::Write(argument), done)
             }
-            (Model::CasRegister, "cas") => match self.symbols.items(given) {
+            (Model::CasRegister, "delete") => {
+                one(self.register(name), ObjectOperation::Write(Symbol::NIL), done)
+            }
+            (Model::CasRegister, "cas") => match self.symbols.items(argument) {
                 Some(&[expected, new]) => {
-                    one(self.register(name), Function::Cas(expected, new), done)
+                    one(self.register(name), ObjectOperation::Cas(expected, new), done)
                 }
                 _ => unclear("pair of the expected and the new value"),
             },
@@ -126,24 +130,28 @@ impl Reader<'_> {
                 Some(value) => {
                     let value = if value == Symbol::NIL { Symbol::EMPTY } else { value };
                     let text = Response::Text(self.symbols.text(value).into());
-                    one(Key::Text { name }, Function::Read, Some(text))
+                    one(ObjectKey::Text { name }, ObjectOperation::Read, Some(text))
                 }
                 None => Ok(()),
             },
-            (Model::KeyValue, "put" | "write") => {
-                one(Key::Text { name }, Function::Put(self.symbols.text(given).into()), done)
-            }
-            (Model::KeyValue, "append") => {
-                one(Key::Text { name }, Function::Append(self.symbols.text(given).into()), done)
-            }
+            (Model::KeyValue, "put" | "write") => one(
+                ObjectKey::Text { name },
+                ObjectOperation::Put(self.symbols.text(argument).into()),
+                done,
+            ),
+            (Model::KeyValue, "append") => one(
+                ObjectKey::Text { name },
+                ObjectOperation::Append(self.symbols.text(argument).into()),
+                done,
+            ),
             (Model::Set, "read") => match value.map(|value| (value, self.symbols.items(value))) {
                 Some((_, Some(members))) => {
                     let members = Response::Members(members.iter().copied().collect());
-                    one(Key::Members { name }, Function::Read, Some(members))
+                    one(ObjectKey::Members { name }, ObjectOperation::Read, Some(members))
                 }
                 Some((Symbol::NIL, None)) => {
                     let none = Response::Members(std::iter::empty().collect());
-                    one(Key::Members { name }, Function::Read, Some(none))
+                    one(ObjectKey::Members { name }, ObjectOperation::Read, Some(none))
                 }
                 Some((value, None)) => {
                     let what = format!("`read` of a set returned {}", self.symbols.brief(value));
@@ -154,23 +162,31 @@ impl Reader<'_> {
                 }
                 None => Ok(()),
             },
-            (Model::Set, "add") => one(Key::Members { name }, Function::Add(given), done),
-            (Model::Set, "remove") => one(Key::Members { name }, Function::Remove(given), done),
-            (Model::UnorderedQueue, "enqueue") => {
-                one(Key::Element { name, element: given }, Function::Enqueue(given), done)
+            (Model::Set, "add") => {
+                one(ObjectKey::Members { name }, ObjectOperation::Add(argument), done)
             }
+            (Model::Set, "remove") => {
+                one(ObjectKey::Members { name }, ObjectOperation::Remove(argument), done)
+            }
+            (Model::UnorderedQueue, "enqueue") => one(
+                ObjectKey::Element { name, element: argument },
+                ObjectOperation::Enqueue(argument),
+                done,
+            ),
             // A dequeue with an unknown outcome can be dropped, since leaving an element in the queue invalidates no
             // other operation.
             (Model::UnorderedQueue, "dequeue") => match value {
-                Some(element) => one(Key::Element { name, element }, Function::Dequeue, done),
+                Some(element) => {
+                    one(ObjectKey::Element { name, element }, ObjectOperation::Dequeue, done)
+                }
                 None => Ok(()),
             },
             (Model::UnorderedQueue, "drain") => {
                 match value.map(|value| self.symbols.items(value)) {
                     Some(Some(elements)) => {
                         let take = |&element: &Symbol| {
-                            let key = Key::Element { name, element };
-                            (Invocation::new(key, Function::Dequeue), done.clone())
+                            let key = ObjectKey::Element { name, element };
+                            (Invocation::new(key, ObjectOperation::Dequeue), done.clone())
                         };
                         into.extend(elements.iter().map(take));
                         Ok(())
@@ -180,13 +196,17 @@ impl Reader<'_> {
                 }
             }
             (Model::FifoQueue, "enqueue") => {
-                one(Key::Queue { name }, Function::Enqueue(given), done)
+                one(ObjectKey::Queue { name }, ObjectOperation::Enqueue(argument), done)
             }
             (Model::FifoQueue, "dequeue") => {
-                one(Key::Queue { name }, Function::Dequeue, value.map(Response::Value))
+                one(ObjectKey::Queue { name }, ObjectOperation::Dequeue, value.map(Response::Value))
             }
-            (Model::Mutex, "acquire") => one(Key::Mutex { name }, Function::Acquire, done),
-            (Model::Mutex, "release") => one(Key::Mutex { name }, Function::Release, done),
+            (Model::Mutex, "acquire") => {
+                one(ObjectKey::Mutex { name }, ObjectOperation::Acquire, done)
+            }
+            (Model::Mutex, "release") => {
+                one(ObjectKey::Mutex { name }, ObjectOperation::Release, done)
+            }
             (model, function) => {
                 let what = format!("the model {} has no function `{function}`", model.name());
                 Err((what, FUNCTIONS.to_owned()))
@@ -194,8 +214,8 @@ impl Reader<'_> {
         }
     }
 
-    fn register(&self, name: Symbol) -> Key {
-        Key::Register { name, initial: self.initial.get(name) }
+    fn register(&self, name: Symbol) -> ObjectKey {
+        ObjectKey::Register { name, initial: self.initial.get(name) }
     }
 }
 

@@ -18,11 +18,11 @@ fn events(text: &str) -> String {
 /// Checks a history against the given consistency model, or the strongest one, with an optional initial value.
 fn checked(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> Verdict {
     let mut history =
-        read(text.as_bytes(), None).unwrap_or_else(|wrong| panic!("{text}\n{wrong:?}"));
-    let mut question = CheckRequest::about(&history).expect("the model is detected");
-    question.consistency = consistency.unwrap_or(question.consistency);
-    question.initial = initial.map(str::to_owned);
-    history.judge(&question).unwrap_or_else(|wrong| panic!("{text}\n{wrong:?}"))
+        read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{text}\n{error:?}"));
+    let mut request = CheckRequest::about(&history).expect("the model is detected");
+    request.consistency = consistency.unwrap_or(request.consistency);
+    request.initial = initial.map(str::to_owned);
+    history.judge(&request).unwrap_or_else(|error| panic!("{text}\n{error:?}"))
 }
 
 fn holds(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> bool {
@@ -86,24 +86,24 @@ fn registers_that_are_not_empty_at_first_need_no_flag() {
         let mut open: Vec<Option<(usize, &str, String)>> = vec![None; 3];
         for _ in 0..14 {
             let client = below(3);
-            let Some((register, function, given)) = open[client].take() else {
+            let Some((register, function, argument)) = open[client].take() else {
                 let (register, value, next) = (below(2), below(3), below(3));
-                let (function, given) = match below(3) {
+                let (function, argument) = match below(3) {
                     0 => ("read", "nil".to_owned()),
                     1 => ("write", value.to_string()),
                     _ => ("cas", format!("[{value} {next}]")),
                 };
-                text += &format!("{client} invoke {function} [{register} {given}];");
-                open[client] = Some((register, function, given));
+                text += &format!("{client} invoke {function} [{register} {argument}];");
+                open[client] = Some((register, function, argument));
                 continue;
             };
             let held = &mut held[register];
-            let (mut kind, mut found) = ("ok", given.clone());
+            let (mut kind, mut found) = ("ok", argument.clone());
             match function {
                 "read" => found = held.to_string(),
-                "write" => *held = given.parse().expect("a number"),
-                _ if given.starts_with(&format!("[{held}")) => {
-                    *held = given[3..4].parse().expect("a number");
+                "write" => *held = argument.parse().expect("a number"),
+                _ if argument.starts_with(&format!("[{held}")) => {
+                    *held = argument[3..4].parse().expect("a number");
                 }
                 _ => kind = "fail",
             }
@@ -224,9 +224,9 @@ fn a_write_that_returns_another_value_is_refused() {
     );
     for consistency in [Consistency::Linearizable, Consistency::Sequential] {
         let mut history = read(text.as_bytes(), None).expect("the history parses");
-        let mut question = CheckRequest::about(&history).expect("the model is detected");
-        question.consistency = consistency;
-        let Err(HistoryError::Whole { what, .. }) = history.judge(&question) else {
+        let mut request = CheckRequest::about(&history).expect("the model is detected");
+        request.consistency = consistency;
+        let Err(HistoryError::Whole { what, .. }) = history.judge(&request) else {
             panic!("{consistency:?}")
         };
         assert_eq!(what, "line 1: `write [nil 3]` returned [1 3]");
@@ -250,8 +250,8 @@ fn histories_without_invocations_are_checked_without_real_time_order() {
     for cut_off in
         ["0 ok write 1;0 invoke read;0 ok read 1", "0 invoke read;0 ok read 1;1 ok write 1"]
     {
-        let wrong = read(events(cut_off).as_bytes(), None).expect_err("an invocation is missing");
-        assert!(format!("{wrong:?}").contains("never invoked"), "{wrong:?}");
+        let error = read(events(cut_off).as_bytes(), None).expect_err("an invocation is missing");
+        assert!(format!("{error:?}").contains("never invoked"), "{error:?}");
     }
 }
 

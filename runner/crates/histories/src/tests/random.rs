@@ -7,7 +7,7 @@ use crate::*;
 /// An operation, with the positions of its invocation and return.
 struct Operation {
     function: &'static str,
-    given: String,
+    argument: String,
     /// The result, or `None` if the outcome is unknown.
     found: Option<String>,
     invoked: usize,
@@ -19,7 +19,7 @@ struct Client {
     /// The pending operation, as (function, argument, invocation position).
     open: Option<(&'static str, String, usize)>,
     /// Set once the operation has executed. The inner value is the result, or `None` if it failed.
-    told: Option<Option<String>>,
+    reply: Option<Option<String>>,
 }
 
 /// Returns each possible (next state, result) of an operation, or nothing if it fails. A state is a list that holds a
@@ -28,9 +28,9 @@ fn outcomes(
     model: Model,
     state: &[String],
     function: &str,
-    given: &str,
+    argument: &str,
 ) -> Vec<(Vec<String>, String)> {
-    let done = |next: Vec<String>| vec![(next, given.to_owned())];
+    let done = |next: Vec<String>| vec![(next, argument.to_owned())];
     let taken = |index: usize| {
         let mut next = state.to_vec();
         let element = next.remove(index);
@@ -40,18 +40,18 @@ fn outcomes(
         (Model::KeyValue, "get") => vec![(state.to_vec(), format!("\"{}\"", state.concat()))],
         (Model::Set, "read") => vec![(state.to_vec(), format!("#{{{}}}", state.join(" ")))],
         (_, "read") => vec![(state.to_vec(), state[0].clone())],
-        (_, "write") => done(vec![given.to_owned()]),
-        (_, "cas") if given[1..2] == state[0] => done(vec![given[3..4].to_owned()]),
-        (_, "put") => done(vec![given.trim_matches('"').to_owned()]),
-        (_, "append") => done([state, &[given.trim_matches('"').to_owned()]].concat()),
+        (_, "write") => done(vec![argument.to_owned()]),
+        (_, "cas") if argument[1..2] == state[0] => done(vec![argument[3..4].to_owned()]),
+        (_, "put") => done(vec![argument.trim_matches('"').to_owned()]),
+        (_, "append") => done([state, &[argument.trim_matches('"').to_owned()]].concat()),
         (_, "add" | "remove") => {
             let mut next: Vec<String> =
-                state.iter().filter(|member| *member != given).cloned().collect();
-            next.extend((function == "add").then(|| given.to_owned()));
+                state.iter().filter(|member| *member != argument).cloned().collect();
+            next.extend((function == "add").then(|| argument.to_owned()));
             next.sort();
             done(next)
         }
-        (_, "enqueue") => done([state, &[given.to_owned()]].concat()),
+        (_, "enqueue") => done([state, &[argument.to_owned()]].concat()),
         (Model::FifoQueue, "dequeue") => (0..state.len().min(1)).map(taken).collect(),
         (_, "dequeue") => (0..state.len()).map(taken).collect(),
         (_, "acquire") if state.is_empty() => done(vec!["held".to_owned()]),
@@ -67,11 +67,11 @@ fn fits(model: Model, left: &[&Operation], state: &[String]) -> bool {
         || (0..left.len()).any(|next| {
             let rest: Vec<&Operation> =
                 (0..left.len()).filter(|it| *it != next).map(|it| left[it]).collect();
-            let Operation { function, given, found, invoked, .. } = left[next];
+            let Operation { function, argument, found, invoked, .. } = left[next];
             let is_late = |other: &&Operation| other.found.is_some() && other.returned < *invoked;
             !rest.iter().any(is_late)
-                && outcomes(model, state, function, given).iter().any(|(state, told)| {
-                    found.as_ref().is_none_or(|found| found == told) && fits(model, &rest, state)
+                && outcomes(model, state, function, argument).iter().any(|(state, reply)| {
+                    found.as_ref().is_none_or(|found| found == reply) && fits(model, &rest, state)
                 })
         })
 }
@@ -100,42 +100,48 @@ fn verdicts_match_brute_force() {
         for _ in 0..rounds {
             let mut states = vec![begins.clone()];
             let (mut operations, mut text): (Vec<Operation>, String) = Default::default();
-            let client = |process| Client { process, open: None, told: None };
+            let client = |process| Client { process, open: None, reply: None };
             let mut clients = [0, 1, 2].map(client);
             for event in 0..20 {
-                let Client { process, open, told } = &mut clients[below(3)];
+                let Client { process, open, reply } = &mut clients[below(3)];
                 let mut say = |kind: &str, function: &str, value: &str| {
                     text += &format!(
                         "{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n"
                     );
                 };
-                let Some((function, given, invoked)) = open.clone() else {
+                let Some((function, argument, invoked)) = open.clone() else {
                     let function = functions[below(functions.len())];
-                    let given = match function {
+                    let argument = match function {
                         "read" | "get" | "dequeue" | "acquire" | "release" => "nil".to_owned(),
                         "cas" => format!("[{} {}]", below(3), below(3)),
                         "put" | "append" => format!("\"{}\"", below(3)),
                         _ => below(3).to_string(),
                     };
-                    say("invoke", function, &given);
-                    (*open, *told) = (Some((function, given, event)), None);
+                    say("invoke", function, &argument);
+                    (*open, *reply) = (Some((function, argument, event)), None);
                     continue;
                 };
-                let Some(result) = told.take() else {
+                let Some(result) = reply.take() else {
                     // Occasionally compute the result from a stale state.
                     let index = if below(3) == 0 { below(states.len()) } else { states.len() - 1 };
-                    let mut all = outcomes(model, &states[index], function, &given);
+                    let mut all = outcomes(model, &states[index], function, &argument);
                     let found = (!all.is_empty()).then(|| all.swap_remove(below(all.len())));
-                    *told = Some(found.map(|(state, told)| {
+                    *reply = Some(found.map(|(state, reply)| {
                         states.push(state);
-                        told
+                        reply
                     }));
                     continue;
                 };
                 *open = None;
                 let mut end = |found| {
-                    let given = given.clone();
-                    operations.push(Operation { function, given, found, invoked, returned: event });
+                    let argument = argument.clone();
+                    operations.push(Operation {
+                        function,
+                        argument,
+                        found,
+                        invoked,
+                        returned: event,
+                    });
                 };
                 match result {
                     _ if below(8) == 0 => {
@@ -143,20 +149,28 @@ fn verdicts_match_brute_force() {
                         *process += 3;
                         end(None);
                     }
-                    None => say("fail", function, &given),
+                    None => say("fail", function, &argument),
                     Some(found) => {
                         say("ok", function, &found);
                         end(Some(found));
                     }
                 }
             }
-            for (function, given, invoked) in clients.into_iter().filter_map(|client| client.open) {
-                operations.push(Operation { function, given, found: None, invoked, returned: 0 });
+            for (function, argument, invoked) in
+                clients.into_iter().filter_map(|client| client.open)
+            {
+                operations.push(Operation {
+                    function,
+                    argument,
+                    found: None,
+                    invoked,
+                    returned: 0,
+                });
             }
             let mut history = read(text.as_bytes(), None).expect("the history parses");
             let (consistency, initial) = (Consistency::Linearizable, begins.first().cloned());
-            let question = CheckRequest { model, consistency, initial, budget: u64::MAX };
-            let holds = match history.judge(&question).expect("the check applies") {
+            let request = CheckRequest { model, consistency, initial, budget: u64::MAX };
+            let holds = match history.judge(&request).expect("the check applies") {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
                 // No operation succeeded, or the set was never read.

@@ -8,23 +8,23 @@ fn checked(text: &str) -> (&'static str, Verdict) {
     for (process, operation) in (0..).zip(text.split("; ")) {
         let (operation, mark) =
             operation.strip_suffix('!').map_or((operation, ""), |it| (it, ":final? true"));
-        let (asked, told) = operation.split_once(" > ").unwrap_or((operation, ""));
-        let (function, given) = asked.split_once(' ').unwrap_or((asked, "nil"));
-        let (kind, found) = match told {
-            "?" => ("info", given),
-            "" => ("ok", given),
+        let (invocation, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
+        let (function, argument) = invocation.split_once(' ').unwrap_or((invocation, "nil"));
+        let (kind, found) = match reply {
+            "?" => ("info", argument),
+            "" => ("ok", argument),
             found => ("ok", found),
         };
-        for (kind, value) in [("invoke", given), (kind, found)] {
+        for (kind, value) in [("invoke", argument), (kind, found)] {
             file += &format!(
                 "{{:process {process}, :type :{kind}, :f :{function}, :value {value} {mark}}}\n"
             );
         }
     }
     let mut history = read(file.as_bytes(), None).expect("the history parses");
-    let question = CheckRequest::about(&history).expect("the model is detected");
-    let verdict = history.judge(&question).unwrap_or_else(|wrong| panic!("{text}: {wrong:?}"));
-    (question.model.name(), verdict)
+    let request = CheckRequest::about(&history).expect("the model is detected");
+    let verdict = history.judge(&request).unwrap_or_else(|wrong| panic!("{text}: {wrong:?}"));
+    (request.model.name(), verdict)
 }
 
 #[test]
