@@ -11,7 +11,7 @@ pub(crate) const fn int(argument: u64) -> i32 {
     argument as i32
 }
 
-/// A structure that is built field by field. Padding must be written explicitly.
+/// Builds the bytes of a C struct field by field. Padding must be written explicitly.
 #[derive(Default)]
 pub(crate) struct StructBuilder(pub(crate) Vec<u8>);
 

@@ -11,7 +11,7 @@ use crate::tracee::GUEST_END;
 
 const MIB: u64 = 1 << 20;
 
-/// The stack of the first thread. The gaps around it catch overflows.
+/// The address range of the main thread's stack. The unmapped gaps around it catch overflows.
 pub(crate) const STACK: Range<u64> = GUEST_END - 9 * MIB..GUEST_END - MIB;
 
 /// The vDSO is in the gap above the stack.
@@ -25,7 +25,7 @@ pub(crate) const PROGRAM_BASE: u64 = 0x1555_5555_4000;
 
 /// The object that backs a range of memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Backing {
+pub(crate) enum MemoryBacking {
     /// The private memory of one process.
     Private(Tid),
     /// The shared anonymous mapping with this number.
@@ -38,11 +38,11 @@ pub(crate) enum Backing {
 /// Identifies a byte of memory independently of the address at which each process maps it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct MemoryLocation {
-    pub(crate) backing: Backing,
+    pub(crate) backing: MemoryBacking,
     pub(crate) offset: u64,
 }
 
-/// A range that other processes can map too.
+/// A mapped address range whose memory can be shared with other processes.
 #[derive(Clone)]
 pub(crate) struct SharedRange {
     pub(crate) addresses: Range<u64>,
@@ -50,7 +50,7 @@ pub(crate) struct SharedRange {
 }
 
 impl SharedRange {
-    pub(crate) const fn place(&self, address: u64) -> MemoryLocation {
+    pub(crate) const fn location_of(&self, address: u64) -> MemoryLocation {
         MemoryLocation {
             offset: self.first.offset + (address - self.addresses.start),
             ..self.first
@@ -61,21 +61,21 @@ impl SharedRange {
 #[derive(Clone, Default)]
 pub(crate) struct AddressSpace {
     pub(crate) shared: Vec<SharedRange>,
-    /// The end of each mapped range, by its start. Adjacent ranges are merged.
+    /// Maps the start address of each mapped range to its end. Adjacent ranges are merged.
     mapped: BTreeMap<u64, u64>,
     /// The heap that `brk` manages.
     pub(crate) heap: Range<u64>,
 }
 
 impl AddressSpace {
-    /// Whether a new mapping can be placed here.
+    /// Returns whether the given range is unmapped and available for a new mapping.
     pub(crate) fn is_free(&self, start: u64, length: u64) -> bool {
         let end = start.saturating_add(length);
         let below = self.mapped.range(..end).next_back();
         MAPPINGS.start <= start && end <= MAPPINGS.end && below.is_none_or(|(_, end)| *end <= start)
     }
 
-    /// The highest address at which this many bytes are free.
+    /// Returns the highest address at which `length` bytes are free.
     pub(crate) fn find(&self, length: u64) -> Option<u64> {
         let mut top = MAPPINGS.end;
         for (start, end) in self.mapped.range(..top).rev() {
@@ -87,7 +87,7 @@ impl AddressSpace {
         top.checked_sub(length).filter(|start| *start >= MAPPINGS.start)
     }
 
-    /// The shared ranges that overlap this one.
+    /// Iterates over the shared mappings that overlap the given range.
     pub(crate) fn shared_within(
         &self,
         start: u64,
@@ -118,9 +118,10 @@ impl AddressSpace {
             let Range { start: from, end: to } = old.addresses;
             let parts =
                 [from..to.min(start), from.max(end)..to].into_iter().filter(|it| !it.is_empty());
-            self.shared.extend(
-                parts.map(|addresses| SharedRange { first: old.place(addresses.start), addresses }),
-            );
+            self.shared.extend(parts.map(|addresses| SharedRange {
+                first: old.location_of(addresses.start),
+                addresses,
+            }));
         }
         while let Some((&from, &to)) =
             self.mapped.range(..end).next_back().filter(|it| *it.1 > start)

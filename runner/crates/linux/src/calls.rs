@@ -28,10 +28,10 @@ use nix::errno::Errno;
 use sim_os::{FileSystem, Handle};
 use syscalls::Sysno;
 
-use self::io::Buffers;
+use self::io::IoBuffers;
 use crate::abi::{MICROSECOND, MILLISECOND, int};
-use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::{Guest, USER};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 
 /// The calls that fail with `ENOSYS`. Each is missing from kernels that are still in use, or is
 /// blocked by common sandboxes, so runtimes try it and then fall back to a call that we implement.
@@ -57,7 +57,8 @@ impl Guest {
     /// Makes one attempt to execute the current thread's system call.
     pub(crate) fn dispatch(&mut self) -> SyscallResult {
         let registers = self.thread().registers;
-        // `syscall` leaves its return address in `rcx`. The 32-bit interface has other numbers.
+        // The `syscall` instruction leaves its return address in `rcx`. If it is not there, the program used the 32-bit
+        // interface, whose call numbers are different.
         if registers.rcx != registers.rip {
             return Err(Termination::Unsupported(
                 "it uses the 32-bit system call interface".into(),
@@ -69,24 +70,25 @@ impl Guest {
         let cwd = AT_FDCWD as u64;
         let millis = |timeout: u64| u64::try_from(int(timeout)).ok().map(|it| it * MILLISECOND);
         match call {
-            Sysno::read => self.read(a, Buffers::One(b, c), None),
-            Sysno::readv => self.read(a, Buffers::Many(b, c), None),
-            Sysno::pread64 => self.read(a, Buffers::One(b, c), Some(d)),
-            Sysno::preadv => self.read(a, Buffers::Many(b, c), Some(d)),
-            Sysno::write => self.write(a, Buffers::One(b, c), None),
-            Sysno::writev => self.write(a, Buffers::Many(b, c), None),
-            Sysno::pwrite64 => self.write(a, Buffers::One(b, c), Some(d)),
-            Sysno::pwritev => self.write(a, Buffers::Many(b, c), Some(d)),
+            Sysno::read => self.read(a, IoBuffers::One(b, c), None),
+            Sysno::readv => self.read(a, IoBuffers::Many(b, c), None),
+            Sysno::pread64 => self.read(a, IoBuffers::One(b, c), Some(d)),
+            Sysno::preadv => self.read(a, IoBuffers::Many(b, c), Some(d)),
+            Sysno::write => self.write(a, IoBuffers::One(b, c), None),
+            Sysno::writev => self.write(a, IoBuffers::Many(b, c), None),
+            Sysno::pwrite64 => self.write(a, IoBuffers::One(b, c), Some(d)),
+            Sysno::pwritev => self.write(a, IoBuffers::Many(b, c), Some(d)),
             Sysno::preadv2 | Sysno::pwritev2 if int(f) != 0 => fail(libc::EOPNOTSUPP),
-            Sysno::preadv2 => self.read(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
-            Sysno::pwritev2 => self.write(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
+            Sysno::preadv2 => self.read(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
+            Sysno::pwritev2 => self.write(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
             Sysno::lseek => self.seek(a, b, c),
             Sysno::fsync | Sysno::fdatasync => self.sync(self.handle(a)?),
             Sysno::sync => self.sync_with(FileSystem::sync_all),
             Sysno::syncfs => self.handle(a).and_then(|_| self.sync_with(FileSystem::sync_all)),
             Sysno::ftruncate => self.truncate_descriptor(a, b),
             Sysno::fallocate => self.allocate(a, b, c, d),
-            // sync_file_range(2) guarantees nothing about a crash, so it is a hint like the others.
+            // These calls are only performance hints, so they do nothing. That includes sync_file_range(2), which
+            // guarantees no durability.
             Sysno::fadvise64 | Sysno::readahead | Sysno::sync_file_range => {
                 self.handle(a).map(|_| 0)
             }
@@ -155,8 +157,8 @@ impl Guest {
             Sysno::accept => self.accept(a, [b, c], 0),
             Sysno::accept4 => self.accept(a, [b, c], int(d)),
             Sysno::connect => self.connect(a, b, c),
-            Sysno::sendto => self.send(a, Buffers::One(b, c), int(d), [e, f]),
-            Sysno::recvfrom => Ok(self.receive(a, Buffers::One(b, c), int(d), [e, f])?.0),
+            Sysno::sendto => self.send(a, IoBuffers::One(b, c), int(d), [e, f]),
+            Sysno::recvfrom => Ok(self.receive(a, IoBuffers::One(b, c), int(d), [e, f])?.0),
             Sysno::sendmsg => self.send_message(a, b, int(c)),
             Sysno::recvmsg => self.receive_message(a, b, int(c)),
             Sysno::shutdown => self.shut_down(a, int(b)),
@@ -192,7 +194,7 @@ impl Guest {
             Sysno::shmat => self.attach_segment(int(a), b, int(c)),
             Sysno::shmdt => self.detach_segment(a),
             Sysno::shmctl => self.control_segment(int(a), int(b), c),
-            // A guest's memory is never swapped, as far as the guest can tell.
+            // Swapping is not simulated, so locking memory has no effect.
             Sysno::mlock | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
 
             Sysno::clone => self.clone_task([a, b, c, d, e]),

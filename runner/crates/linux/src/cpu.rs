@@ -6,7 +6,7 @@ use crate::guest::Guest;
 /// The number of processors that a guest sees.
 pub(crate) const PROCESSORS: u32 = 2;
 
-/// The feature bits of leaf 1 in `edx`, which are also `AT_HWCAP`.
+/// The feature bits that `cpuid` leaf 1 returns in `edx`. They are also passed to programs as `AT_HWCAP`.
 pub(crate) const BASIC_FEATURES: u32 = 0x078b_fbff;
 
 /// Returns the result of `cpuid` as `[eax, ebx, ecx, edx]`.
@@ -23,14 +23,14 @@ fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
         (0, _) => [4, text(b"Genu", 0), text(b"ntel", 0), text(b"ineI", 0)],
         // In `ecx`: SSE3, PCLMULQDQ, SSSE3, CMPXCHG16B, SSE4.1, SSE4.2, POPCNT and AES.
         (1, _) => [0x0002_06c2, 0x0001_0800, 0x0298_2203, BASIC_FEATURES],
-        // The descriptor 0xff refers to leaf 4.
+        // The cache descriptor 0xff tells the program to query leaf 4 for the cache parameters.
         (2, _) => [0x0000_ff01, 0, 0, 0],
         (4, 0) => cache(1, 1, 64),
         (4, 1) => cache(2, 1, 64),
         (4, 2) => cache(3, 2, 512),
         (4, 3) => cache(3, 3, 16_384),
         (0x8000_0000, _) => [0x8000_0008, 0, 0, 0],
-        // LAHF; SYSCALL, NX, RDTSCP and long mode.
+        // The extended features: LAHF in `ecx`, and SYSCALL, NX, RDTSCP and long mode in `edx`.
         (0x8000_0001, _) => [0, 0, 1, 0x2810_0800],
         (0x8000_0002, _) => std::array::from_fn(|index| text(b"Simulated x86-64", index)),
         (0x8000_0008, _) => [48 << 8 | 40, 0, 0, 0],
@@ -39,7 +39,8 @@ fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
 }
 
 impl Guest {
-    /// Executes the instruction at which the current thread has faulted, if it is one that we trap.
+    /// Emulates the current thread's faulting instruction if it is `cpuid`, `rdtsc` or `rdtscp`. Returns `false` for
+    /// any other instruction.
     pub(crate) fn emulate_instruction(&mut self) -> bool {
         let start = self.thread().registers.rip;
         let is = |code: &[u8]| self.tracee.read(start, code.len()).is_ok_and(|found| found == code);

@@ -18,8 +18,8 @@ const PREFIX_ENTRIES: [&str; 7] = ["bin", "lib", "lib64", "share", "conf", "rele
 
 const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 
-/// A language whose programs consist of several files.
-struct Language {
+/// Describes how to run programs in an interpreted language, and which files they need.
+struct LanguageRuntime {
     /// The file extensions of programs and modules.
     extensions: &'static [&'static str],
     /// The command for a program without a `#!` line. A `#!` line with this command also selects the language.
@@ -30,16 +30,21 @@ struct Language {
     manifest: Option<&'static str>,
 }
 
-const LANGUAGES: [Language; 4] = [
-    Language { extensions: &["py"], command: &["python3"], includes: &[], manifest: None },
-    Language {
+const LANGUAGES: [LanguageRuntime; 4] = [
+    LanguageRuntime { extensions: &["py"], command: &["python3"], includes: &[], manifest: None },
+    LanguageRuntime {
         extensions: &["js", "mjs", "cjs"],
         command: &["node"],
         includes: &["node_modules", "package.json"],
         manifest: Some("package.json"),
     },
-    Language { extensions: &["rb"], command: &["ruby"], includes: &[], manifest: None },
-    Language { extensions: &["jar"], command: &["java", "-jar"], includes: &[], manifest: None },
+    LanguageRuntime { extensions: &["rb"], command: &["ruby"], includes: &[], manifest: None },
+    LanguageRuntime {
+        extensions: &["jar"],
+        command: &["java", "-jar"],
+        includes: &[],
+        manifest: None,
+    },
 ];
 
 /// A Linux executable or a script, which any number of guests can run.
@@ -60,7 +65,7 @@ impl Executable {
             || language_of(path).is_some()
     }
 
-    /// Prepares to run a file that has these contents.
+    /// Prepares to run the file at `path`, whose bytes are `contents`.
     ///
     /// # Errors
     ///
@@ -83,7 +88,7 @@ impl Executable {
         let mut search_path = PATH.to_owned();
         if let Some(line) = interpreter {
             let file = find_interpreter(&line)?;
-            let runs = |it: &&Language| {
+            let runs = |it: &&LanguageRuntime| {
                 file.file_name()
                     .is_some_and(|name| name.to_string_lossy().starts_with(it.command[0]))
             };
@@ -120,7 +125,8 @@ impl Executable {
             Some(written.parent()?.canonicalize().ok()?.join(written.file_name()?))
                 .filter(|it| it.is_file())?
         } else {
-            // Debian installs some servers in `sbin`, which is not on the `PATH` of its users.
+            // Also search `/usr/sbin`, where Debian installs some servers, because it is not on an ordinary user's
+            // `PATH`.
             let all =
                 directories.iter().cloned().chain(host_search_path()).chain(["/usr/sbin".into()]);
             all.map(|directory| directory.join(name)).find(|it| it.is_file())?
@@ -187,7 +193,7 @@ impl Executable {
             format!("PWD=/{HOME}"),
             "LANG=C.UTF-8".into(),
             "TZ=UTC".into(),
-            // Otherwise Java shares a mapped file with monitoring tools.
+            // Stop the JVM from creating the memory-mapped file that it shares with monitoring tools.
             "JAVA_TOOL_OPTIONS=-XX:-UsePerfData".into(),
         ];
         let name = |variable: &str| variable.split('=').next().map(String::from);
@@ -196,7 +202,7 @@ impl Executable {
     }
 }
 
-fn language_of(path: &Path) -> Option<&'static Language> {
+fn language_of(path: &Path) -> Option<&'static LanguageRuntime> {
     let extension = path.extension()?.to_str()?;
     LANGUAGES.iter().find(|language| language.extensions.contains(&extension))
 }
@@ -228,7 +234,8 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let mut words = line[1..].iter().flat_map(|argument| argument.split_whitespace());
     let name = words.find(|word| !word.starts_with('-') && !word.contains('='));
     let Some(name) = name.filter(|_| direct.ends_with("env")) else { return Ok(direct.into()) };
-    // Version managers such as pyenv put shell scripts on the path, which need their own files.
+    // Only accept native executables. Version managers such as pyenv put wrapper scripts on the `PATH`, and those
+    // depend on files that the guest cannot see.
     let is_native = |file: &PathBuf| {
         let mut head = [0; 64];
         File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok() && is_x86_64(&head)

@@ -10,17 +10,17 @@ use rand_chacha::rand_core::Rng as _;
 use sim_core::files::Call;
 use sim_core::{NodeId, Time};
 use sim_os::net::{Network, Packet};
-use sim_os::{Descriptors, FileSystem, Handle, Ino, Machine, Settings};
+use sim_os::{DescriptorTable, FileSystem, Handle, Ino, Machine, Settings};
 
 use crate::calls::event_files::EventFile;
-use crate::calls::time::Clock;
-use crate::end::{SyscallError, Termination};
+use crate::calls::time::GuestClock;
 use crate::executable::Executable;
 use crate::image::{self, HostImage};
 use crate::process::{INIT, Process, Zombie};
 use crate::scheduler::Scheduler;
 use crate::shared_memory::SharedMemory;
-use crate::sockets::Sockets;
+use crate::sockets::SocketTable;
+use crate::termination::{SyscallError, Termination};
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
 
@@ -30,9 +30,9 @@ const FIRST_PID: Tid = 100;
 /// The id of the guest's user and group.
 pub(crate) const USER: u32 = 1_000;
 
-/// The settings of a machine.
+/// The configuration of a simulated Linux machine.
 #[derive(Clone, Default, Debug)]
-pub struct Options {
+pub struct GuestOptions {
     /// The host names of all nodes, in order.
     pub hosts: Vec<String>,
     /// This machine's index in `hosts`.
@@ -47,7 +47,7 @@ pub struct Options {
     pub trace_calls: bool,
 }
 
-impl Options {
+impl GuestOptions {
     pub(crate) fn hostname(&self) -> &str {
         self.hosts.get(self.node as usize).map_or("localhost", String::as_str)
     }
@@ -56,37 +56,37 @@ impl Options {
 /// A program with its arguments and environment.
 #[derive(Clone, Debug)]
 pub struct Command {
-    /// The program.
+    /// The executable or script to run.
     pub executable: Executable,
     /// The arguments after the program's name.
     pub arguments: Vec<String>,
     /// Additional environment variables, in the form `NAME=value`.
     pub environment: Vec<String>,
-    /// Whether the program gets a [server's standard streams](Descriptors::of_server).
+    /// Whether standard input is empty and all output goes to the server log; see [`DescriptorTable::of_server`].
     pub is_server: bool,
 }
 
 /// A program that the simulation has started, with all the processes that descend from it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Job(pub(crate) Tid);
+pub struct JobId(pub(crate) Tid);
 
 /// Reports that a job's main process has exited. The job's other processes have been killed, as under systemd.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Exit {
+pub struct JobExit {
     /// The job that ended.
-    pub job: Job,
+    pub job: JobId,
     /// The exit code or signal.
     pub end: Termination,
 }
 
-/// A running machine. Dropping it kills its processes.
+/// A simulated Linux machine and the processes running on it. Dropping it kills the processes.
 pub struct Guest {
     pub(crate) machine: Machine,
     pub(crate) image: Arc<HostImage>,
-    pub(crate) options: Options,
-    pub(crate) clock: Clock,
+    pub(crate) options: GuestOptions,
+    pub(crate) clock: GuestClock,
     pub(crate) scheduler: Scheduler,
-    pub(crate) sockets: Sockets,
+    pub(crate) sockets: SocketTable,
     pub(crate) shared_memory: SharedMemory,
     pub(crate) event_files: BTreeMap<Handle, EventFile>,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
@@ -102,10 +102,10 @@ pub struct Guest {
 }
 
 impl Guest {
-    /// Starts a machine with this disk. No program runs on it yet.
+    /// Boots a machine with the given disk contents. Use [`spawn`](Self::spawn) to start a program on it.
     pub fn boot(
         image: HostImage,
-        options: Options,
+        options: GuestOptions,
         disk: &[Call],
         mut random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
@@ -118,7 +118,7 @@ impl Guest {
         let mut fs = FileSystem::new(image.clone(), settings);
         let home = mount(&mut fs, &options, disk).map_err(|error| {
             SyscallError::from(error)
-                .into_end(|error| format!("its files cannot be set up ({error})"))
+                .into_termination(|error| format!("its files cannot be set up ({error})"))
         })?;
         let salt = random.next_u64();
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
@@ -130,10 +130,10 @@ impl Guest {
             tracee,
             machine,
             image,
-            clock: Clock::default(),
+            clock: GuestClock::default(),
             scheduler: Scheduler::new(salt, options.is_server),
             options,
-            sockets: Sockets::new(network.with_fast_recovery()),
+            sockets: SocketTable::new(network.with_fast_recovery()),
             shared_memory: SharedMemory::default(),
             event_files: BTreeMap::new(),
             other_processes: BTreeMap::new(),
@@ -145,38 +145,40 @@ impl Guest {
     }
 
     /// Loads a program into a new process in its own session, without running it yet.
-    pub fn spawn(&mut self, command: &Command) -> Result<Job, Termination> {
+    pub fn spawn(&mut self, command: &Command) -> Result<JobId, Termination> {
         self.switch_to(INIT);
         self.last_tid += 1;
         let pid = self.last_tid;
         let streams =
-            if command.is_server { Descriptors::of_server } else { Descriptors::standard };
+            if command.is_server { DescriptorTable::of_server } else { DescriptorTable::standard };
         let child = self.process.vfork(&mut self.machine, pid);
         let descriptors = streams(&mut self.machine, pid);
-        self.other_processes
-            .insert(pid, Process { job: Job(pid), group: pid, session: pid, descriptors, ..child });
+        self.other_processes.insert(
+            pid,
+            Process { job: JobId(pid), group: pid, session: pid, descriptors, ..child },
+        );
         self.threads.insert(pid, Thread::new(pid, self.tracee.blank_registers(), String::new()));
         self.current = pid;
         self.switch_to(pid);
         let arguments = [command.executable.command(), &command.arguments].concat();
         let environment = command.executable.environment(&command.environment);
         self.execute(&arguments[0].clone(), arguments, &environment).map_err(|abort| {
-            abort.into_end(|error| {
+            abort.into_termination(|error| {
                 format!(
                     "it cannot be started ({error}); check that its interpreter or dynamic loader is \
                      installed, and add that to `config.image` if it is outside /usr"
                 )
             })
         })?;
-        Ok(Job(pid))
+        Ok(JobId(pid))
     }
 
     /// Sends `SIGTERM` to the first process of a job, if that is still running.
-    pub fn terminate(&mut self, job: Job) {
+    pub fn terminate(&mut self, job: JobId) {
         self.signal_from_kernel(job.0, libc::SIGTERM);
     }
 
-    /// The guest's machine, which receives its input and records its effects.
+    /// Returns the guest's simulated operating system, through which the caller supplies input and collects output.
     pub const fn machine(&mut self) -> &mut Machine {
         &mut self.machine
     }
@@ -209,7 +211,7 @@ impl Guest {
 }
 
 /// Fills a new file system, and returns the home directory.
-fn mount(fs: &mut FileSystem, options: &Options, disk: &[Call]) -> sim_os::Result<Ino> {
+fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &[Call]) -> sim_os::Result<Ino> {
     image::install_builtins(fs, options)?;
     let home = fs.resolve(Ino::ROOT, image::HOME, true)?;
     if options.is_server {

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use sim_core::NodeId;
 use sim_os::net::address;
-use sim_os::{Builtin, Device, Errno, FileSystem, Image, ImageEntry, START_DATE};
+use sim_os::{Builtin, Device, Errno, FileSystem, ImageEntry, ReadOnlyImage, START_DATE};
 use sim_text::inputs;
 
 use crate::abi::SECOND;
 use crate::address_space::STACK;
 use crate::calls::system::MEMORY;
 use crate::cpu::PROCESSORS;
-use crate::guest::{Options, USER};
+use crate::guest::{GuestOptions, USER};
 
 /// The mount point of the program's folder, so that a run does not depend on the folder's location on the host.
 pub(crate) const APP: &str = "app";
@@ -107,7 +107,7 @@ impl HostImage {
     }
 }
 
-impl Image for HostImage {
+impl ReadOnlyImage for HostImage {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         if let Some(rest) = below(APP, path) {
             return self.app_entry(rest);
@@ -123,7 +123,7 @@ impl Image for HostImage {
         if metadata.is_dir() {
             return Some(ImageEntry::Directory { is_writable: false });
         }
-        // Python and Java compare these times with those in their caches of compiled code.
+        // Keep the real modification time, because Python and Java use it to validate their caches of compiled code.
         let seconds = u64::try_from(metadata.mtime()).unwrap_or(0);
         metadata.is_file().then(|| ImageEntry::File {
             length: metadata.len(),
@@ -158,7 +158,7 @@ impl Image for HostImage {
 }
 
 /// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
-pub(crate) fn install_builtins(fs: &mut FileSystem, options: &Options) -> sim_os::Result<()> {
+pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Result<()> {
     let file = |text: String| Builtin::File(text.into_bytes());
     let processors = file(format!("0-{}\n", PROCESSORS - 1));
     let memory =
@@ -180,7 +180,7 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, options: &Options) -> sim_os
         ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),
         ("etc/nsswitch.conf", file("passwd: files\ngroup: files\nhosts: files\n".into())),
         ("proc/meminfo", file(memory.concat())),
-        // The C library finds the bounds of the first thread's stack here.
+        // The C library reads this file to find the bounds of the main thread's stack.
         (
             "proc/self/maps",
             file(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", STACK.start, STACK.end)),

@@ -1,11 +1,11 @@
 //! Runs unmodified x86-64 Linux programs on the simulated operating system of [`sim_os`].
 //!
-//! A [`Guest`] is a machine whose processes run natively, and are traced with `ptrace`. Three rules
-//! make its run a function of its files and the seed:
+//! A [`Guest`] is a simulated machine whose processes run natively under `ptrace`. Three rules ensure that its
+//! behaviour depends only on its files and the seed:
 //!
-//! 1. **Every system call is cancelled** (`PTRACE_SYSEMU`) and answered here, so a call that we do
-//!    not know cannot leak to the host. It ends the guest with [`Termination::Unsupported`]. The real kernel
-//!    only copies processes, and maps memory at addresses that we choose.
+//! 1. **Every system call is intercepted** (`PTRACE_SYSEMU`) and emulated here, so an unknown call cannot reach the
+//!    host. Such a call terminates the guest with [`Termination::Unsupported`]. The real kernel is only used to fork
+//!    processes, and to map memory at addresses that we choose.
 //! 2. **Only one real thread runs at a time.** The guest's threads are sets of registers, and the seed
 //!    decides at each system call which of them continues.
 //! 3. **Instructions that reveal the host are trapped**: `rdtsc` and, where the processor allows it,
@@ -31,7 +31,6 @@ mod abi;
 mod address_space;
 mod calls;
 mod cpu;
-mod end;
 mod executable;
 mod guest;
 mod image;
@@ -40,11 +39,12 @@ mod process;
 mod scheduler;
 mod shared_memory;
 mod sockets;
+mod termination;
 mod thread;
 mod tracee;
 mod vdso;
 
-pub use self::end::Termination;
 pub use self::executable::Executable;
-pub use self::guest::{Command, Exit, Guest, Job, Options};
+pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
 pub use self::image::HostImage;
+pub use self::termination::Termination;

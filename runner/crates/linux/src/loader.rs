@@ -11,8 +11,8 @@ use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
 use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
 use crate::cpu::BASIC_FEATURES;
-use crate::end::{SyscallError, SyscallResult, Termination, fail};
 use crate::guest::{Guest, USER};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
 
@@ -40,18 +40,18 @@ pub(crate) fn interpreter_line(head: &[u8]) -> Option<Vec<String>> {
     Some(words.map(|word| word.trim_matches(blanks).into()).collect())
 }
 
-struct Elf {
+struct ElfFile {
     ino: Ino,
     is_relocatable: bool,
     entry: u64,
     headers_offset: u64,
     header_count: u64,
     /// The loadable segments in order of address, of which there is at least one.
-    segments: Vec<Segment>,
+    segments: Vec<ElfSegment>,
     interpreter: Option<String>,
 }
 
-struct Segment {
+struct ElfSegment {
     protection: i32,
     offset: u64,
     address: u64,
@@ -59,7 +59,7 @@ struct Segment {
     size: u64,
 }
 
-impl Elf {
+impl ElfFile {
     /// Returns the page-aligned address range that the segments cover.
     fn span(&self) -> (u64, u64) {
         let end = self.segments.iter().map(|it| it.address + it.size).max().unwrap_or(0);
@@ -94,7 +94,7 @@ impl Guest {
     }
 
     /// Follows `#!` lines until it reaches an ELF file, adjusting the arguments on the way.
-    fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> SyscallResult<Elf> {
+    fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> SyscallResult<ElfFile> {
         let mut path = path.to_owned();
         for _ in 0..=MAX_SCRIPTS {
             let ino = self.open_executable(&path)?;
@@ -116,14 +116,14 @@ impl Guest {
         if is_executable { Ok(ino) } else { fail(libc::EACCES) }
     }
 
-    fn read_elf(&mut self, ino: Ino) -> SyscallResult<Elf> {
+    fn read_elf(&mut self, ino: Ino) -> SyscallResult<ElfFile> {
         let fs = self.machine.fs();
         let (head, length) = (fs.read(ino, 0, HEAD)?, fs.metadata(ino).length);
         if !is_x86_64(&head) || field(&head, 54, 2) != PROGRAM_HEADER_SIZE as u64 {
             return fail(libc::ENOEXEC);
         }
         let kind = field(&head, 16, 2) as u16;
-        let mut elf = Elf {
+        let mut elf = ElfFile {
             ino,
             is_relocatable: kind == libc::ET_DYN,
             entry: field(&head, 24, 8),
@@ -145,10 +145,10 @@ impl Guest {
                     if !is_valid {
                         return fail(libc::ENOEXEC);
                     }
-                    // The bits for reading and executing are swapped in `p_flags`.
+                    // Convert `p_flags` to `PROT_*` flags, which have the read and execute bits in the opposite order.
                     let protection =
                         ((field(header, 4, 4) as u32).reverse_bits() >> 29).cast_signed();
-                    elf.segments.push(Segment { protection, offset, address, file_size, size });
+                    elf.segments.push(ElfSegment { protection, offset, address, file_size, size });
                 }
                 libc::PT_INTERP => {
                     let path = fs.read(ino, offset, file_size.min(PAGE) as usize)?;
@@ -163,11 +163,12 @@ impl Guest {
         if is_program { Ok(elf) } else { fail(libc::ENOEXEC) }
     }
 
-    /// `texts` are the arguments, the environment, and the path that was executed.
+    /// Discards the current program, and loads the new one. `texts` holds the arguments, the environment, and the path
+    /// that was executed.
     fn replace_program(
         &mut self,
-        program: &Elf,
-        interpreter: Option<&Elf>,
+        program: &ElfFile,
+        interpreter: Option<&ElfFile>,
         texts: [&[String]; 3],
     ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
@@ -216,8 +217,8 @@ impl Guest {
         Ok(())
     }
 
-    fn map_segments(&mut self, elf: &Elf, base: u64) -> SyscallResult<()> {
-        for Segment { protection, offset, address, file_size, size } in &elf.segments {
+    fn map_segments(&mut self, elf: &ElfFile, base: u64) -> SyscallResult<()> {
+        for ElfSegment { protection, offset, address, file_size, size } in &elf.segments {
             let (address, padding) = (base + address, address % PAGE);
             let (start, file_end) = (address - padding, address + file_size);
             let mut zeros = start;

@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use std::iter::once;
 use std::rc::Rc;
 
-use sim_os::{Descriptors, Ino, Machine};
+use sim_os::{DescriptorTable, Ino, Machine};
 
 use crate::abi::StructBuilder;
 use crate::address_space::AddressSpace;
 use crate::calls::signals::{ProcessSignals, signal_info};
-use crate::calls::timers::Timers;
-use crate::end::Termination;
-use crate::guest::{Exit, Guest, Job, USER};
-use crate::thread::{Tid, Wait};
+use crate::calls::timers::ProcessTimers;
+use crate::guest::{Guest, JobExit, JobId, USER};
+use crate::termination::Termination;
+use crate::thread::{Tid, WaitCondition};
 use crate::tracee::Tracee;
 
 /// The parent of all jobs and orphans. This process has no threads and no mapped memory.
@@ -25,20 +25,20 @@ pub(crate) struct Process {
     pub(crate) parent: Tid,
     pub(crate) group: Tid,
     pub(crate) session: Tid,
-    pub(crate) job: Job,
+    pub(crate) job: JobId,
     /// The path of the executable.
     pub(crate) executable: String,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) memory: Rc<RefCell<AddressSpace>>,
     /// Whether the process shares its parent's tracee and memory, as after `vfork`.
     pub(crate) borrows_memory: bool,
-    pub(crate) descriptors: Descriptors,
+    pub(crate) descriptors: DescriptorTable,
     pub(crate) directory: Ino,
     pub(crate) umask: u32,
     pub(crate) signals: ProcessSignals,
     /// The signal to deliver when the parent exits; see `PR_SET_PDEATHSIG`.
     pub(crate) orphan_signal: Option<i32>,
-    pub(crate) timers: Timers,
+    pub(crate) timers: ProcessTimers,
     /// The resource limits that the process has changed, as `[soft, hard]`.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
 }
@@ -73,17 +73,17 @@ impl Process {
             parent: 0,
             group: INIT,
             session: INIT,
-            job: Job(INIT),
+            job: JobId(INIT),
             executable: String::new(),
             tracee,
             memory: Rc::default(),
             borrows_memory: false,
-            descriptors: Descriptors::default(),
+            descriptors: DescriptorTable::default(),
             directory,
             umask: 0o022,
             signals: ProcessSignals::default(),
             orphan_signal: None,
-            timers: Timers::default(),
+            timers: ProcessTimers::default(),
             limits: BTreeMap::new(),
         }
     }
@@ -101,7 +101,7 @@ impl Process {
             descriptors: self.descriptors.fork(machine, pid),
             signals: self.signals.fork(),
             orphan_signal: None,
-            timers: Timers::default(),
+            timers: ProcessTimers::default(),
             limits: self.limits.clone(),
             ..*self
         }
@@ -152,14 +152,14 @@ impl Guest {
             self.tracee.loaded.set(None);
             self.tracee = Rc::new(self.other_processes[&INIT].tracee.fork()?);
             self.process.tracee = self.tracee.clone();
-            self.wake_threads(self.process.parent, Wait::Vfork(self.process.pid));
+            self.wake_threads(self.process.parent, WaitCondition::Vfork(self.process.pid));
         }
         Ok(())
     }
 
     /// Terminates the current process, and its whole job if it is the main process. Returns `end` as an error if it
     /// terminates the whole guest.
-    pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<Exit>, Termination> {
+    pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
         let status = match end {
             Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
@@ -169,12 +169,12 @@ impl Guest {
         self.remove_process(pid, status);
         Ok((job.0 == pid).then(|| {
             self.kill_job(job);
-            Exit { job, end }
+            JobExit { job, end }
         }))
     }
 
-    /// Kills all processes of a job. No [`Exit`] is reported for it.
-    pub fn kill_job(&mut self, job: Job) {
+    /// Kills all processes of a job. No [`JobExit`] is reported for it.
+    pub fn kill_job(&mut self, job: JobId) {
         let members: Vec<Tid> =
             self.processes().filter(|it| it.job == job).map(|it| it.pid).collect();
         members.into_iter().for_each(|pid| self.remove_process(pid, libc::SIGKILL));
@@ -195,20 +195,21 @@ impl Guest {
                 orphan.signals.send(signal, signal_info(signal, libc::SI_USER).u32(pid).u32(USER));
             }
         }
-        // `INIT` is now the current process, so its children leave no zombie.
+        // The lookup fails if the parent is `INIT`, which is now the current process. Children of `INIT` therefore
+        // never become zombies.
         let Some(parent) = self.other_processes.get_mut(&process.parent) else { return };
         let zombie = Zombie { pid, parent: process.parent, group: process.group, status };
         parent.signals.send(libc::SIGCHLD, zombie.info());
         if parent.signals.keeps_zombies() {
             self.zombies.insert(pid, zombie);
         }
-        self.wake_threads(process.parent, Wait::Child);
-        self.wake_threads(process.parent, Wait::Vfork(pid));
+        self.wake_threads(process.parent, WaitCondition::Child);
+        self.wake_threads(process.parent, WaitCondition::Vfork(pid));
     }
 
-    fn wake_threads(&mut self, pid: Tid, wait: Wait) {
+    fn wake_threads(&mut self, pid: Tid, wait: WaitCondition) {
         let waiters =
             self.threads.values_mut().filter(|it| it.pid == pid && it.call.wait == Some(wait));
-        waiters.for_each(|thread| thread.call.wait = Some(Wait::Woken));
+        waiters.for_each(|thread| thread.call.wait = Some(WaitCondition::Woken));
     }
 }

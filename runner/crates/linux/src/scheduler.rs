@@ -6,37 +6,37 @@
 
 use sim_core::Time;
 use sim_core::rng::Key;
-use sim_os::Limit;
+use sim_os::ResourceLimit;
 use sim_text::words::grouped;
 use syscalls::Sysno;
 
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
 use crate::calls::event_files::EventFile;
-use crate::end::{SyscallError, SyscallResult, Termination, fail};
-use crate::guest::{Exit, Guest};
-use crate::thread::{Call, Thread, Tid, Wait};
+use crate::guest::{Guest, JobExit};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail};
+use crate::thread::{SyscallState, Thread, Tid, WaitCondition};
 use crate::tracee::StopReason;
 
 pub(crate) const CALL_TIME: u64 = MICROSECOND;
 
-/// A step of the simulation is one instant, so the guest's clock runs ahead during it. After this
-/// much time, the step ends and the simulation catches up.
+/// The longest time for which a guest runs in one simulation step. The simulation's clock stands still during a step
+/// while the guest's clock advances, so this bounds the difference between them.
 const QUANTUM: u64 = 100 * MICROSECOND;
 
-/// Linux lets a timeout expire this much later; see `PR_SET_TIMERSLACK`.
+/// The delay that is added to every timeout. This is Linux's default timer slack; see `PR_SET_TIMERSLACK`.
 const TIMER_SLACK: u64 = 50 * MICROSECOND;
 
 /// The timer slack for servers. Go's runtime sleeps for 20 µs at a time whenever it is busy, which would otherwise
 /// account for most of its calls.
 const SERVER_TIMER_SLACK: u64 = MILLISECOND;
 
-/// The calls that a guest may make in each second of simulated time.
+/// The maximum number of system calls per second of simulated time.
 const MAX_CALLS: u64 = 500_000;
 
 /// A runnable thread is preempted after one in this many calls.
 const SWITCH_ODDS: u64 = 8;
 
-/// The odds of a stall after a call. Each process draws one of these, and 0 means never.
+/// A thread stalls after one in N system calls, where each guest picks N at random from this list. 0 disables stalls.
 const STALL_ODDS: [u64; 3] = [0, 256, 32];
 
 /// The initial and maximum backoff after a yield or an unsuccessful poll.
@@ -48,7 +48,7 @@ const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
 /// Slows down a thread that keeps running without blocking or transferring data.
 #[derive(Default)]
-pub(crate) struct Backoff {
+pub(crate) struct BusyWaitBackoff {
     /// The number of calls since the last reset. Each call is delayed by this many nanoseconds, so that any loop
     /// advances time.
     calls: u64,
@@ -58,7 +58,7 @@ pub(crate) struct Backoff {
     is_spinning: bool,
 }
 
-impl Backoff {
+impl BusyWaitBackoff {
     /// Counts a call, and returns the time until the thread continues.
     fn delay(&mut self) -> u64 {
         self.calls += 1;
@@ -75,14 +75,14 @@ pub(crate) struct Scheduler {
     key: Key,
     stall_odds: u64,
     timer_slack: u64,
-    /// The time of the current step, and the number of draws at that time.
+    /// The time of the current simulation step, and how many random numbers have been drawn at that time.
     moment: u64,
     draws: u64,
     /// The number of calls in the current second.
     calls: u64,
     /// Whether the current thread has called `sched_yield`.
     yields: bool,
-    /// The number of waits for a futex so far.
+    /// The number of futex waits so far, which is used to wake waiters in FIFO order.
     pub(crate) futex_waits: u64,
 }
 
@@ -139,11 +139,11 @@ impl Scheduler {
     }
 }
 
-/// Running.
+/// The main loop that runs the guest's threads.
 impl Guest {
     /// Runs the guest until all of its threads wait, the step's time is used up, or a job ends. It must
     /// not be called again after an error.
-    pub fn run(&mut self) -> Result<Option<Exit>, Termination> {
+    pub fn run(&mut self) -> Result<Option<JobExit>, Termination> {
         let (end, mut exit) = (self.clock.now + QUANTUM, None);
         self.settle()?;
         while exit.is_none()
@@ -161,8 +161,9 @@ impl Guest {
             self.settle()?;
         }
         self.sockets.network.plan_timer();
-        // Writes to mapped files must survive a kill. Until the machine produces output, losing them is
-        // indistinguishable from a slightly earlier kill, so the write-back can be deferred until then.
+        // Writes to mapped files must survive if the process is killed, so copy them to the file system. This is only
+        // needed once the machine has produced output: before that, losing the writes looks the same as being killed
+        // slightly earlier.
         if self.machine.has_effects() || !self.sockets.outgoing.is_empty() {
             self.write_back_mappings()?;
         }
@@ -180,7 +181,7 @@ impl Guest {
         self.release_unmapped()
     }
 
-    /// The time at which the guest continues if it receives nothing before then.
+    /// Returns when the guest next needs to run if it receives no input, or `None` if it is blocked indefinitely.
     #[must_use]
     pub fn deadline(&self) -> Option<Time> {
         let threads = self.threads.iter().filter_map(|(tid, thread)| self.ready_at(*tid, thread));
@@ -195,12 +196,16 @@ impl Guest {
     fn ready_at(&self, tid: Tid, thread: &Thread) -> Option<u64> {
         let is_interrupted = || self.due_signals_of(tid, thread) != 0;
         let is_over = match thread.call.wait {
-            None | Some(Wait::Woken) => true,
-            Some(Wait::Disk(seen)) => seen != self.machine.changes(),
-            Some(Wait::Change(seen)) => seen != self.machine.changes() || is_interrupted(),
-            Some(Wait::Signals(set)) => self.pending_signals(tid) & set != 0 || is_interrupted(),
-            Some(Wait::Time | Wait::Child | Wait::Futex { .. }) => is_interrupted(),
-            Some(Wait::Vfork(_)) => false,
+            None | Some(WaitCondition::Woken) => true,
+            Some(WaitCondition::Disk(seen)) => seen != self.machine.changes(),
+            Some(WaitCondition::Change(seen)) => seen != self.machine.changes() || is_interrupted(),
+            Some(WaitCondition::Signals(set)) => {
+                self.pending_signals(tid) & set != 0 || is_interrupted()
+            }
+            Some(WaitCondition::Time | WaitCondition::Child | WaitCondition::Futex { .. }) => {
+                is_interrupted()
+            }
+            Some(WaitCondition::Vfork(_)) => false,
         };
         if is_over { Some(thread.not_before) } else { thread.call.deadline }
     }
@@ -261,7 +266,8 @@ impl Guest {
         }
     }
 
-    /// Puts the current thread's extended registers into the processor.
+    /// Loads the current thread's floating-point and vector registers into the traced process, saving those of the
+    /// previous thread.
     pub(crate) fn load_thread(&mut self) -> Result<(), Termination> {
         let previous = self.tracee.loaded.replace(Some(self.current));
         if previous == Some(self.current) {
@@ -281,7 +287,7 @@ impl Guest {
         Ok(())
     }
 
-    /// Gives the current thread the result of its call, and says whether the thread continues.
+    /// Passes the result of a system call to the current thread. Returns `false` if the thread has blocked or exited.
     fn finish_call(&mut self, reply: SyscallResult) -> Result<bool, Termination> {
         if self.options.trace_calls {
             self.trace_call(&reply);
@@ -291,12 +297,12 @@ impl Guest {
             Ok(value) => value,
             Err(SyscallError::Errno(errno)) => i64::from(-errno).cast_unsigned(),
             Err(SyscallError::Restart) => {
-                // The length of the `syscall` instruction.
+                // Rewind over the two-byte `syscall` instruction, so that it is executed again.
                 thread.registers.rip -= 2;
                 thread.registers.orig_rax
             }
             Err(SyscallError::Wait(wait)) => {
-                (thread.call.wait, thread.backoff) = (Some(wait), Backoff::default());
+                (thread.call.wait, thread.backoff) = (Some(wait), BusyWaitBackoff::default());
                 return Ok(false);
             }
             Err(SyscallError::ThreadExit) => {
@@ -312,7 +318,7 @@ impl Guest {
             }
             Err(SyscallError::Termination(end)) => return Err(end),
         };
-        thread.call = Call::default();
+        thread.call = SyscallState::default();
         self.restore_mask_unless_interrupted();
         Ok(true)
     }
@@ -328,13 +334,13 @@ impl Guest {
 
 /// Blocking helpers for system call implementations.
 impl Guest {
-    /// Returns a wait that ends when any open file changes.
-    pub(crate) const fn any_change(&self) -> Wait {
-        Wait::Change(self.machine.changes())
+    /// Returns a wait condition that wakes the thread when the state of any open file changes.
+    pub(crate) const fn any_change(&self) -> WaitCondition {
+        WaitCondition::Change(self.machine.changes())
     }
 
     /// Blocks without a timeout. A signal restarts the call if its handler has `SA_RESTART`.
-    pub(crate) fn block(&self, wait: Wait) -> SyscallError {
+    pub(crate) fn block(&self, wait: WaitCondition) -> SyscallError {
         match self.interrupting_handler_restarts() {
             None => SyscallError::Wait(wait),
             Some(true) => SyscallError::Restart,
@@ -342,21 +348,21 @@ impl Guest {
         }
     }
 
-    /// Waits in a call that is never resumed after a signal. Returns `Ok` once the timeout, which
-    /// counts from the first attempt, has passed.
-    pub(crate) fn sleep(&mut self, wait: Wait, timeout: Option<u64>) -> SyscallResult<()> {
+    /// Blocks with an optional timeout, measured from when the call first blocked. Returns `Ok` once the timeout
+    /// expires. A signal always fails the call with `EINTR`, even with `SA_RESTART`.
+    pub(crate) fn sleep(&mut self, wait: WaitCondition, timeout: Option<u64>) -> SyscallResult<()> {
         let (now, slack) = (self.clock.now, self.scheduler.timer_slack);
         if self.thread().call.wait.is_none() {
             if timeout == Some(0) && self.due_signals() == 0 {
                 self.note_empty_poll();
                 return Ok(());
             }
-            // A century is as good as forever, and later times would overflow.
+            // Treat a timeout of a century or more as infinite, so that the deadline cannot overflow.
             let timeout = timeout.filter(|timeout| *timeout < 100 * 365 * 86_400 * SECOND);
             self.thread_mut().call.deadline = timeout.map(|timeout| now + timeout + slack);
         }
         if self.thread().call.deadline.is_some_and(|deadline| deadline <= now) {
-            return Ok(self.machine.charge(Limit::WakeUps, 1)?);
+            return Ok(self.machine.charge(ResourceLimit::WakeUps, 1)?);
         }
         if self.due_signals() == 0 { Err(SyscallError::Wait(wait)) } else { fail(libc::EINTR) }
     }
@@ -385,7 +391,7 @@ mod tests {
 
     #[test]
     fn spinning_costs_few_calls_and_does_not_slow_the_work_after_it() {
-        let (mut backoff, mut waited, mut calls) = (Backoff::default(), 0, 0);
+        let (mut backoff, mut waited, mut calls) = (BusyWaitBackoff::default(), 0, 0);
         while waited < SECOND {
             backoff.is_spinning = true;
             let delay = backoff.delay();

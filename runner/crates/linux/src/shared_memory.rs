@@ -15,30 +15,31 @@ use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
 use sim_os::{Ino, SharedPages};
 
-use crate::address_space::{Backing, MemoryLocation};
-use crate::calls::segments::Segment;
-use crate::end::{SyscallError, SyscallResult, Termination};
+use crate::address_space::{MemoryBacking, MemoryLocation};
+use crate::calls::segments::SharedMemorySegment;
 use crate::guest::Guest;
+use crate::termination::{SyscallError, SyscallResult, Termination};
 
 /// The shared memory of a guest.
 #[derive(Default)]
 pub(crate) struct SharedMemory {
-    files: BTreeMap<Ino, Arc<Pages>>,
-    pub(crate) segments: BTreeMap<i32, Segment>,
+    files: BTreeMap<Ino, Arc<MemfdPages>>,
+    pub(crate) segments: BTreeMap<i32, SharedMemorySegment>,
     /// The last number given to a segment or an anonymous mapping.
     pub(crate) last_number: u64,
     /// Whether a file or segment may have lost its last mapping.
     pub(crate) may_be_unmapped: bool,
 }
 
-/// A `memfd` on the host.
-pub(crate) struct Pages {
+/// A block of shared memory, backed by a `memfd` on the host.
+pub(crate) struct MemfdPages {
     file: File,
-    /// Whether any mapping has ever been writable. Databases such as bbolt only use read-only mappings.
+    /// Whether any mapping has ever been writable. If not, there is no need to scan for changes, which helps databases
+    /// such as bbolt that only use read-only mappings.
     is_writable: AtomicBool,
 }
 
-impl Pages {
+impl MemfdPages {
     pub(crate) fn new() -> Result<Self, Termination> {
         let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC).map_err(|error| {
             Termination::Unsupported(format!("the host cannot provide shared memory ({error})"))
@@ -53,7 +54,7 @@ impl Pages {
 }
 
 /// Like an allocation, these operations only fail if the host is out of memory.
-impl SharedPages for Pages {
+impl SharedPages for MemfdPages {
     fn read(&self, offset: u64, length: usize) -> Vec<u8> {
         let mut bytes = vec![0; length];
         self.file.read_exact_at(&mut bytes, offset).expect("the range is within the shared memory");
@@ -69,7 +70,7 @@ impl SharedPages for Pages {
     }
 
     fn changeable(&self) -> Vec<Range<u64>> {
-        // A page that no program has touched is still a hole.
+        // Skip the holes in the `memfd`, which are pages that no program has touched.
         let next = |from: u64| {
             let start = lseek(&self.file, from.cast_signed(), Whence::SeekData).ok()?;
             let end = lseek(&self.file, start, Whence::SeekHole).ok()?;
@@ -82,11 +83,11 @@ impl SharedPages for Pages {
 
 impl Guest {
     /// Returns the shared memory for a file, creating it if necessary.
-    pub(crate) fn pages_of(&mut self, ino: Ino) -> SyscallResult<Arc<Pages>> {
+    pub(crate) fn pages_of(&mut self, ino: Ino) -> SyscallResult<Arc<MemfdPages>> {
         if let Some(pages) = self.shared_memory.files.get(&ino) {
             return Ok(pages.clone());
         }
-        let pages = Arc::new(Pages::new()?);
+        let pages = Arc::new(MemfdPages::new()?);
         self.machine.fs().share(ino, pages.clone())?;
         self.shared_memory.files.insert(ino, pages.clone());
         Ok(pages)
@@ -95,7 +96,7 @@ impl Guest {
     /// Maps shared memory starting at `first`. `may_write` controls whether the mapping can ever be made writable.
     pub(crate) fn map_shared(
         &mut self,
-        pages: &Pages,
+        pages: &MemfdPages,
         addresses: Range<u64>,
         first: MemoryLocation,
         protection: i32,
@@ -106,7 +107,9 @@ impl Guest {
         let access = if may_write { libc::O_RDWR } else { libc::O_RDONLY };
         let arguments = [start, length, protection as u64, flags as u64, 0, first.offset];
         self.tracee.map_host_file(&pages.path(), access, arguments).map_err(|abort| {
-            abort.into_end(|error| format!("the host cannot map its shared memory ({error})"))
+            abort.into_termination(|error| {
+                format!("the host cannot map its shared memory ({error})")
+            })
         })?;
         self.process.memory.borrow_mut().insert_shared(start, length, first);
         self.note_protection(start, length, protection);
@@ -127,7 +130,7 @@ impl Guest {
         let memory = self.process.memory.borrow();
         let files =
             memory.shared_within(start, length).filter_map(|range| match range.first.backing {
-                Backing::File(ino) => Some(ino),
+                MemoryBacking::File(ino) => Some(ino),
                 _ => None,
             });
         files.collect()
@@ -136,17 +139,17 @@ impl Guest {
     /// Translates an address in the current process to its backing object and offset.
     pub(crate) fn location_of(&self, address: u64) -> MemoryLocation {
         let private =
-            MemoryLocation { backing: Backing::Private(self.process.pid), offset: address };
+            MemoryLocation { backing: MemoryBacking::Private(self.process.pid), offset: address };
         self.process
             .memory
             .borrow()
             .shared_within(address, 1)
             .next()
-            .map_or(private, |range| range.place(address))
+            .map_or(private, |range| range.location_of(address))
     }
 
     /// Counts the mappings of an object across all processes.
-    pub(crate) fn mappings(&self, backing: Backing) -> usize {
+    pub(crate) fn mappings(&self, backing: MemoryBacking) -> usize {
         let memories = self.processes().map(|process| process.memory.borrow());
         memories
             .map(|it| it.shared.iter().filter(|range| range.first.backing == backing).count())
@@ -159,11 +162,12 @@ impl Guest {
             return Ok(());
         }
         let mut segments = std::mem::take(&mut self.shared_memory.segments);
-        segments
-            .retain(|id, segment| !segment.is_removed || self.mappings(Backing::Segment(*id)) > 0);
+        segments.retain(|id, segment| {
+            !segment.is_removed || self.mappings(MemoryBacking::Segment(*id)) > 0
+        });
         self.shared_memory.segments = segments;
         for ino in self.shared_memory.files.keys().copied().collect::<Vec<_>>() {
-            if self.mappings(Backing::File(ino)) == 0 {
+            if self.mappings(MemoryBacking::File(ino)) == 0 {
                 self.shared_memory.files.remove(&ino);
                 self.machine.fs().unshare(ino).map_err(not_written)?;
             }
@@ -177,5 +181,6 @@ impl Guest {
 }
 
 fn not_written(error: sim_os::Error) -> Termination {
-    SyscallError::from(error).into_end(|error| format!("a mapped file cannot be written ({error})"))
+    SyscallError::from(error)
+        .into_termination(|error| format!("a mapped file cannot be written ({error})"))
 }

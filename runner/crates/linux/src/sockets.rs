@@ -12,23 +12,24 @@ use std::collections::{BTreeMap, VecDeque};
 
 use sim_core::{NodeId, Time};
 use sim_os::net::{self, Binding, Event, Network, Packet, Stream};
-use sim_os::{Handle, Kind, Machine, Ready};
+use sim_os::{Handle, Kind, Machine, Readiness};
 
-pub(crate) use self::address::{Address, UnixName};
+pub(crate) use self::address::{SocketAddress, UnixSocketName};
 use self::options::SocketOptions;
-use crate::end::{SyscallResult, fail};
+use crate::termination::{SyscallResult, fail};
 use crate::thread::Tid;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Protocol {
+pub(crate) enum SocketProtocol {
     Tcp,
     Udp,
     Unix,
-    /// Programs use this to probe for a system logger. Actually delivering a datagram is not simulated.
+    /// A Unix datagram socket. Programs create one to probe for a system logger, but delivering datagrams is not
+    /// simulated.
     UnixDatagram,
 }
 
-impl Protocol {
+impl SocketProtocol {
     pub(crate) const fn family(self) -> i32 {
         match self {
             Self::Tcp | Self::Udp => libc::AF_INET,
@@ -38,11 +39,11 @@ impl Protocol {
 }
 
 pub(crate) struct Socket {
-    pub(crate) protocol: Protocol,
-    pub(crate) local: Option<Address>,
-    pub(crate) peer: Option<Address>,
+    pub(crate) protocol: SocketProtocol,
+    pub(crate) local: Option<SocketAddress>,
+    pub(crate) peer: Option<SocketAddress>,
     pub(crate) options: SocketOptions,
-    state: State,
+    state: SocketState,
     /// The process that created the socket or, for a connected Unix socket, the peer's process.
     process: Tid,
     /// Whether `connect` has yet to report the result of the handshake.
@@ -50,7 +51,7 @@ pub(crate) struct Socket {
     is_shut_for_reading: bool,
 }
 
-enum State {
+enum SocketState {
     Unconnected,
     Listener(Binding),
     Stream(Stream),
@@ -60,13 +61,13 @@ enum State {
 }
 
 impl Socket {
-    fn new(protocol: Protocol, process: Tid) -> Self {
+    fn new(protocol: SocketProtocol, process: Tid) -> Self {
         Self {
             protocol,
             local: None,
             peer: None,
             options: SocketOptions::default(),
-            state: State::Unconnected,
+            state: SocketState::Unconnected,
             process,
             is_connecting: false,
             is_shut_for_reading: false,
@@ -74,12 +75,12 @@ impl Socket {
     }
 
     /// Returns the address that `getsockname` reports.
-    pub(crate) fn name(&self) -> Address {
-        self.local.clone().unwrap_or_else(|| Address::unnamed(self.protocol.family()))
+    pub(crate) fn name(&self) -> SocketAddress {
+        self.local.clone().unwrap_or_else(|| SocketAddress::unnamed(self.protocol.family()))
     }
 }
 
-impl State {
+impl SocketState {
     const fn in_network(&self) -> Option<net::Socket> {
         match *self {
             Self::Listener(binding) => Some(net::Socket::Listener(binding)),
@@ -90,20 +91,21 @@ impl State {
     }
 }
 
-pub(crate) struct Sockets {
+/// All open sockets of a guest, and the network stack that they use.
+pub(crate) struct SocketTable {
     pub(crate) network: Network,
     /// Packets for other machines that the simulation has not collected yet.
     pub(crate) outgoing: Vec<(NodeId, Packet)>,
     open: BTreeMap<Handle, Socket>,
     handles: BTreeMap<net::Socket, Handle>,
-    unix_names: BTreeMap<UnixName, Handle>,
-    /// The sockets whose readiness may have changed, each with the conditions that have a new edge.
-    changed: Vec<(Handle, Ready)>,
-    /// The number of ports that have been chosen for `bind`.
+    unix_names: BTreeMap<UnixSocketName, Handle>,
+    /// The sockets whose readiness may have changed, each with the flags that edge-triggered pollers must report again.
+    changed: Vec<(Handle, Readiness)>,
+    /// A counter that selects the next port to try when a socket is bound to port 0.
     chosen_ports: u16,
 }
 
-impl Sockets {
+impl SocketTable {
     pub(crate) fn new(network: Network) -> Self {
         let (outgoing, open, handles, unix_names, changed) = Default::default();
         Self { network, outgoing, open, handles, unix_names, changed, chosen_ports: 0 }
@@ -112,12 +114,12 @@ impl Sockets {
     pub(crate) fn create(
         &mut self,
         machine: &mut Machine,
-        protocol: Protocol,
+        protocol: SocketProtocol,
         process: Tid,
     ) -> Handle {
         let handle = machine.external(Kind::Socket);
         self.open.insert(handle, Socket::new(protocol, process));
-        self.changed.push((handle, Ready::NONE));
+        self.changed.push((handle, Readiness::NONE));
         handle
     }
 
@@ -131,19 +133,19 @@ impl Sockets {
 
     /// Returns a socket for modification, and schedules an update of its readiness.
     fn change(&mut self, handle: Handle) -> SyscallResult<&mut Socket> {
-        self.changed.push((handle, Ready::NONE));
+        self.changed.push((handle, Readiness::NONE));
         self.open.get_mut(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
     /// Changes a socket's state, and closes the network socket of its previous state.
-    fn set_state(&mut self, handle: Handle, state: State) -> SyscallResult<()> {
+    fn set_state(&mut self, handle: Handle, state: SocketState) -> SyscallResult<()> {
         self.handles.extend(state.in_network().map(|socket| (socket, handle)));
         let old = std::mem::replace(&mut self.change(handle)?.state, state);
         self.leave_network(&old);
         self.apply_options(handle)
     }
 
-    fn leave_network(&mut self, state: &State) {
+    fn leave_network(&mut self, state: &SocketState) {
         let Some(socket) = state.in_network() else { return };
         self.handles.remove(&socket);
         match socket {
@@ -158,7 +160,7 @@ impl Sockets {
         let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);
         self.unix_names.retain(|_, named| *named != handle);
-        if let State::UnixListener { waiting, .. } = state {
+        if let SocketState::UnixListener { waiting, .. } = state {
             waiting.into_iter().for_each(|connection| machine.release(connection));
         }
     }
@@ -174,9 +176,9 @@ impl Sockets {
             let edge = |socket, edge| self.handles.get(&socket).map(|handle| (*handle, edge));
             match event {
                 Event::Send(to, packet) => self.outgoing.push((to, packet)),
-                Event::Readable(socket) => self.changed.extend(edge(socket, Ready::READ)),
+                Event::Readable(socket) => self.changed.extend(edge(socket, Readiness::READ)),
                 // Linux only wakes a writer when the buffer had been full, not at each acknowledgement.
-                Event::Writable(socket) => self.changed.extend(edge(socket, Ready::NONE)),
+                Event::Writable(socket) => self.changed.extend(edge(socket, Readiness::NONE)),
                 Event::Gone(_) => {}
             }
         }
@@ -187,34 +189,36 @@ impl Sockets {
         }
     }
 
-    /// The conditions that `tcp_poll`, `udp_poll` and `unix_poll` of Linux would report.
-    fn readiness(&self, socket: &Socket) -> Ready {
+    /// Returns a socket's readiness, following `tcp_poll`, `udp_poll` and `unix_poll` in the Linux kernel.
+    fn readiness(&self, socket: &Socket) -> Readiness {
         match socket.state {
-            State::Unconnected => Ready::WRITE
-                .with(Ready::HANG_UP, matches!(socket.protocol, Protocol::Tcp | Protocol::Unix)),
-            State::Listener(binding) => {
-                Ready::NONE.with(Ready::READ, self.network.can_accept(binding))
+            SocketState::Unconnected => Readiness::WRITE.with(
+                Readiness::HANG_UP,
+                matches!(socket.protocol, SocketProtocol::Tcp | SocketProtocol::Unix),
+            ),
+            SocketState::Listener(binding) => {
+                Readiness::NONE.with(Readiness::READ, self.network.can_accept(binding))
             }
-            State::UnixListener { ref waiting, .. } => {
-                Ready::NONE.with(Ready::READ, !waiting.is_empty())
+            SocketState::UnixListener { ref waiting, .. } => {
+                Readiness::NONE.with(Readiness::READ, !waiting.is_empty())
             }
-            // The machine knows the readiness of its pipes.
-            State::UnixStream => Ready::NONE,
-            State::Datagram(binding) if self.network.has_udp_error(binding) => {
-                Ready::WRITE.with(Ready::ERROR, true)
+            // A connected Unix socket is a pair of pipes, whose readiness `Machine` computes itself.
+            SocketState::UnixStream => Readiness::NONE,
+            SocketState::Datagram(binding) if self.network.has_udp_error(binding) => {
+                Readiness::WRITE.with(Readiness::ERROR, true)
             }
-            State::Datagram(binding) => {
-                Ready::WRITE.with(Ready::READ, self.network.can_receive(binding))
+            SocketState::Datagram(binding) => {
+                Readiness::WRITE.with(Readiness::READ, self.network.can_receive(binding))
             }
-            State::Stream(stream) => {
+            SocketState::Stream(stream) => {
                 let connection = self.network.connection(stream);
                 let has_ended = connection.is_read_closed() || socket.is_shut_for_reading;
-                Ready::NONE
-                    .with(Ready::READ, connection.can_read() || has_ended)
-                    .with(Ready::WRITE, connection.can_write())
-                    .with(Ready::READ_HANG_UP, has_ended)
-                    .with(Ready::HANG_UP, has_ended && connection.is_write_closed())
-                    .with(Ready::ERROR, connection.has_error())
+                Readiness::NONE
+                    .with(Readiness::READ, connection.can_read() || has_ended)
+                    .with(Readiness::WRITE, connection.can_write())
+                    .with(Readiness::READ_HANG_UP, has_ended)
+                    .with(Readiness::HANG_UP, has_ended && connection.is_write_closed())
+                    .with(Readiness::ERROR, connection.has_error())
             }
         }
     }

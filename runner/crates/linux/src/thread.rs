@@ -1,10 +1,10 @@
 //! Guest threads, which are saved register sets rather than real threads.
 
-use sim_os::Ticket;
+use sim_os::SyncTicket;
 
 use crate::address_space::MemoryLocation;
 use crate::calls::signals::ThreadSignals;
-use crate::scheduler::Backoff;
+use crate::scheduler::BusyWaitBackoff;
 use crate::tracee::Registers;
 
 /// A thread ID. The main thread's ID is also the process ID.
@@ -17,10 +17,10 @@ pub(crate) struct Thread {
     /// The saved floating-point and vector registers, valid while another thread is running.
     pub(crate) extended: Vec<u8>,
     /// The state of the system call in progress.
-    pub(crate) call: Call,
+    pub(crate) call: SyscallState,
     /// The thread does not run before this time, as if the host had descheduled it.
     pub(crate) not_before: u64,
-    pub(crate) backoff: Backoff,
+    pub(crate) backoff: BusyWaitBackoff,
     /// The futex to clear and wake when the thread exits, or 0.
     pub(crate) exit_futex: u64,
     pub(crate) name: String,
@@ -33,9 +33,9 @@ impl Thread {
             pid,
             registers,
             extended: Vec::new(),
-            call: Call::default(),
+            call: SyscallState::default(),
             not_before: 0,
-            backoff: Backoff::default(),
+            backoff: BusyWaitBackoff::default(),
             exit_futex: 0,
             name,
             signals: ThreadSignals::default(),
@@ -46,15 +46,16 @@ impl Thread {
 /// The state that a system call keeps between attempts. A blocked call is executed again from the start whenever it may
 /// be able to complete.
 #[derive(Default)]
-pub(crate) struct Call {
-    /// `None` during the first attempt, and while the thread is not in a call.
-    pub(crate) wait: Option<Wait>,
+pub(crate) struct SyscallState {
+    /// The event that the call is blocked on. This is `None` during the first attempt, and while the thread is not in a
+    /// call.
+    pub(crate) wait: Option<WaitCondition>,
     /// The time at which the call times out.
     pub(crate) deadline: Option<u64>,
     /// The number of bytes written so far.
     pub(crate) written: u64,
     /// The sync that the call has started.
-    pub(crate) ticket: Option<Ticket>,
+    pub(crate) ticket: Option<SyncTicket>,
     /// The thread or process that the call has created.
     pub(crate) child: Option<Tid>,
     /// The call's path arguments, if tracing is enabled.
@@ -63,20 +64,20 @@ pub(crate) struct Call {
 
 /// The event that a thread is blocked on, in addition to its deadline and signals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Wait {
-    /// Only the deadline or a signal.
+pub(crate) enum WaitCondition {
+    /// Waits only for the deadline or a signal.
     Time,
-    /// The machine's [change counter](sim_os::Machine::changes) moving past this value.
+    /// Waits until the machine's [change counter](sim_os::Machine::changes) differs from this value.
     Change(u64),
-    /// Like `Change`, but uninterruptible.
+    /// Waits for a disk sync. This is like `Change`, but signals cannot interrupt it.
     Disk(u64),
-    /// One of these signals, even if it is masked.
+    /// Waits for one of the signals in this set, even if it is masked.
     Signals(u64),
-    /// A wake-up of a futex that matches `bits`. Waiters are woken in order of `arrival`.
-    Futex { place: MemoryLocation, bits: u32, arrival: u64 },
-    /// A child process exiting.
+    /// Waits for a futex wake-up whose bit set overlaps `bits`. Waiters are woken in order of `arrival`.
+    Futex { location: MemoryLocation, bits: u32, arrival: u64 },
+    /// Waits for a child process to exit.
     Child,
-    /// This `vfork` child calling `execve` or exiting. The wait is uninterruptible.
+    /// Waits until the given `vfork` child calls `execve` or exits. Signals cannot interrupt this.
     Vfork(Tid),
     /// The awaited futex or child event has occurred.
     Woken,

@@ -23,23 +23,24 @@ use syscalls::Sysno;
 
 use self::watchdog::Watchdog;
 use crate::abi::{PAGE, SECOND, StructBuilder, field};
-use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::Tid;
 
 pub(crate) type Registers = libc::user_regs_struct;
 
-/// The end of the guest's address space. Our code is in the page at this address, and the page after
-/// it holds arguments. Linux puts executables, libraries and stacks above it.
+/// The end of the guest's address space. The page at this address holds the code that injects system calls, and the
+/// next page holds their arguments. The host kernel places its own mappings at higher addresses.
 pub(crate) const GUEST_END: u64 = 0x4000_0000_0000;
 const SCRATCH: u64 = GUEST_END + PAGE;
 const USER_END: u64 = 0x7fff_ffff_f000;
 
-/// `syscall; int3`.
+/// The machine code for `syscall; int3`, which executes an injected system call and then stops the process.
 const GADGET: [u8; 3] = [0x0f, 0x05, 0xcc];
 
 const ARCH_SET_CPUID: u64 = 0x1012;
 
-/// The flag that a fault sets to suppress a breakpoint. It is not part of the program's state.
+/// The resume flag (RF) in `eflags`, which the processor sets on a fault to suppress breakpoints. It is not part of the
+/// program's state.
 const RESUME_FLAG: u64 = 0x1_0000;
 
 /// Why the guest's code has stopped.
@@ -50,21 +51,24 @@ pub(crate) enum StopReason {
     Fault { signal: i32, code: i32, address: u64 },
 }
 
+/// A real host process that is controlled through `ptrace`.
 pub(crate) struct Tracee {
     pid: Pid,
-    /// `None` once the process has been reaped, after which its PID may be reused.
+    /// Enforces the CPU and memory limits. This is `None` once the process has been reaped, after which its PID may be
+    /// reused.
     watchdog: RefCell<Option<Watchdog>>,
-    /// The thread whose extended registers are in the processor.
+    /// The guest thread whose floating-point and vector registers are currently loaded in this process.
     pub(crate) loaded: Cell<Option<Tid>>,
-    /// The registers of a new process, with the instruction pointer at our code.
+    /// The initial registers of a new process. The instruction pointer points to the code that injects system calls.
     blank: Registers,
     blank_extended: Vec<u8>,
     not_send: PhantomData<*const ()>,
 }
 
-/// Starting and running.
+/// Starting and running the traced process.
 impl Tracee {
-    /// Starts a process whose address space is empty. Programs run in its [copies](Self::fork).
+    /// Starts a process with an empty address space. It serves as a template, which is [forked](Self::fork) for each
+    /// program.
     pub(crate) fn spawn() -> Result<Self, Termination> {
         let refused = |error: &str| format!("this system does not allow `ptrace` ({error})");
         let pid = raw::spawn_traced()
@@ -73,7 +77,7 @@ impl Tracee {
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
         ptrace::setoptions(pid, options)
             .map_err(|error| Termination::Unsupported(refused(error.desc())))?;
-        tracee.prepare().map_err(|abort| abort.into_end(refused))?;
+        tracee.prepare().map_err(|abort| abort.into_termination(refused))?;
         Ok(tracee)
     }
 
@@ -82,15 +86,17 @@ impl Tracee {
     pub(crate) fn fork(&self) -> Result<Self, Termination> {
         let flags = libc::CLONE_PARENT | libc::CLONE_PTRACE | libc::SIGCHLD;
         let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(|abort| {
-            abort.into_end(|error| format!("the host cannot start another process ({error})"))
+            abort.into_termination(|error| {
+                format!("the host cannot start another process ({error})")
+            })
         })?;
         let child =
             Self::adopt(Pid::from_raw(pid as i32), self.blank, self.blank_extended.clone())?;
-        child.watchdog.replace(Some(Watchdog::start(child.pid).map_err(lost)?));
+        child.watchdog.replace(Some(Watchdog::start(child.pid).map_err(control_error)?));
         Ok(child)
     }
 
-    /// Takes charge of a new process, and waits for its first stop.
+    /// Takes ownership of a newly created traced process, and waits for its first stop.
     fn adopt(pid: Pid, blank: Registers, blank_extended: Vec<u8>) -> Result<Self, Termination> {
         let (watchdog, loaded) = (Some(Watchdog::idle()).into(), Cell::default());
         let tracee = Self { pid, watchdog, loaded, blank, blank_extended, not_send: PhantomData };
@@ -99,12 +105,12 @@ impl Tracee {
     }
 
     fn prepare(&mut self) -> SyscallResult<()> {
-        let start = ptrace::getregs(self.pid).map_err(lost)?;
+        let start = ptrace::getregs(self.pid).map_err(control_error)?;
         let Registers { rip, cs, ss, eflags, .. } = start;
         self.blank = Registers { rip, cs, ss, eflags, ..self.blank };
         self.blank_extended = self.extended_state()?;
         let gadget = field(&GADGET, 0, GADGET.len()).cast_signed();
-        ptrace::write(self.pid, rip as ptrace::AddressType, gadget).map_err(lost)?;
+        ptrace::write(self.pid, rip as ptrace::AddressType, gadget).map_err(control_error)?;
 
         let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
         let (data, code) = (libc::PROT_READ | libc::PROT_WRITE, libc::PROT_READ | libc::PROT_EXEC);
@@ -114,8 +120,8 @@ impl Tracee {
         self.blank.rip = GUEST_END;
         self.inject(Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;
 
-        // These can fail. Many processors cannot trap `cpuid`, some kernels seal the vDSO, whose
-        // address the guest never learns, and `close_range` needs Linux 5.9.
+        // Errors from these calls are ignored. Many processors cannot trap `cpuid`. Some kernels do not allow unmapping
+        // the vDSO, which is harmless because the guest never learns its address. `close_range` needs Linux 5.9.
         for (call, arguments) in [
             (Sysno::arch_prctl, [ARCH_SET_CPUID, 0]),
             (Sysno::munmap, [SCRATCH + PAGE, USER_END - SCRATCH - PAGE]),
@@ -135,27 +141,28 @@ impl Tracee {
         Ok(self.blank)
     }
 
-    /// The registers of a thread that has not been given a program.
+    /// Returns the initial registers for a thread that has not loaded a program yet.
     pub(crate) const fn blank_registers(&self) -> Registers {
         self.blank
     }
 
     /// Runs the guest's code from these registers until it stops, and updates them.
     pub(crate) fn run(&self, registers: &mut Registers) -> Result<StopReason, Termination> {
-        // Otherwise the kernel may take the value in `rax` as a request to restart a call.
+        // Mark the thread as not being in a system call. Otherwise, the kernel may interpret the value in `rax` as a
+        // request to restart one.
         registers.orig_rax = u64::MAX;
-        ptrace::setregs(self.pid, *registers).map_err(lost)?;
+        ptrace::setregs(self.pid, *registers).map_err(control_error)?;
         let stop = loop {
-            ptrace::sysemu(self.pid, None).map_err(lost)?;
+            ptrace::sysemu(self.pid, None).map_err(control_error)?;
             let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
-            let info = ptrace::getsiginfo(self.pid).map_err(lost)?;
+            let info = ptrace::getsiginfo(self.pid).map_err(control_error)?;
             // A signal that another process has sent is not part of the run, and is dropped.
             if info.si_code > 0 && FAULTS.contains(&signal) {
                 let address = raw::fault_address(&info);
                 break StopReason::Fault { signal: signal as i32, code: info.si_code, address };
             }
         };
-        *registers = ptrace::getregs(self.pid).map_err(lost)?;
+        *registers = ptrace::getregs(self.pid).map_err(control_error)?;
         registers.eflags &= !RESUME_FLAG;
         Ok(stop)
     }
@@ -166,16 +173,16 @@ impl Tracee {
             std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let (rax, orig_rax) = (call.id() as u64, u64::MAX);
         let registers = Registers { rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.blank };
-        ptrace::setregs(self.pid, registers).map_err(lost)?;
+        ptrace::setregs(self.pid, registers).map_err(control_error)?;
         let result = loop {
-            ptrace::cont(self.pid, None).map_err(lost)?;
+            ptrace::cont(self.pid, None).map_err(control_error)?;
             let status = self.wait()?;
-            let now = ptrace::getregs(self.pid).map_err(lost)?;
+            let now = ptrace::getregs(self.pid).map_err(control_error)?;
             if now.rip == self.blank.rip + GADGET.len() as u64 {
                 break now.rax;
             }
             if matches!(status, WaitStatus::Stopped(_, signal) if FAULTS.contains(&signal)) {
-                return Err(lost(format!("{call} faulted")).into());
+                return Err(control_error(format!("{call} faulted")).into());
             }
         };
         match result.cast_signed() {
@@ -184,7 +191,8 @@ impl Tracee {
         }
     }
 
-    /// Maps a file of the host, given the flags of `open` and the arguments of `mmap` other than the descriptor.
+    /// Maps a host file into the process. `access` holds the flags for `open`, and `arguments` holds the arguments for
+    /// `mmap`, whose descriptor is filled in here.
     pub(crate) fn map_host_file(
         &self,
         path: &Path,
@@ -200,11 +208,11 @@ impl Tracee {
 
     /// The floating-point and vector registers.
     pub(crate) fn extended_state(&self) -> Result<Vec<u8>, Termination> {
-        raw::extended_state(self.pid).map_err(lost)
+        raw::extended_state(self.pid).map_err(control_error)
     }
 
     pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), Termination> {
-        raw::set_extended_state(self.pid, state).map_err(lost)
+        raw::set_extended_state(self.pid, state).map_err(control_error)
     }
 
     /// Waits until the process stops.
@@ -212,14 +220,15 @@ impl Tracee {
         let status = loop {
             match waitpid(self.pid, Some(WaitPidFlag::__WALL)) {
                 Err(Errno::EINTR) => {}
-                status => break status.map_err(lost)?,
+                status => break status.map_err(control_error)?,
             }
         };
         if let WaitStatus::Exited(..) | WaitStatus::Signaled(..) = status {
             let reason = self.watchdog.take().and_then(Watchdog::stop);
-            return Err(
-                reason.map_or_else(|| lost("it was killed from outside"), Termination::Unsupported)
-            );
+            return Err(reason.map_or_else(
+                || control_error("it was killed from outside"),
+                Termination::Unsupported,
+            ));
         }
         self.watchdog.borrow().iter().for_each(Watchdog::feed);
         Ok(status)
@@ -229,7 +238,7 @@ impl Tracee {
 const FAULTS: [Signal; 5] =
     [Signal::SIGSEGV, Signal::SIGBUS, Signal::SIGFPE, Signal::SIGILL, Signal::SIGTRAP];
 
-fn lost(error: impl std::fmt::Display) -> Termination {
+fn control_error(error: impl std::fmt::Display) -> Termination {
     Termination::Unsupported(format!("its process could not be controlled: {error}"))
 }
 
@@ -244,7 +253,7 @@ impl Drop for Tracee {
     }
 }
 
-/// The guest's memory. As in the kernel, an access that its mappings forbid fails with `EFAULT`.
+/// Access to the guest's memory. As in the kernel, an invalid access fails with `EFAULT`.
 impl Tracee {
     pub(crate) fn read(&self, address: u64, length: usize) -> SyscallResult<Vec<u8>> {
         let mut bytes = vec![0; length];
@@ -297,11 +306,11 @@ impl Tracee {
 
     /// Reads a C string.
     pub(crate) fn read_string(&self, mut address: u64) -> SyscallResult<String> {
-        /// `MAX_ARG_STRLEN`.
+        /// The maximum string length (`MAX_ARG_STRLEN` in Linux).
         const LONGEST: usize = 1 << 17;
         let mut bytes = Vec::new();
         while bytes.len() < LONGEST {
-            // The next page may not be mapped.
+            // Read in aligned chunks that never cross a page boundary, because the next page may not be mapped.
             let chunk = self.read(address, (256 - address % 256) as usize)?;
             if let Some(end) = chunk.iter().position(|byte| *byte == 0) {
                 bytes.extend(&chunk[..end]);
@@ -319,6 +328,6 @@ fn complete(transferred: nix::Result<usize>, length: usize) -> SyscallResult<()>
     match transferred {
         Ok(transferred) if transferred == length => Ok(()),
         Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),
-        Err(error) => Err(lost(error).into()),
+        Err(error) => Err(control_error(error).into()),
     }
 }

@@ -10,9 +10,9 @@ use syscalls::Sysno;
 use crate::abi::{PAGE, StructBuilder};
 use crate::address_space::VDSO;
 use crate::calls::memory::READ_WRITE;
-use crate::end::{SyscallError, SyscallResult, Termination};
 use crate::guest::Guest;
 use crate::scheduler::CALL_TIME;
+use crate::termination::{SyscallError, SyscallResult, Termination};
 
 /// The data page after the vDSO. It holds three words: `CLOCK_REALTIME`, `CLOCK_MONOTONIC`, and the time added by
 /// reads.
@@ -79,10 +79,10 @@ fn shared_object() -> StructBuilder {
     let file = file.u32(libc::PT_DYNAMIC).u32(libc::PF_R);
     let file = file.words([DYNAMIC, DYNAMIC, DYNAMIC, size, size, 8]);
     let file = file.pad_to(DYNAMIC as usize).words(dynamic.concat());
-    // After the null symbol: a global function in section 1.
+    // The symbol table has the mandatory null symbol, followed by our function as a global symbol in section 1.
     let file = file.pad_to(SYMBOLS as usize + 24).u32(1).u16(0x12).u16(1);
     let file = file.words([CODE, CLOCK_GETTIME.len() as u64]);
-    // One bucket and two symbols. The bucket has symbol 1, and all chains are empty.
+    // The hash table has one bucket and two symbols. The bucket points to symbol 1, and all chains are empty.
     let file = file.pad_to(HASH as usize).u32(1).u32(2).u32(1);
     let file = file.pad_to(NAMES as usize).bytes(NAME);
     // Define one symbol version for the function, because Go crashes if there is none.

@@ -1,14 +1,15 @@
 //! Standard output and standard error, which the simulation receives line by line.
 
-use crate::Limit;
-use crate::journal::{Effect, Journal};
+use crate::ResourceLimit;
+use crate::journal::{Effect, EffectLog};
 
-/// Longer lines are split, so that a program that never ends its line cannot fill the memory.
+/// The maximum line length in bytes. Longer lines are split, so that a program that never writes a newline cannot
+/// exhaust memory.
 const LONGEST_LINE: usize = 1 << 24;
 
 /// An output stream.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Stream {
+pub(crate) enum OutputStream {
     Output,
     Log,
     ServerLog,
@@ -21,13 +22,15 @@ pub(crate) struct Console([Vec<u8>; 3]);
 impl Console {
     pub(crate) fn write(
         &mut self,
-        stream: Stream,
+        stream: OutputStream,
         bytes: &[u8],
-        journal: &mut Journal,
-    ) -> Result<(), Limit> {
+        journal: &mut EffectLog,
+    ) -> Result<(), ResourceLimit> {
         let (lines, size) = match stream {
-            Stream::Output => (Limit::Messages, Limit::MessageBytes),
-            Stream::Log | Stream::ServerLog => (Limit::LogLines, Limit::LogBytes),
+            OutputStream::Output => (ResourceLimit::Messages, ResourceLimit::MessageBytes),
+            OutputStream::Log | OutputStream::ServerLog => {
+                (ResourceLimit::LogLines, ResourceLimit::LogBytes)
+            }
         };
         journal.usage.add(size, bytes.len() as u64)?;
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
@@ -42,19 +45,19 @@ impl Console {
     }
 
     /// Emits the stream's buffered line, unless it is empty.
-    pub(crate) fn flush(&mut self, stream: Stream, journal: &mut Journal) {
+    pub(crate) fn flush(&mut self, stream: OutputStream, journal: &mut EffectLog) {
         let line = &mut self.0[stream as usize];
         if !line.is_empty() {
             journal.effects.push(match stream {
-                Stream::Output => Effect::Output(text(line)),
-                Stream::Log => Effect::Log(text(line)),
-                Stream::ServerLog => Effect::ServerLog(text(line)),
+                OutputStream::Output => Effect::Output(text(line)),
+                OutputStream::Log => Effect::Log(text(line)),
+                OutputStream::ServerLog => Effect::ServerLog(text(line)),
             });
             line.clear();
         }
     }
 
-    pub(crate) fn incomplete_line(&self, stream: Stream) -> String {
+    pub(crate) fn incomplete_line(&self, stream: OutputStream) -> String {
         text(&self.0[stream as usize])
     }
 }

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Errno, Handle, Limit, LockOwner, Machine, Result};
+use crate::{Errno, Handle, LockOwner, Machine, ResourceLimit, Result};
 
 /// Descriptors that do not count towards the limit: the standard streams, and WASI's root directory.
 const PREOPENED: u64 = 4;
 
 /// The descriptors of a process. Each holds one reference to its [`Handle`].
 #[derive(Default)]
-pub struct Descriptors {
-    slots: BTreeMap<u32, Slot>,
+pub struct DescriptorTable {
+    slots: BTreeMap<u32, DescriptorEntry>,
     /// All descriptors below this one are open, so a search for a free one can start here.
     open_below: u32,
     /// The owning process. Closing a file releases this process's record locks on it.
@@ -18,13 +18,13 @@ pub struct Descriptors {
 }
 
 #[derive(Clone)]
-struct Slot {
+struct DescriptorEntry {
     handle: Handle,
     closes_on_exec: bool,
 }
 
-impl Descriptors {
-    /// A table with standard input, output and error.
+impl DescriptorTable {
+    /// Creates a table with standard input, output and error.
     pub fn standard(machine: &mut Machine, process: u32) -> Self {
         Self::new(machine.standard_streams(), process)
     }
@@ -35,11 +35,11 @@ impl Descriptors {
     }
 
     fn new(streams: [Handle; 3], process: u32) -> Self {
-        let slot = |handle| Slot { handle, closes_on_exec: false };
+        let slot = |handle| DescriptorEntry { handle, closes_on_exec: false };
         Self { slots: (0..).zip(streams.map(slot)).collect(), open_below: 0, process }
     }
 
-    /// A copy of the table for a child process.
+    /// Copies the table for a child process.
     #[must_use]
     pub fn fork(&self, machine: &mut Machine, process: u32) -> Self {
         self.slots.values().for_each(|slot| machine.retain(slot.handle));
@@ -51,7 +51,7 @@ impl Descriptors {
         self.slots.keys().copied()
     }
 
-    /// The open file behind a descriptor.
+    /// Returns the open file that a descriptor refers to.
     pub fn get(&self, descriptor: u32) -> Result<Handle> {
         Ok(self.slots.get(&descriptor).ok_or(Errno::BadF)?.handle)
     }
@@ -62,7 +62,8 @@ impl Descriptors {
     }
 
     fn insert_from(&mut self, lowest: u32, handle: Handle, closes_on_exec: bool) -> Result<u32> {
-        Limit::Descriptors.check((self.slots.len() as u64 + 1).saturating_sub(PREOPENED))?;
+        ResourceLimit::Descriptors
+            .check((self.slots.len() as u64 + 1).saturating_sub(PREOPENED))?;
         let mut free = lowest.max(self.open_below);
         while self.slots.contains_key(&free) {
             free += 1;
@@ -70,7 +71,7 @@ impl Descriptors {
         if lowest <= self.open_below {
             self.open_below = free;
         }
-        self.slots.insert(free, Slot { handle, closes_on_exec });
+        self.slots.insert(free, DescriptorEntry { handle, closes_on_exec });
         Ok(free)
     }
 
@@ -97,7 +98,7 @@ impl Descriptors {
     ) -> Result<()> {
         let handle = self.get(descriptor)?;
         machine.retain(handle);
-        if let Some(old) = self.slots.insert(target, Slot { handle, closes_on_exec }) {
+        if let Some(old) = self.slots.insert(target, DescriptorEntry { handle, closes_on_exec }) {
             release(machine, old.handle, self.process);
         }
         Ok(())
@@ -110,12 +111,12 @@ impl Descriptors {
         Ok(())
     }
 
-    /// Whether a descriptor is closed when the process executes another program.
+    /// Returns a mutable reference to a descriptor's close-on-exec flag.
     pub fn closes_on_exec(&mut self, descriptor: u32) -> Result<&mut bool> {
         Ok(&mut self.slots.get_mut(&descriptor).ok_or(Errno::BadF)?.closes_on_exec)
     }
 
-    /// Closes the descriptors that a new program does not inherit.
+    /// Closes all descriptors that have the close-on-exec flag.
     pub fn exec(&mut self, machine: &mut Machine) {
         self.close_if(machine, |slot| slot.closes_on_exec);
     }
@@ -125,7 +126,7 @@ impl Descriptors {
         self.close_if(machine, |_| true);
     }
 
-    fn close_if(&mut self, machine: &mut Machine, closes: fn(&Slot) -> bool) {
+    fn close_if(&mut self, machine: &mut Machine, closes: fn(&DescriptorEntry) -> bool) {
         self.open_below = 0;
         self.slots.retain(|_, slot| {
             if closes(slot) {

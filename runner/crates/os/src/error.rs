@@ -1,6 +1,6 @@
-//! Error types.
+//! The errors that operating system calls can return.
 
-use crate::Limit;
+use crate::ResourceLimit;
 
 /// The result of an operation.
 pub type Result<T> = std::result::Result<T, Error>;
@@ -8,10 +8,10 @@ pub type Result<T> = std::result::Result<T, Error>;
 /// Why an operation failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Error {
-    /// An error that the program sees.
+    /// A POSIX error that is returned to the program.
     Errno(Errno),
     /// The program exceeded a limit, and must not continue.
-    Limit(Limit),
+    Limit(ResourceLimit),
 }
 
 /// A POSIX error. Each front end maps these to its own error numbers.
@@ -53,8 +53,8 @@ impl From<Errno> for Error {
     }
 }
 
-impl From<Limit> for Error {
-    fn from(limit: Limit) -> Self {
+impl From<ResourceLimit> for Error {
+    fn from(limit: ResourceLimit) -> Self {
         Self::Limit(limit)
     }
 }

@@ -1,36 +1,37 @@
-//! Open files that a front end implements, such as network sockets. The machine only knows when they
-//! are ready, which is all that descriptors and pollers need.
+//! Open files whose I/O is implemented outside the [`Machine`], such as network sockets. The machine only tracks
+//! whether they are readable or writable, which is enough to give them descriptors and to poll them.
 
-use crate::machine::{BOTH, Object};
-use crate::{Handle, Kind, Machine, Ready};
+use crate::machine::{BOTH, KernelObject};
+use crate::{Handle, Kind, Machine, Readiness};
 
-pub(crate) struct External {
+/// The type and readiness of an open file whose I/O is implemented outside the machine.
+pub(crate) struct ExternalFile {
     pub(crate) kind: Kind,
-    pub(crate) ready: Ready,
+    pub(crate) ready: Readiness,
     /// Counts of read and write readiness events, for edge-triggered polling.
     pub(crate) reader_edges: u64,
     pub(crate) writer_edges: u64,
 }
 
 impl Machine {
-    /// Creates an open file whose I/O the front end implements. Initially, it is neither readable nor writable.
+    /// Creates an open file whose I/O the caller implements. Initially, it is neither readable nor writable.
     pub fn external(&mut self, kind: Kind) -> Handle {
-        let file = External { kind, ready: Ready::NONE, reader_edges: 0, writer_edges: 0 };
-        self.add(Object::External(file), BOTH)
+        let file = ExternalFile { kind, ready: Readiness::NONE, reader_edges: 0, writer_edges: 0 };
+        self.add(KernelObject::External(file), BOTH)
     }
 
-    /// Sets the readiness of an external file. A condition triggers an edge if it is new or is in `renewed`, such as
-    /// [`Ready::READ`] when more data arrives. Closed files are ignored.
-    pub fn set_readiness(&mut self, handle: Handle, ready: Ready, renewed: Ready) {
-        let Some(Object::External(file)) =
+    /// Sets the readiness of an external file. Edge-triggered pollers are notified of each flag that is newly set or is
+    /// also in `renewed`, such as [`Readiness::READ`] when more data arrives. Does nothing if the file is closed.
+    pub fn set_readiness(&mut self, handle: Handle, ready: Readiness, renewed: Readiness) {
+        let Some(KernelObject::External(file)) =
             self.descriptions.get_mut(&handle).map(|it| &mut it.object)
         else {
             return;
         };
         let edges = ready.0 & (!file.ready.0 | renewed.0);
         file.ready = ready;
-        file.reader_edges += u64::from(edges & !Ready::WRITE.0 != 0);
-        file.writer_edges += u64::from(edges & !Ready::READ.0 != 0);
+        file.reader_edges += u64::from(edges & !Readiness::WRITE.0 != 0);
+        file.writer_edges += u64::from(edges & !Readiness::READ.0 != 0);
         self.changes += u64::from(edges != 0);
     }
 

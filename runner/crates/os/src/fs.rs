@@ -1,7 +1,7 @@
 //! The file system: inodes, their contents and their metadata.
 //!
 //! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
-//! `store`). Files in a read-only [`Image`] get an inode when they are first looked up. [`Builtin`] entries, such as
+//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`Builtin`] entries, such as
 //! devices, are installed by the front end.
 
 mod image;
@@ -15,11 +15,11 @@ use std::sync::Arc;
 
 use sim_core::files::{Call, Contents};
 
-pub use self::image::{Builtin, Device, EmptyImage, Image, ImageEntry};
+pub use self::image::{Builtin, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 pub use self::shared::SharedPages;
-use self::store::Quota;
-use crate::journal::Journal;
-use crate::{Errno, Flags, Limit, Result, START_DATE};
+use self::store::DiskUsage;
+use crate::journal::EffectLog;
+use crate::{Errno, Flags, ResourceLimit, Result, START_DATE};
 
 /// An inode number. Numbers are never reused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -102,8 +102,8 @@ pub struct Settings {
     pub sync_covers_names: bool,
     /// Whether directories are stored on the disk. If not, empty directories do not survive a crash.
     pub stores_directories: bool,
-    /// Whether to enforce the [`Limit`]s that stop external programs from exhausting `sim`'s resources. Code that runs in
-    /// the same process could bypass them anyway.
+    /// Whether to enforce the [`ResourceLimit`]s that stop external programs from exhausting `sim`'s resources. Code
+    /// that runs in the same process could bypass them anyway.
     pub is_limited: bool,
 }
 
@@ -111,14 +111,14 @@ pub struct Settings {
 pub struct FileSystem {
     inodes: BTreeMap<Ino, Inode>,
     last_ino: u64,
-    /// The storage keys of all directories that have not been removed; see `store`.
+    /// The on-disk name prefixes that existing directories use. The `store` module describes the encoding.
     keys: BTreeSet<String>,
-    image: Arc<dyn Image>,
+    image: Arc<dyn ReadOnlyImage>,
     settings: Settings,
-    quota: Quota,
+    disk_usage: DiskUsage,
     /// The shared pages of each memory-mapped file, which can be newer than the inode's contents.
     shared: BTreeMap<Ino, Arc<dyn SharedPages>>,
-    pub(crate) journal: Journal,
+    pub(crate) journal: EffectLog,
 }
 
 struct Inode {
@@ -133,7 +133,7 @@ struct Inode {
     is_fixed: bool,
     /// The inode's name on the simulated disk.
     stored_as: Option<String>,
-    /// The bytes that unsynced changes to this inode contribute to the [`Quota`].
+    /// The bytes that unsynced changes to this inode contribute to the [`DiskUsage`].
     unsynced: u64,
 }
 
@@ -152,7 +152,7 @@ enum InodeData {
 
 struct Directory {
     entries: BTreeMap<String, Ino>,
-    /// The prefix under which the directory's entries are stored; see `store`.
+    /// The prefix of the on-disk names of this directory's entries. The `store` module describes the encoding.
     key: String,
     /// Whether the image may contain more entries for this directory. If so, `key` is its path in the image.
     is_in_image: bool,
@@ -160,18 +160,18 @@ struct Directory {
 }
 
 impl FileSystem {
-    /// A file system that has only the files of the image.
+    /// Creates a file system that contains only the files of the read-only image.
     #[must_use]
-    pub fn new(image: Arc<dyn Image>, settings: Settings) -> Self {
+    pub fn new(image: Arc<dyn ReadOnlyImage>, settings: Settings) -> Self {
         let mut fs = Self {
             inodes: BTreeMap::new(),
             last_ino: 0,
             keys: BTreeSet::new(),
             image,
             settings,
-            quota: Quota::default(),
+            disk_usage: DiskUsage::default(),
             shared: BTreeMap::new(),
-            journal: Journal::new(settings.is_limited),
+            journal: EffectLog::new(settings.is_limited),
         };
         let root = Directory {
             entries: BTreeMap::new(),
@@ -189,8 +189,10 @@ impl FileSystem {
         self.settings.sync_covers_names = covers;
     }
 
-    /// Configures the file system for a server; call this before mounting. The disk is larger, and recovered files are
-    /// private, because databases refuse data that other users can read.
+    /// Configures the file system for a real server, such as a database. Call this before mounting.
+    ///
+    /// The disk gets a larger capacity, and files recovered after a crash are accessible only to their owner, because
+    /// databases refuse to use data that other users can read.
     pub const fn equip_for_server(&mut self) {
         self.journal.usage.is_server = true;
     }
@@ -198,7 +200,7 @@ impl FileSystem {
     /// The size of the disk in bytes.
     #[must_use]
     pub const fn capacity(&self) -> u64 {
-        self.journal.usage.applicable(Limit::DiskBytes).most()
+        self.journal.usage.applicable(ResourceLimit::DiskBytes).maximum()
     }
 
     /// Sets the time used for modification timestamps, in nanoseconds since 1970.
@@ -214,7 +216,8 @@ impl FileSystem {
         let (kind, length, links) = match &inode.body {
             InodeData::File(contents) => (Kind::File, contents.len() as u64, names),
             InodeData::ImageFile { length, .. } => (Kind::File, *length, names),
-            // A link count of 1 tells programs such as `find` that it does not include subdirectories.
+            // Directories report a link count of 1, which tells programs such as `find` not to infer the number of
+            // subdirectories from it.
             InodeData::Directory(_) => {
                 (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into()))
             }
@@ -237,7 +240,7 @@ impl FileSystem {
         }
     }
 
-    /// The path of a file in the image, if it comes from there.
+    /// Returns a file's path in the read-only image, or `None` if it is not from the image.
     #[must_use]
     pub fn image_path(&self, ino: Ino) -> Option<&str> {
         match &self.inodes[&ino].body {
@@ -266,14 +269,14 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Reads at most this many bytes from an offset.
-    pub fn read(&mut self, ino: Ino, offset: u64, most: usize) -> Result<Vec<u8>> {
-        let length = self.metadata(ino).length.saturating_sub(offset).min(most as u64);
+    /// Reads up to `max_len` bytes from a file, starting at `offset`.
+    pub fn read(&mut self, ino: Ino, offset: u64, max_len: usize) -> Result<Vec<u8>> {
+        let length = self.metadata(ino).length.saturating_sub(offset).min(max_len as u64);
         if self.directory(ino).is_ok() {
             return Err(Errno::IsDir.into());
         }
         // Check the limit before allocating, because a sparse file can be larger than the host's memory.
-        self.journal.usage.add(Limit::ReadBytes, length)?;
+        self.journal.usage.add(ResourceLimit::ReadBytes, length)?;
         match &self.inodes[&ino].body {
             _ if length == 0 => Ok(Vec::new()),
             InodeData::File(contents) => Ok(match self.shared.get(&ino) {
@@ -298,7 +301,7 @@ impl FileSystem {
         self.store_change(ino, |file| Call::Write { file, at, bytes: bytes.to_vec() })
     }
 
-    /// Changes the length of a file. A longer file ends with a hole, which takes no space.
+    /// Changes the length of a file. Extending a file adds a sparse hole, which takes no disk space.
     pub fn truncate(&mut self, ino: Ino, length: u64) -> Result<()> {
         let length = checked_length(length)?;
         self.change(ino, |contents| contents.set_len(length))?;
@@ -313,8 +316,8 @@ impl FileSystem {
         let old = contents.allocated() as u64;
         change(contents);
         let new = contents.allocated() as u64;
-        self.quota.bytes = self.quota.bytes - old + new;
-        self.journal.usage.check(Limit::DiskBytes, self.quota.bytes)?;
+        self.disk_usage.bytes = self.disk_usage.bytes - old + new;
+        self.journal.usage.check(ResourceLimit::DiskBytes, self.disk_usage.bytes)?;
         self.set_modified(ino, None)
     }
 
@@ -323,7 +326,7 @@ impl FileSystem {
         self.inode_mut(ino).references += 1;
     }
 
-    /// Undoes one [`retain`](Self::retain).
+    /// Drops a reference taken by [`retain`](Self::retain), and frees the inode if it has no references or links left.
     pub fn release(&mut self, ino: Ino) {
         self.inode_mut(ino).references -= 1;
         self.free_if_unused(ino);
@@ -351,7 +354,7 @@ impl FileSystem {
             stored_as: None,
             unsynced: 0,
         };
-        self.quota.entries += u64::from(!is_fixed);
+        self.disk_usage.entries += u64::from(!is_fixed);
         self.inodes.insert(Ino(self.last_ino), inode);
         Ino(self.last_ino)
     }
@@ -362,9 +365,9 @@ impl FileSystem {
             return;
         }
         if !inode.is_fixed {
-            self.quota.entries -= 1;
+            self.disk_usage.entries -= 1;
             if let InodeData::File(contents) = &inode.body {
-                self.quota.bytes -= contents.allocated() as u64;
+                self.disk_usage.bytes -= contents.allocated() as u64;
             }
         }
         self.inodes.remove(&ino);

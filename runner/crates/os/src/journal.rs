@@ -3,7 +3,7 @@
 use sim_core::files::Call;
 
 use crate::START_DATE;
-use crate::limits::Usage;
+use crate::limits::ResourceUsage;
 
 /// An action of a program that is visible outside its machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -12,29 +12,29 @@ pub enum Effect {
     Output(String),
     /// A line written to standard error.
     Log(String),
-    /// A [server](crate::Descriptors::of_server) wrote a line to standard output or standard error.
+    /// A [server](crate::DescriptorTable::of_server) wrote a line to standard output or standard error.
     ServerLog(String),
     /// A change to the disk.
     Disk(Call),
     /// A wait for the preceding syncs to complete. The simulation reports the result through
     /// [`Machine::complete_sync`](crate::Machine::complete_sync).
-    Barrier(Ticket),
+    Barrier(SyncTicket),
 }
 
 /// Identifies a sync in progress. Tickets are numbered from 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Ticket(pub u64);
+pub struct SyncTicket(pub u64);
 
 /// The effects of the current step, and the resources that they count against.
-pub(crate) struct Journal {
+pub(crate) struct EffectLog {
     pub(crate) effects: Vec<Effect>,
-    pub(crate) usage: Usage,
+    pub(crate) usage: ResourceUsage,
     /// The wall clock, in nanoseconds since 1970.
     pub(crate) date: u64,
 }
 
-impl Journal {
+impl EffectLog {
     pub(crate) fn new(is_limited: bool) -> Self {
-        Self { effects: Vec::new(), usage: Usage::new(is_limited), date: START_DATE }
+        Self { effects: Vec::new(), usage: ResourceUsage::new(is_limited), date: START_DATE }
     }
 }

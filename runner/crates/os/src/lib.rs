@@ -6,16 +6,16 @@
 //! [`Machine::changes`] has advanced. Whatever the rest of the simulation can observe, such as a
 //! line of output or a write to the disk, is recorded as an [`Effect`].
 //!
-//! The layers are those of Unix:
+//! As in Unix, files are accessed through three layers:
 //!
 //! | layer | type | belongs to |
 //! |---|---|---|
-//! | descriptor | an index into [`Descriptors`] | a process |
+//! | descriptor | an index into [`DescriptorTable`] | a process |
 //! | open file description, with its position and flags | [`Handle`] | the machine |
 //! | file or directory | [`Ino`] | the machine's [`FileSystem`] |
 //!
-//! The sockets of a node are in a [`net::Network`], which does not block either. A front end gives
-//! them descriptors as [external files](Machine::external).
+//! A node's sockets belong to a [`net::Network`], which also never blocks. To give a socket a descriptor, the front end
+//! registers it as an [external file](Machine::external).
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
 
@@ -34,17 +34,17 @@ pub mod net;
 mod pipe;
 mod poll;
 
-pub use self::descriptors::Descriptors;
+pub use self::descriptors::DescriptorTable;
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
-    Builtin, Device, DirEntry, EmptyImage, FileSystem, Image, ImageEntry, Ino, Kind, Metadata,
-    OpenOptions, Settings, SharedPages,
+    Builtin, Device, DirEntry, EmptyImage, FileSystem, ImageEntry, Ino, Kind, Metadata,
+    OpenOptions, ReadOnlyImage, Settings, SharedPages,
 };
-pub use self::journal::{Effect, Ticket};
-pub use self::limits::Limit;
-pub use self::locks::{Lock, LockOwner, RecordLock};
+pub use self::journal::{Effect, SyncTicket};
+pub use self::limits::ResourceLimit;
+pub use self::locks::{LockMode, LockOwner, RecordLock};
 pub use self::machine::{Flags, Handle, Machine, Seek};
-pub use self::poll::{Interest, Ready, Trigger};
+pub use self::poll::{PollInterest, Readiness, TriggerMode};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.
 pub const START_DATE: u64 = 1_767_225_600_000_000_000;

@@ -1,8 +1,8 @@
 //! Resource limits for a node.
 //!
-//! Every limit is a count, so a seed exceeds it at the same point on every host. Limits on activity
-//! apply to each second of simulated time, so a long scenario needs no higher ones. The manual
-//! lists them in `docs/guides/programs.md`.
+//! Limits count events or bytes rather than real time, so a run exceeds them at the same point on every host. Rate
+//! limits apply per second of simulated time, so they do not need to be raised for long scenarios. All limits are
+//! listed in `docs/guides/programs.md`.
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ const MIB: u64 = 1 << 20;
 
 /// A resource whose use is limited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Limit {
+pub enum ResourceLimit {
     /// Lines of standard output per second.
     Messages,
     /// Bytes of standard output per second.
@@ -27,26 +27,28 @@ pub enum Limit {
     WrittenBytes,
     /// Wake-ups from a sleep or a disk sync per second.
     WakeUps,
-    /// The total length of all files, without their holes.
+    /// The total size of all files in bytes, excluding sparse holes.
     DiskBytes,
     /// Bytes written to the disk that are not yet durable.
     UnsyncedBytes,
-    /// Files and directories.
+    /// The number of files and directories.
     Files,
-    /// Open files.
+    /// The number of open file descriptors in a process.
     Descriptors,
-    /// For servers, this replaces `DiskBytes`, `UnsyncedBytes` and `WrittenBytes`.
+    /// The larger limit that replaces `DiskBytes`, `UnsyncedBytes` and `WrittenBytes` on machines that run a real
+    /// server.
     ServerDiskBytes,
 }
 
-impl Limit {
+impl ResourceLimit {
     /// Returns the maximum allowed amount.
     #[must_use]
-    pub const fn most(self) -> u64 {
+    pub const fn maximum(self) -> u64 {
         match self {
             Self::Messages => 100_000,
-            // Maelstrom's libraries log each message that they send or receive.
-            Self::LogLines => 2 * Self::Messages.most(),
+            // Allow two log lines per message, because Maelstrom's libraries log every message that they send or
+            // receive.
+            Self::LogLines => 2 * Self::Messages.maximum(),
             Self::WakeUps => 200_000,
             Self::MessageBytes | Self::LogBytes | Self::WrittenBytes => 64 * MIB,
             Self::ReadBytes | Self::ServerDiskBytes => 1_024 * MIB,
@@ -55,16 +57,17 @@ impl Limit {
         }
     }
 
-    /// Fails if this amount is more than is allowed.
+    /// Fails if `amount` exceeds the limit.
     pub const fn check(self, amount: u64) -> Result<(), Self> {
-        if amount <= self.most() { Ok(()) } else { Err(self) }
+        if amount <= self.maximum() { Ok(()) } else { Err(self) }
     }
 }
 
 /// Describes the exceeded limit and its usual cause.
-impl fmt::Display for Limit {
+impl fmt::Display for ResourceLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
+        let (count, size) =
+            (grouped(self.maximum()), format!("{} MiB", grouped(self.maximum() / MIB)));
         let second = "per simulated second";
         f.write_str("it exceeded the limit of ")?;
         match self {
@@ -98,35 +101,47 @@ impl fmt::Display for Limit {
 }
 
 /// Resource usage in the current second of simulated time.
-pub(crate) struct Usage {
+pub(crate) struct ResourceUsage {
     is_limited: bool,
     pub(crate) is_server: bool,
     second: u64,
-    used: [u64; Limit::WakeUps as usize + 1],
+    used: [u64; ResourceLimit::WakeUps as usize + 1],
 }
 
-impl Usage {
+impl ResourceUsage {
     pub(crate) fn new(is_limited: bool) -> Self {
         Self { is_limited, is_server: false, second: 0, used: Default::default() }
     }
 
-    /// Fails if a limit applies, and this amount exceeds it.
-    pub(crate) const fn check(&self, limit: Limit, amount: u64) -> Result<(), Limit> {
+    /// Fails if limits are enabled and `amount` exceeds `limit`.
+    pub(crate) const fn check(
+        &self,
+        limit: ResourceLimit,
+        amount: u64,
+    ) -> Result<(), ResourceLimit> {
         if self.is_limited { self.applicable(limit).check(amount) } else { Ok(()) }
     }
 
     /// Maps a limit to the one that applies on this machine.
-    pub(crate) const fn applicable(&self, limit: Limit) -> Limit {
+    pub(crate) const fn applicable(&self, limit: ResourceLimit) -> ResourceLimit {
         match limit {
-            Limit::DiskBytes | Limit::UnsyncedBytes | Limit::WrittenBytes if self.is_server => {
-                Limit::ServerDiskBytes
+            ResourceLimit::DiskBytes
+            | ResourceLimit::UnsyncedBytes
+            | ResourceLimit::WrittenBytes
+                if self.is_server =>
+            {
+                ResourceLimit::ServerDiskBytes
             }
             _ => limit,
         }
     }
 
     /// Charges an amount against a per-second limit.
-    pub(crate) const fn add(&mut self, limit: Limit, amount: u64) -> Result<(), Limit> {
+    pub(crate) const fn add(
+        &mut self,
+        limit: ResourceLimit,
+        amount: u64,
+    ) -> Result<(), ResourceLimit> {
         let used = self.used[limit as usize].saturating_add(amount);
         self.used[limit as usize] = used;
         self.check(limit, used)

@@ -1,14 +1,14 @@
 //! Advisory locks: `flock` for whole files, and `fcntl` for byte ranges. As on Linux, the two kinds are independent.
 
-use crate::machine::{Description, Object};
+use crate::machine::{KernelObject, OpenFileDescription};
 use crate::{Errno, Handle, Ino, Machine, Result};
 
 /// The mode of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Lock {
-    /// Others can hold shared locks too.
+pub enum LockMode {
+    /// A read lock, which several owners can hold at the same time.
     Shared,
-    /// Nobody else can hold a lock.
+    /// A write lock, which excludes all other locks.
     Exclusive,
 }
 
@@ -21,14 +21,14 @@ pub enum LockOwner {
     File(Handle),
 }
 
-/// A lock on a range of bytes, or a request to change the locks on one.
+/// An `fcntl` lock on a byte range of a file. This also represents a request to lock or unlock a range.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RecordLock {
     /// The lock's owner.
     pub owner: LockOwner,
-    /// `None` in a request to unlock.
-    pub mode: Option<Lock>,
-    /// The first byte.
+    /// Whether the lock is shared or exclusive, or `None` in a request to unlock.
+    pub mode: Option<LockMode>,
+    /// The offset of the first byte in the range.
     pub start: u64,
     /// The exclusive end of the range.
     pub end: u64,
@@ -40,27 +40,28 @@ impl RecordLock {
             && self.start < wanted.end
             && wanted.start < self.end
             && wanted.mode.is_some()
-            && [self.mode, wanted.mode].contains(&Some(Lock::Exclusive))
+            && [self.mode, wanted.mode].contains(&Some(LockMode::Exclusive))
     }
 }
 
 impl Machine {
-    /// Takes, changes or drops the lock of an open file.
-    pub fn lock(&mut self, handle: Handle, wanted: Option<Lock>) -> Result<()> {
+    /// Acquires, converts or releases the `flock` lock of an open file.
+    pub fn lock(&mut self, handle: Handle, wanted: Option<LockMode>) -> Result<()> {
         let file = self.ino(handle).ok_or(Errno::Inval)?;
-        let conflicts = |(other, description): (&Handle, &Description)| match description.object {
-            Object::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
-                wanted.is_some_and(|wanted| [held, wanted].contains(&Lock::Exclusive))
+        let conflicts = |(other, description): (&Handle, &OpenFileDescription)| match description
+            .object
+        {
+            KernelObject::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
+                wanted.is_some_and(|wanted| [held, wanted].contains(&LockMode::Exclusive))
             }
             _ => false,
         };
         let is_refused = self.descriptions.iter().any(conflicts);
-        let Object::File { lock, .. } = &mut self.description_mut(handle).object else {
-            unreachable!("only files have an inode")
-        };
-        // As flock(2) describes, a conversion first drops the old lock.
-        let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
-        self.changes += u64::from(old.is_some());
+        if let KernelObject::File { lock, .. } = &mut self.description_mut(handle).object {
+            // As flock(2) describes, converting a lock releases the old one even if the new one is refused.
+            let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
+            self.changes += u64::from(old.is_some());
+        }
         if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
     }
 

@@ -6,15 +6,15 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
 
-use crate::console::{Console, Stream};
-use crate::external::External;
-use crate::journal::Journal;
-use crate::locks::{Lock, LockOwner, RecordLock};
+use crate::console::{Console, OutputStream};
+use crate::external::ExternalFile;
+use crate::journal::EffectLog;
+use crate::locks::{LockMode, LockOwner, RecordLock};
 use crate::pipe::Pipe;
-use crate::poll::Watch;
+use crate::poll::PollRegistration;
 use crate::{
-    Device, DirEntry, Effect, Errno, FileSystem, Ino, Kind, Limit, Metadata, OpenOptions, Result,
-    START_DATE, Ticket,
+    Device, DirEntry, Effect, Errno, FileSystem, Ino, Kind, Metadata, OpenOptions, ResourceLimit,
+    Result, START_DATE, SyncTicket,
 };
 
 /// A reference to an open file description, which duplicated descriptors share.
@@ -33,9 +33,9 @@ pub struct Flags {
     pub write: bool,
     /// Writes go to the end of the file.
     pub append: bool,
-    /// The front end reports [`Errno::Again`] to the program instead of waiting.
+    /// `O_NONBLOCK`: an operation that would block should return [`Errno::Again`] to the program instead.
     pub nonblocking: bool,
-    /// The front end [syncs](Machine::sync) the file after each write.
+    /// `O_SYNC`: the caller should [sync](Machine::sync) the file after each write.
     pub synchronous: bool,
 }
 
@@ -50,23 +50,24 @@ pub enum Seek {
     End,
 }
 
-pub(crate) struct Description {
-    pub(crate) object: Object,
+/// The state of an open file, which all duplicates of a descriptor share.
+pub(crate) struct OpenFileDescription {
+    pub(crate) object: KernelObject,
     flags: Flags,
     references: u32,
 }
 
-/// What an open file refers to.
-pub(crate) enum Object {
+/// The kernel object that an open file description refers to.
+pub(crate) enum KernelObject {
     /// A file or a directory. The position of a directory is an index into `listing`.
     File {
         ino: Ino,
         position: u64,
         listing: Vec<DirEntry>,
-        lock: Option<Lock>,
+        lock: Option<LockMode>,
     },
     Device(Device),
-    Console(Stream),
+    Console(OutputStream),
     Reader(PipeId),
     Writer(PipeId),
     /// One of a pair of stream sockets.
@@ -74,13 +75,13 @@ pub(crate) enum Object {
         incoming: PipeId,
         outgoing: PipeId,
     },
-    External(External),
-    Counter(Counter),
-    Poller(Vec<Watch>),
+    External(ExternalFile),
+    Counter(EventFd),
+    Poller(Vec<PollRegistration>),
 }
 
 /// The state of an `eventfd`.
-pub(crate) struct Counter {
+pub(crate) struct EventFd {
     pub(crate) value: u64,
     is_semaphore: bool,
     pub(crate) reads: u64,
@@ -97,7 +98,7 @@ pub struct Machine {
     fs: FileSystem,
     console: Console,
     random: ChaCha8Rng,
-    pub(crate) descriptions: BTreeMap<Handle, Description>,
+    pub(crate) descriptions: BTreeMap<Handle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(Ino, RecordLock)>,
     /// Closed external files and sockets that the front end has not collected yet.
     pub(crate) closed: Vec<Handle>,
@@ -106,13 +107,13 @@ pub struct Machine {
     last_id: u64,
     last_ticket: u64,
     /// The results of finished syncs that the front end has not collected yet.
-    finished_syncs: BTreeMap<Ticket, bool>,
+    finished_syncs: BTreeMap<SyncTicket, bool>,
     pub(crate) changes: u64,
 }
 
 /// The interface to the simulation.
 impl Machine {
-    /// A machine with these files and this source of random bytes.
+    /// Creates a machine with the given file system and random number generator.
     #[must_use]
     pub fn new(fs: FileSystem, random: ChaCha8Rng) -> Self {
         Self {
@@ -143,24 +144,24 @@ impl Machine {
         input.push(b"\n");
     }
 
-    /// Removes and returns the effects so far.
+    /// Removes and returns the effects, such as output and disk writes, recorded since the last call.
     pub fn take_effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.journal().effects)
     }
 
-    /// Whether there are effects to take.
+    /// Returns whether [`take_effects`](Self::take_effects) would return anything.
     #[must_use]
     pub const fn has_effects(&self) -> bool {
         !self.fs.journal.effects.is_empty()
     }
 
-    /// Ends the last line of the server's log, if the server has left it incomplete.
+    /// Emits any buffered server log output that does not end with a newline.
     pub fn flush_server_log(&mut self) {
-        self.console.flush(Stream::ServerLog, &mut self.fs.journal);
+        self.console.flush(OutputStream::ServerLog, &mut self.fs.journal);
     }
 
     /// Reports the result of an [`Effect::Barrier`].
-    pub fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+    pub fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
         self.finished_syncs.insert(ticket, is_durable);
         self.changes += 1;
     }
@@ -168,7 +169,7 @@ impl Machine {
     /// Returns the text written to standard error since the last newline.
     #[must_use]
     pub fn incomplete_log_line(&self) -> String {
-        self.console.incomplete_line(Stream::Log)
+        self.console.incomplete_line(OutputStream::Log)
     }
 }
 
@@ -178,10 +179,10 @@ impl Machine {
     pub fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Handle> {
         let ino = self.fs.open(base, path, options)?;
         let object = match self.fs.device(ino) {
-            Some(device) => Object::Device(device),
+            Some(device) => KernelObject::Device(device),
             None => {
                 self.fs.retain(ino);
-                Object::File { ino, position: 0, listing: Vec::new(), lock: None }
+                KernelObject::File { ino, position: 0, listing: Vec::new(), lock: None }
             }
         };
         Ok(self.add(object, options.flags))
@@ -189,41 +190,41 @@ impl Machine {
 
     pub(crate) fn standard_streams(&mut self) -> [Handle; 3] {
         [
-            self.add(Object::Reader(INPUT), READ),
-            self.add(Object::Console(Stream::Output), WRITE),
-            self.add(Object::Console(Stream::Log), WRITE),
+            self.add(KernelObject::Reader(INPUT), READ),
+            self.add(KernelObject::Console(OutputStream::Output), WRITE),
+            self.add(KernelObject::Console(OutputStream::Log), WRITE),
         ]
     }
 
     pub(crate) fn server_streams(&mut self) -> [Handle; 3] {
         [
-            self.add(Object::Device(Device::Null), READ),
-            self.add(Object::Console(Stream::ServerLog), WRITE),
-            self.add(Object::Console(Stream::ServerLog), WRITE),
+            self.add(KernelObject::Device(Device::Null), READ),
+            self.add(KernelObject::Console(OutputStream::ServerLog), WRITE),
+            self.add(KernelObject::Console(OutputStream::ServerLog), WRITE),
         ]
     }
 
     /// Creates a pipe, and returns its read and write ends.
     pub fn pipe(&mut self) -> [Handle; 2] {
         let pipe = self.add_pipe();
-        [self.add(Object::Reader(pipe), READ), self.add(Object::Writer(pipe), WRITE)]
+        [self.add(KernelObject::Reader(pipe), READ), self.add(KernelObject::Writer(pipe), WRITE)]
     }
 
     /// Turns an external file into one of a pair of connected stream sockets, and returns the other.
     pub fn pair_up(&mut self, socket: Handle) -> Handle {
         let (incoming, outgoing) = (self.add_pipe(), self.add_pipe());
-        self.description_mut(socket).object = Object::Socket { incoming, outgoing };
-        self.add(Object::Socket { incoming: outgoing, outgoing: incoming }, BOTH)
+        self.description_mut(socket).object = KernelObject::Socket { incoming, outgoing };
+        self.add(KernelObject::Socket { incoming: outgoing, outgoing: incoming }, BOTH)
     }
 
     /// Creates a counter that behaves as an `eventfd`.
     pub fn counter(&mut self, value: u64, is_semaphore: bool) -> Handle {
-        self.add(Object::Counter(Counter { value, is_semaphore, reads: 0, writes: 0 }), BOTH)
+        self.add(KernelObject::Counter(EventFd { value, is_semaphore, reads: 0, writes: 0 }), BOTH)
     }
 
-    /// Creates a poller that watches nothing yet.
+    /// Creates an empty `epoll` instance.
     pub fn poller(&mut self) -> Handle {
-        self.add(Object::Poller(Vec::new()), BOTH)
+        self.add(KernelObject::Poller(Vec::new()), BOTH)
     }
 
     /// Adds a reference to an open file.
@@ -240,15 +241,15 @@ impl Machine {
         }
         self.changes += 1;
         match self.descriptions.remove(&handle).expect("the handle is valid").object {
-            // No poller can watch a file, so there is nothing more to clean up.
-            Object::File { ino, .. } => {
+            // Regular files cannot be added to an `epoll` instance, so the cleanup below is skipped for them.
+            KernelObject::File { ino, .. } => {
                 self.drop_record_locks(ino, LockOwner::File(handle));
                 return self.fs.release(ino);
             }
-            Object::External(_) => self.closed.push(handle),
-            Object::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
-            Object::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
-            Object::Socket { incoming, outgoing } => {
+            KernelObject::External(_) => self.closed.push(handle),
+            KernelObject::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
+            KernelObject::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
+            KernelObject::Socket { incoming, outgoing } => {
                 self.pipe_mut(incoming).close_reader();
                 self.pipe_mut(outgoing).close_writer();
                 self.closed.push(handle);
@@ -258,9 +259,9 @@ impl Machine {
         let mut used = vec![INPUT];
         for description in self.descriptions.values_mut() {
             match &mut description.object {
-                Object::Poller(watches) => watches.retain(|watch| watch.file != handle),
-                Object::Reader(pipe) | Object::Writer(pipe) => used.push(*pipe),
-                Object::Socket { incoming, outgoing } => used.extend([*incoming, *outgoing]),
+                KernelObject::Poller(watches) => watches.retain(|watch| watch.file != handle),
+                KernelObject::Reader(pipe) | KernelObject::Writer(pipe) => used.push(*pipe),
+                KernelObject::Socket { incoming, outgoing } => used.extend([*incoming, *outgoing]),
                 _ => {}
             }
         }
@@ -268,10 +269,10 @@ impl Machine {
         self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
     }
 
-    pub(crate) fn add(&mut self, object: Object, flags: Flags) -> Handle {
+    pub(crate) fn add(&mut self, object: KernelObject, flags: Flags) -> Handle {
         self.last_id += 1;
         let handle = Handle(self.last_id);
-        self.descriptions.insert(handle, Description { object, flags, references: 1 });
+        self.descriptions.insert(handle, OpenFileDescription { object, flags, references: 1 });
         handle
     }
 
@@ -289,71 +290,72 @@ pub(crate) const BOTH: Flags = Flags { write: true, ..READ };
 
 /// Reading and writing.
 impl Machine {
-    /// Reads at most this many bytes from the current position.
-    pub fn read(&mut self, handle: Handle, most: usize) -> Result<Vec<u8>> {
-        let Description { object, flags, .. } = self.description_mut(handle);
+    /// Reads up to `max_len` bytes from the current position.
+    pub fn read(&mut self, handle: Handle, max_len: usize) -> Result<Vec<u8>> {
+        let OpenFileDescription { object, flags, .. } = self.description_mut(handle);
         match object {
             _ if !flags.read => Err(Errno::BadF.into()),
-            &mut Object::File { position, .. } => {
-                let bytes = self.read_at(handle, position, most)?;
+            &mut KernelObject::File { position, .. } => {
+                let bytes = self.read_at(handle, position, max_len)?;
                 self.set_position(handle, position + bytes.len() as u64);
                 Ok(bytes)
             }
-            Object::Device(Device::Random) => self.random_bytes(most),
-            Object::Device(Device::Zero) => Ok(vec![0; most]),
-            Object::Device(_) | Object::Console(_) => Ok(Vec::new()),
-            &mut (Object::Reader(pipe) | Object::Socket { incoming: pipe, .. }) => {
-                self.change_pipe(pipe, |pipe| pipe.read(most))
+            KernelObject::Device(Device::Random) => self.random_bytes(max_len),
+            KernelObject::Device(Device::Zero) => Ok(vec![0; max_len]),
+            KernelObject::Device(_) | KernelObject::Console(_) => Ok(Vec::new()),
+            &mut (KernelObject::Reader(pipe) | KernelObject::Socket { incoming: pipe, .. }) => {
+                self.change_pipe(pipe, |pipe| pipe.read(max_len))
             }
-            Object::Counter(counter) if most >= 8 && counter.value > 0 => {
+            KernelObject::Counter(counter) if max_len >= 8 && counter.value > 0 => {
                 let taken = if counter.is_semaphore { 1 } else { counter.value };
                 counter.value -= taken;
                 counter.reads += 1;
                 self.changes += 1;
                 Ok(taken.to_le_bytes().into())
             }
-            Object::Counter(_) if most >= 8 => Err(Errno::Again.into()),
-            Object::Counter(_) | Object::Writer(_) | Object::Poller(_) | Object::External(_) => {
-                Err(Errno::Inval.into())
-            }
+            KernelObject::Counter(_) if max_len >= 8 => Err(Errno::Again.into()),
+            KernelObject::Counter(_)
+            | KernelObject::Writer(_)
+            | KernelObject::Poller(_)
+            | KernelObject::External(_) => Err(Errno::Inval.into()),
         }
     }
 
     /// Reads from a socket without consuming the bytes.
-    pub fn peek(&self, handle: Handle, most: usize) -> Result<Vec<u8>> {
-        self.pipes[&self.socket_pipes(handle)?.0].peek(most)
+    pub fn peek(&self, handle: Handle, max_len: usize) -> Result<Vec<u8>> {
+        self.pipes[&self.socket_pipes(handle)?.0].peek(max_len)
     }
 
-    /// Reads at most this many bytes of a file from an offset.
-    pub fn read_at(&mut self, handle: Handle, offset: u64, most: usize) -> Result<Vec<u8>> {
+    /// Reads up to `max_len` bytes from a file at `offset`, without changing its position.
+    pub fn read_at(&mut self, handle: Handle, offset: u64, max_len: usize) -> Result<Vec<u8>> {
         let ino = self.ino(handle).ok_or(Errno::SPipe)?;
         if !self.flags(handle).read {
             return Err(Errno::BadF.into());
         }
-        self.fs.read(ino, offset, most)
+        self.fs.read(ino, offset, max_len)
     }
 
     /// Writes at the current position, and returns how many bytes were written.
     pub fn write(&mut self, handle: Handle, bytes: &[u8]) -> Result<usize> {
-        let Description { object, flags, .. } = self.description_mut(handle);
+        let OpenFileDescription { object, flags, .. } = self.description_mut(handle);
         let appends = flags.append;
         match object {
             _ if !flags.write => Err(Errno::BadF.into()),
-            &mut Object::File { ino, position, .. } => {
+            &mut KernelObject::File { ino, position, .. } => {
                 let offset = if appends { self.fs.metadata(ino).length } else { position };
                 self.write_at(handle, offset, bytes)?;
                 self.set_position(handle, offset + bytes.len() as u64);
                 Ok(bytes.len())
             }
-            Object::Device(_) => Ok(bytes.len()),
-            &mut Object::Console(stream) => {
+            KernelObject::Device(_) => Ok(bytes.len()),
+            &mut KernelObject::Console(stream) => {
                 self.console.write(stream, bytes, &mut self.fs.journal)?;
                 Ok(bytes.len())
             }
-            &mut (Object::Writer(pipe) | Object::Socket { outgoing: pipe, .. }) => {
+            &mut (KernelObject::Writer(pipe) | KernelObject::Socket { outgoing: pipe, .. }) => {
                 self.change_pipe(pipe, |pipe| pipe.write(bytes))
             }
-            Object::Counter(counter) => {
+            KernelObject::Counter(counter) => {
                 let added = bytes.first_chunk().copied().map(u64::from_le_bytes);
                 let added = added.filter(|added| *added < u64::MAX).ok_or(Errno::Inval)?;
                 let sum = counter.value.checked_add(added).filter(|sum| *sum < u64::MAX);
@@ -362,7 +364,9 @@ impl Machine {
                 self.changes += 1;
                 Ok(8)
             }
-            Object::Reader(_) | Object::Poller(_) | Object::External(_) => Err(Errno::Inval.into()),
+            KernelObject::Reader(_) | KernelObject::Poller(_) | KernelObject::External(_) => {
+                Err(Errno::Inval.into())
+            }
         }
     }
 
@@ -378,10 +382,12 @@ impl Machine {
     /// Moves the position of a file, and returns the new one.
     pub fn seek(&mut self, handle: Handle, from: Seek, distance: i64) -> Result<u64> {
         let origin = match (&self.description(handle).object, from) {
-            (Object::File { .. }, Seek::Start) => 0,
-            (Object::File { position, .. }, Seek::Current) => *position,
-            (Object::File { ino, .. }, Seek::End) => self.fs.metadata(*ino).length,
-            (Object::Device(_) | Object::Counter(_) | Object::Poller(_), _) => return Ok(0),
+            (KernelObject::File { .. }, Seek::Start) => 0,
+            (KernelObject::File { position, .. }, Seek::Current) => *position,
+            (KernelObject::File { ino, .. }, Seek::End) => self.fs.metadata(*ino).length,
+            (KernelObject::Device(_) | KernelObject::Counter(_) | KernelObject::Poller(_), _) => {
+                return Ok(0);
+            }
             _ => return Err(Errno::SPipe.into()),
         };
         let position = origin.checked_add_signed(distance).filter(|it| it.cast_signed() >= 0);
@@ -400,7 +406,7 @@ impl Machine {
     /// during iteration does not skip others.
     pub fn list(&mut self, handle: Handle, from: u64) -> Result<&[DirEntry]> {
         let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
-        let Object::File { ino, listing, .. } = &mut description.object else {
+        let KernelObject::File { ino, listing, .. } = &mut description.object else {
             return Err(Errno::NotDir.into());
         };
         if from == 0 || listing.is_empty() {
@@ -410,21 +416,21 @@ impl Machine {
     }
 
     /// Starts syncing a file or directory. [`finish_sync`](Self::finish_sync) returns the result.
-    pub fn sync(&mut self, handle: Handle) -> Result<Ticket> {
+    pub fn sync(&mut self, handle: Handle) -> Result<SyncTicket> {
         self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
         Ok(self.barrier())
     }
 
     /// Returns a ticket that completes when all syncs requested so far have finished.
-    pub fn barrier(&mut self) -> Ticket {
+    pub fn barrier(&mut self) -> SyncTicket {
         self.last_ticket += 1;
-        let ticket = Ticket(self.last_ticket);
+        let ticket = SyncTicket(self.last_ticket);
         self.journal().effects.push(Effect::Barrier(ticket));
         ticket
     }
 
     /// Takes the result of a sync, or fails with [`Errno::Again`] if it is still in progress.
-    pub fn finish_sync(&mut self, ticket: Ticket) -> Result<()> {
+    pub fn finish_sync(&mut self, ticket: SyncTicket) -> Result<()> {
         let is_durable = self.finished_syncs.remove(&ticket).ok_or(Errno::Again)?;
         if is_durable { Ok(()) } else { Err(Errno::Io.into()) }
     }
@@ -441,9 +447,9 @@ impl Machine {
         Ok(())
     }
 
-    /// Random bytes, which are derived from the seed.
+    /// Returns pseudorandom bytes that are derived from the run's seed.
     pub fn random_bytes(&mut self, length: usize) -> Result<Vec<u8>> {
-        self.charge(Limit::ReadBytes, length as u64)?;
+        self.charge(ResourceLimit::ReadBytes, length as u64)?;
         let mut bytes = vec![0; length];
         self.random.fill_bytes(&mut bytes);
         Ok(bytes)
@@ -451,13 +457,13 @@ impl Machine {
 
     fn socket_pipes(&self, handle: Handle) -> Result<(PipeId, PipeId)> {
         match self.description(handle).object {
-            Object::Socket { incoming, outgoing } => Ok((incoming, outgoing)),
+            KernelObject::Socket { incoming, outgoing } => Ok((incoming, outgoing)),
             _ => Err(Errno::NotSock.into()),
         }
     }
 
     fn set_position(&mut self, handle: Handle, new: u64) {
-        if let Object::File { position, .. } = &mut self.description_mut(handle).object {
+        if let KernelObject::File { position, .. } = &mut self.description_mut(handle).object {
             *position = new;
         }
     }
@@ -493,7 +499,11 @@ impl Machine {
     }
 
     /// Charges an amount against a per-second limit.
-    pub const fn charge(&mut self, limit: Limit, amount: u64) -> std::result::Result<(), Limit> {
+    pub const fn charge(
+        &mut self,
+        limit: ResourceLimit,
+        amount: u64,
+    ) -> std::result::Result<(), ResourceLimit> {
         self.journal().usage.add(limit, amount)
     }
 
@@ -512,7 +522,7 @@ impl Machine {
     #[must_use]
     pub fn ino(&self, handle: Handle) -> Option<Ino> {
         match self.description(handle).object {
-            Object::File { ino, .. } => Some(ino),
+            KernelObject::File { ino, .. } => Some(ino),
             _ => None,
         }
     }
@@ -521,13 +531,13 @@ impl Machine {
     #[must_use]
     pub fn metadata(&self, handle: Handle) -> Metadata {
         let (kind, number) = match self.description(handle).object {
-            Object::File { ino, .. } => return self.fs.metadata(ino),
-            Object::Device(_) => (Kind::Device, handle.0),
-            Object::Reader(pipe) | Object::Writer(pipe) => (Kind::Pipe, pipe),
-            Object::Console(_) => (Kind::Pipe, handle.0),
-            Object::Socket { .. } => (Kind::Socket, handle.0),
-            Object::External(External { kind, .. }) => (kind, handle.0),
-            Object::Counter(_) | Object::Poller(_) => (Kind::Anonymous, handle.0),
+            KernelObject::File { ino, .. } => return self.fs.metadata(ino),
+            KernelObject::Device(_) => (Kind::Device, handle.0),
+            KernelObject::Reader(pipe) | KernelObject::Writer(pipe) => (Kind::Pipe, pipe),
+            KernelObject::Console(_) => (Kind::Pipe, handle.0),
+            KernelObject::Socket { .. } => (Kind::Socket, handle.0),
+            KernelObject::External(ExternalFile { kind, .. }) => (kind, handle.0),
+            KernelObject::Counter(_) | KernelObject::Poller(_) => (Kind::Anonymous, handle.0),
         };
         // Avoid collisions with real inode numbers.
         let number = number + (1 << 40);
@@ -538,25 +548,25 @@ impl Machine {
     #[must_use]
     pub fn available(&self, handle: Handle) -> u64 {
         match &self.description(handle).object {
-            Object::File { ino, position, .. } => {
+            KernelObject::File { ino, position, .. } => {
                 self.fs.metadata(*ino).length.saturating_sub(*position)
             }
-            Object::Reader(pipe) | Object::Writer(pipe) | Object::Socket { incoming: pipe, .. } => {
-                self.pipes[pipe].len() as u64
-            }
+            KernelObject::Reader(pipe)
+            | KernelObject::Writer(pipe)
+            | KernelObject::Socket { incoming: pipe, .. } => self.pipes[pipe].len() as u64,
             _ => 0,
         }
     }
 
-    pub(crate) fn description(&self, handle: Handle) -> &Description {
+    pub(crate) fn description(&self, handle: Handle) -> &OpenFileDescription {
         &self.descriptions[&handle]
     }
 
-    pub(crate) fn description_mut(&mut self, handle: Handle) -> &mut Description {
+    pub(crate) fn description_mut(&mut self, handle: Handle) -> &mut OpenFileDescription {
         self.descriptions.get_mut(&handle).expect("the handle is valid")
     }
 
-    const fn journal(&mut self) -> &mut Journal {
+    const fn journal(&mut self) -> &mut EffectLog {
         &mut self.fs.journal
     }
 }

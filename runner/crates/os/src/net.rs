@@ -23,12 +23,12 @@ use slab::Slab;
 
 use self::addresses::{LOOPBACK, PATHS};
 pub use self::addresses::{Peer, address};
-use self::connection::Route;
-pub use self::connection::{Connection, Keepalive, Timeouts};
+use self::connection::ConnectionKey;
+pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
 pub use self::packet::Packet;
 use self::packet::PacketType;
 pub use self::ports::Binding;
-use self::ports::Ports;
+use self::ports::PortTable;
 use self::tcp::Listener;
 pub use self::udp::MAX_DATAGRAM;
 use self::udp::UdpSocket;
@@ -52,7 +52,7 @@ pub enum Socket {
     Datagram(Binding),
 }
 
-/// Something that the front end must act on.
+/// A notification from the network stack: a packet to send, or a change in a socket's state.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// A packet must be sent to another node.
@@ -67,36 +67,36 @@ pub enum Event {
 
 /// One node's network stack, which lasts until the node crashes.
 pub struct Network {
-    wire: Interface,
+    interface: NetworkInterface,
     nodes: u32,
     hosts: Vec<String>,
-    /// Makes connection IDs and ephemeral ports differ after a restart.
+    /// A random value that makes connection IDs and ephemeral ports differ after a restart.
     salt: u64,
     /// The number of sockets opened so far.
     opened: u64,
     connections: Slab<Connection>,
-    routes: BTreeMap<Route, Stream>,
-    listeners: Ports<Listener>,
-    udp_sockets: Ports<UdpSocket>,
+    routes: BTreeMap<ConnectionKey, Stream>,
+    listeners: PortTable<Listener>,
+    udp_sockets: PortTable<UdpSocket>,
     /// The internal port assigned to each Unix socket path.
     paths: BTreeMap<String, u16>,
     timer: Option<Time>,
-    /// The connections that have received a packet since the timer was last planned.
+    /// The connections that have received a packet, but whose delayed acknowledgement has not been scheduled yet.
     pending_acks: Vec<Stream>,
 }
 
 /// The state that all of a node's connections share: the clock and the output queues.
-struct Interface {
+struct NetworkInterface {
     me: NodeId,
     now: Time,
-    /// See [`Network::with_fast_recovery`].
+    /// Whether TCP fast recovery is enabled; see [`Network::with_fast_recovery`].
     recovers_fast: bool,
     /// Packets from the node to itself, each with its sender. They do not use the simulated network.
     loopback: VecDeque<(NodeId, Packet)>,
     events: VecDeque<Event>,
 }
 
-impl Interface {
+impl NetworkInterface {
     #[inline(always)]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if [self.me, LOOPBACK, PATHS].contains(&to) {
@@ -107,8 +107,11 @@ impl Interface {
     }
 
     /// Rejects a packet that matches no socket.
-    fn refuse(&mut self, sender: NodeId, packet: Packet, form: PacketType) {
-        self.send(sender, Packet { form, from: packet.to, to: packet.from, bytes: None, ..packet });
+    fn refuse(&mut self, sender: NodeId, packet: Packet, packet_type: PacketType) {
+        self.send(
+            sender,
+            Packet { packet_type, from: packet.to, to: packet.from, bytes: None, ..packet },
+        );
     }
 
     #[inline]
@@ -123,7 +126,7 @@ impl Network {
     #[must_use]
     pub fn new(me: NodeId, nodes: u32, hosts: &[&str], salt: u64) -> Self {
         Self {
-            wire: Interface {
+            interface: NetworkInterface {
                 me,
                 now: Time::ZERO,
                 recovers_fast: false,
@@ -136,8 +139,8 @@ impl Network {
             opened: 0,
             connections: Slab::new(),
             routes: BTreeMap::new(),
-            listeners: Ports::default(),
-            udp_sockets: Ports::default(),
+            listeners: PortTable::default(),
+            udp_sockets: PortTable::default(),
             paths: BTreeMap::new(),
             timer: None,
             pending_acks: Vec::new(),
@@ -145,34 +148,36 @@ impl Network {
     }
 
     /// Enables fast recovery: once a retransmission is acknowledged, all other outstanding segments are resent, much as
-    /// on Linux. By default each lost segment needs its own timeout, and saved failures of tokio services depend on
-    /// that.
+    /// on Linux.
+    ///
+    /// By default, each lost segment waits for its own timeout. That default is kept so that failures of tokio services
+    /// saved by earlier versions still replay.
     #[must_use]
     pub const fn with_fast_recovery(mut self) -> Self {
-        self.wire.recovers_fast = true;
+        self.interface.recovers_fast = true;
         self
     }
 
     /// Sets the node's monotonic clock.
     pub const fn set_time(&mut self, now: Time) {
-        self.wire.now = now;
+        self.interface.now = now;
     }
 
     /// Returns whether [`next_event`](Self::next_event) would return an event.
     #[must_use]
     pub fn has_event(&self) -> bool {
-        !self.wire.events.is_empty()
+        !self.interface.events.is_empty()
     }
 
     /// Removes and returns the oldest event.
     #[inline]
     pub fn next_event(&mut self) -> Option<Event> {
-        self.wire.events.pop_front()
+        self.interface.events.pop_front()
     }
 
     /// Handles a packet that has arrived.
     pub fn on_packet(&mut self, from: NodeId, packet: Packet) {
-        match packet.form {
+        match packet.packet_type {
             PacketType::Datagram => self.on_datagram(from, packet),
             PacketType::Unreachable => self.on_unreachable(from, &packet),
             _ => self.on_segment(from, packet),
@@ -182,12 +187,12 @@ impl Network {
     /// Whether a packet from the node to itself is waiting.
     #[must_use]
     pub fn has_local_packet(&self) -> bool {
-        !self.wire.loopback.is_empty()
+        !self.interface.loopback.is_empty()
     }
 
     /// Handles the next packet from the node to itself, and returns whether there was one.
     pub fn deliver_local_packet(&mut self) -> bool {
-        let sent = self.wire.loopback.pop_front();
+        let sent = self.interface.loopback.pop_front();
         sent.map(|(from, packet)| self.on_packet(from, packet)).is_some()
     }
 
@@ -198,38 +203,39 @@ impl Network {
         !self.pending_acks.is_empty()
     }
 
-    /// Includes the delayed acknowledgements in the [`timer`](Self::timer).
+    /// Schedules the pending delayed acknowledgements, moving the [`timer`](Self::timer) earlier if necessary.
     pub fn plan_timer(&mut self) {
         while let Some(Stream(slot)) = self.pending_acks.pop() {
-            self.advance_timer(self.connections.get(slot).and_then(Connection::acknowledges_at));
+            self.advance_timer(self.connections.get(slot).and_then(Connection::ack_deadline));
         }
     }
 
-    /// The time at which [`on_timer`](Self::on_timer) is due.
+    /// Returns when [`on_timer`](Self::on_timer) should next be called.
     #[must_use]
     pub const fn timer(&self) -> Option<Time> {
         self.timer
     }
 
-    /// Retransmits and acknowledges whatever is due at this time.
+    /// Sends the retransmissions, probes and delayed acknowledgements that are due at `now`.
     pub fn on_timer(&mut self, now: Time) {
-        let next =
-            |it: &Connection| it.next_timeout().into_iter().chain(it.acknowledges_at()).min();
+        let next = |it: &Connection| it.next_timeout().into_iter().chain(it.ack_deadline()).min();
         let due = |(slot, connection): (usize, &Connection)| {
             next(connection).filter(|at| *at <= now).map(|_| Stream(slot))
         };
         for stream in self.connections.iter().filter_map(due).collect::<Vec<_>>() {
-            self.act(stream, |connection, wire| connection.on_timer(wire, now));
+            self.with_connection(stream, |connection, interface| {
+                connection.on_timer(interface, now)
+            });
         }
         self.timer = self.connections.iter().filter_map(|(_, it)| next(it)).min();
     }
 
-    /// Makes the timer fire no later than this.
+    /// Makes the timer fire no later than `at`, if given.
     fn advance_timer(&mut self, at: Option<Time>) {
         self.timer = self.timer.into_iter().chain(at).min();
     }
 
-    /// The binding for a local address. If its port is 0, a free one is chosen.
+    /// Returns the binding for a local address, choosing a free port if the address has port 0.
     fn bind(&self, at: SocketAddr, is_taken: impl Fn(Binding) -> bool) -> Result<Binding> {
         let binding = |port| Binding::of(SocketAddr::new(at.ip(), port));
         self.free_port(at.port(), |port| is_taken(binding(port))).map(binding)

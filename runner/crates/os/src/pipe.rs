@@ -14,8 +14,8 @@ const ATOMIC_WRITE: usize = 4_096;
 #[derive(Default)]
 pub(crate) struct Pipe {
     bytes: VecDeque<u8>,
-    pub(crate) reader_left: bool,
-    pub(crate) writer_left: bool,
+    pub(crate) reader_closed: bool,
+    pub(crate) writer_closed: bool,
     /// Counts of read and write readiness events, for edge-triggered polling.
     pub(crate) reader_edges: u64,
     pub(crate) writer_edges: u64,
@@ -31,15 +31,15 @@ impl Pipe {
     }
 
     /// Returns the next bytes without consuming them. An empty result means EOF.
-    pub(crate) fn peek(&self, most: usize) -> Result<Vec<u8>> {
-        if self.bytes.is_empty() && most > 0 && !self.writer_left && !self.reader_left {
+    pub(crate) fn peek(&self, max_len: usize) -> Result<Vec<u8>> {
+        if self.bytes.is_empty() && max_len > 0 && !self.writer_closed && !self.reader_closed {
             return Err(Errno::Again.into());
         }
-        Ok(self.bytes.iter().take(most).copied().collect())
+        Ok(self.bytes.iter().take(max_len).copied().collect())
     }
 
-    pub(crate) fn read(&mut self, most: usize) -> Result<Vec<u8>> {
-        let bytes = self.peek(most)?;
+    pub(crate) fn read(&mut self, max_len: usize) -> Result<Vec<u8>> {
+        let bytes = self.peek(max_len)?;
         self.writer_edges += u64::from(!self.has_room());
         self.bytes.drain(..bytes.len());
         Ok(bytes)
@@ -49,7 +49,7 @@ impl Pipe {
         if bytes.is_empty() {
             return Ok(0);
         }
-        if self.reader_left || self.writer_left {
+        if self.reader_closed || self.writer_closed {
             return Err(Errno::Pipe.into());
         }
         let length = bytes.len().min(CAPACITY.saturating_sub(self.bytes.len()));
@@ -67,12 +67,12 @@ impl Pipe {
     }
 
     pub(crate) const fn close_reader(&mut self) {
-        self.reader_left = true;
+        self.reader_closed = true;
         self.writer_edges += 1;
     }
 
     pub(crate) const fn close_writer(&mut self) {
-        self.writer_left = true;
+        self.writer_closed = true;
         self.reader_edges += 1;
     }
 }

@@ -1,13 +1,13 @@
-//! Readiness: whether an operation would wait, and pollers that watch many files as `epoll` does.
+//! Determines whether open files are ready for I/O, and implements `epoll` instances, which are called pollers here.
 
-use crate::machine::Object;
+use crate::machine::KernelObject;
 use crate::{Errno, Handle, Kind, Machine, Result};
 
 /// A set of readiness flags, with the same bits as Linux's `poll` and `epoll`.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct Ready(pub u32);
+pub struct Readiness(pub u32);
 
-impl Ready {
+impl Readiness {
     /// The empty set.
     pub const NONE: Self = Self(0);
     /// A read would not block.
@@ -42,108 +42,114 @@ impl Ready {
 
 /// When a poller reports a file that is ready.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Trigger {
-    /// Whenever the file is ready.
+pub enum TriggerMode {
+    /// Level-triggered: the file is reported whenever it is ready.
     Level,
-    /// Once after each change.
+    /// Edge-triggered (`EPOLLET`): the file is reported once after each change.
     Edge,
-    /// Once, until the interest is renewed.
+    /// One-shot (`EPOLLONESHOT`): the file is reported once, and then not until it is rearmed.
     Once,
 }
 
 /// The events that a poller watches a file for.
 #[derive(Clone, Copy, Debug)]
-pub struct Interest {
+pub struct PollInterest {
     /// The conditions to report.
-    pub wanted: Ready,
+    pub wanted: Readiness,
     /// The trigger mode.
-    pub trigger: Trigger,
+    pub trigger: TriggerMode,
     /// User data that is returned with each event.
     pub token: u64,
 }
 
-/// An entry of a poller. As on Linux, it is identified by the descriptor and the open file together.
+/// A file that is registered with an `epoll` instance. As on Linux, it is identified by both its descriptor and its
+/// open file description.
 #[derive(Clone, Copy)]
-pub(crate) struct Watch {
+pub(crate) struct PollRegistration {
     descriptor: u32,
     pub(crate) file: Handle,
-    interest: Interest,
-    /// The file's edge count when it was last reported.
+    interest: PollInterest,
+    /// The value of the file's readiness event counter when the file was last reported.
     reported_at: Option<u64>,
 }
 
 impl Machine {
     /// Returns the current readiness of an open file.
     #[must_use]
-    pub fn readiness(&self, handle: Handle) -> Ready {
-        let none = Ready::default();
+    pub fn readiness(&self, handle: Handle) -> Readiness {
+        let none = Readiness::default();
         match &self.description(handle).object {
-            Object::File { .. } | Object::Device(_) => Ready(Ready::READ.0 | Ready::WRITE.0),
-            Object::Console(_) => Ready::WRITE,
-            Object::Reader(pipe) => {
-                let pipe = &self.pipes[pipe];
-                none.with(Ready::READ, pipe.len() > 0).with(Ready::HANG_UP, pipe.writer_left)
+            KernelObject::File { .. } | KernelObject::Device(_) => {
+                Readiness(Readiness::READ.0 | Readiness::WRITE.0)
             }
-            Object::Writer(pipe) => {
+            KernelObject::Console(_) => Readiness::WRITE,
+            KernelObject::Reader(pipe) => {
                 let pipe = &self.pipes[pipe];
-                none.with(Ready::WRITE, pipe.has_room()).with(Ready::ERROR, pipe.reader_left)
+                none.with(Readiness::READ, pipe.len() > 0)
+                    .with(Readiness::HANG_UP, pipe.writer_closed)
             }
-            Object::Socket { incoming, outgoing } => {
+            KernelObject::Writer(pipe) => {
+                let pipe = &self.pipes[pipe];
+                none.with(Readiness::WRITE, pipe.has_room())
+                    .with(Readiness::ERROR, pipe.reader_closed)
+            }
+            KernelObject::Socket { incoming, outgoing } => {
                 let (incoming, outgoing) = (&self.pipes[incoming], &self.pipes[outgoing]);
-                let has_ended = incoming.writer_left || incoming.reader_left;
-                let is_shut = outgoing.writer_left || outgoing.reader_left;
-                none.with(Ready::READ, incoming.len() > 0 || has_ended)
-                    .with(Ready::WRITE, outgoing.has_room() || outgoing.reader_left)
-                    .with(Ready::READ_HANG_UP, has_ended)
-                    .with(Ready::HANG_UP, has_ended && is_shut)
+                let has_ended = incoming.writer_closed || incoming.reader_closed;
+                let is_shut = outgoing.writer_closed || outgoing.reader_closed;
+                none.with(Readiness::READ, incoming.len() > 0 || has_ended)
+                    .with(Readiness::WRITE, outgoing.has_room() || outgoing.reader_closed)
+                    .with(Readiness::READ_HANG_UP, has_ended)
+                    .with(Readiness::HANG_UP, has_ended && is_shut)
             }
-            Object::External(file) => file.ready,
-            Object::Counter(counter) => none
-                .with(Ready::READ, counter.value > 0)
-                .with(Ready::WRITE, counter.value < u64::MAX - 1),
-            Object::Poller(watches) => {
-                none.with(Ready::READ, watches.iter().any(|watch| self.event(watch).is_some()))
+            KernelObject::External(file) => file.ready,
+            KernelObject::Counter(counter) => none
+                .with(Readiness::READ, counter.value > 0)
+                .with(Readiness::WRITE, counter.value < u64::MAX - 1),
+            KernelObject::Poller(watches) => {
+                none.with(Readiness::READ, watches.iter().any(|watch| self.event(watch).is_some()))
             }
         }
     }
 
     /// Returns a counter that increases on each readiness event relevant to `wanted`.
-    fn edges(&self, handle: Handle, wanted: Ready) -> u64 {
+    fn edges(&self, handle: Handle, wanted: Readiness) -> u64 {
         let select = |read: u64, write: u64| {
-            read * u64::from(wanted.intersects(Ready::READ))
-                + write * u64::from(wanted.intersects(Ready::WRITE))
+            read * u64::from(wanted.intersects(Readiness::READ))
+                + write * u64::from(wanted.intersects(Readiness::WRITE))
         };
         match &self.description(handle).object {
-            Object::File { .. } | Object::Device(_) | Object::Console(_) => 0,
-            Object::External(file) => select(file.reader_edges, file.writer_edges),
-            Object::Reader(pipe) => self.pipes[pipe].reader_edges,
-            Object::Writer(pipe) => self.pipes[pipe].writer_edges,
-            Object::Socket { incoming, outgoing } => {
+            KernelObject::File { .. } | KernelObject::Device(_) | KernelObject::Console(_) => 0,
+            KernelObject::External(file) => select(file.reader_edges, file.writer_edges),
+            KernelObject::Reader(pipe) => self.pipes[pipe].reader_edges,
+            KernelObject::Writer(pipe) => self.pipes[pipe].writer_edges,
+            KernelObject::Socket { incoming, outgoing } => {
                 let (incoming, outgoing) = (&self.pipes[incoming], &self.pipes[outgoing]);
-                let hang_ups = u64::from(incoming.writer_left) + u64::from(incoming.reader_left);
+                let hang_ups =
+                    u64::from(incoming.writer_closed) + u64::from(incoming.reader_closed);
                 select(incoming.reader_edges, outgoing.writer_edges) + hang_ups
             }
-            Object::Counter(counter) => select(counter.writes, counter.reads),
-            Object::Poller(watches) => {
+            KernelObject::Counter(counter) => select(counter.writes, counter.reads),
+            KernelObject::Poller(watches) => {
                 watches.iter().map(|watch| 1 + self.edges(watch.file, watch.interest.wanted)).sum()
             }
         }
     }
 
-    fn event(&self, watch: &Watch) -> Option<Ready> {
-        let Interest { wanted, trigger, .. } = watch.interest;
+    fn event(&self, watch: &PollRegistration) -> Option<Readiness> {
+        let PollInterest { wanted, trigger, .. } = watch.interest;
         let is_armed = match trigger {
-            Trigger::Level => true,
-            Trigger::Edge => watch.reported_at != Some(self.edges(watch.file, wanted)),
-            Trigger::Once => watch.reported_at.is_none(),
+            TriggerMode::Level => true,
+            TriggerMode::Edge => watch.reported_at != Some(self.edges(watch.file, wanted)),
+            TriggerMode::Once => watch.reported_at.is_none(),
         };
         let ready = self.readiness(watch.file).reported(wanted);
         (is_armed && ready.0 != 0).then_some(ready)
     }
 
-    fn watches(&mut self, poller: Handle) -> Result<&mut Vec<Watch>> {
+    fn watches(&mut self, poller: Handle) -> Result<&mut Vec<PollRegistration>> {
         match &mut self.description_mut(poller).object {
-            Object::Poller(watches) => Ok(watches),
+            KernelObject::Poller(watches) => Ok(watches),
             _ => Err(Errno::Inval.into()),
         }
     }
@@ -156,13 +162,14 @@ impl Machine {
         if poller == file {
             return Err(Errno::Inval.into());
         }
-        let is_it = |watch: &Watch| (watch.descriptor, watch.file) == (descriptor, file);
-        Ok(self.watches(poller)?.iter().position(is_it))
+        let is_match =
+            |watch: &PollRegistration| (watch.descriptor, watch.file) == (descriptor, file);
+        Ok(self.watches(poller)?.iter().position(is_match))
     }
 
     /// Whether `file` is a poller that watches `target`, directly or through other pollers.
     fn reaches(&self, file: Handle, target: Handle) -> bool {
-        let Object::Poller(watches) = &self.description(file).object else { return false };
+        let KernelObject::Poller(watches) = &self.description(file).object else { return false };
         watches.iter().any(|watch| watch.file == target || self.reaches(watch.file, target))
     }
 
@@ -171,7 +178,7 @@ impl Machine {
         &mut self,
         poller: Handle,
         (descriptor, file): (u32, Handle),
-        interest: Interest,
+        interest: PollInterest,
     ) -> Result<()> {
         if self.position(poller, descriptor, file)?.is_some() {
             return Err(Errno::Exist.into());
@@ -179,7 +186,12 @@ impl Machine {
         if self.reaches(file, poller) {
             return Err(Errno::Loop.into());
         }
-        self.watches(poller)?.push(Watch { descriptor, file, interest, reported_at: None });
+        self.watches(poller)?.push(PollRegistration {
+            descriptor,
+            file,
+            interest,
+            reported_at: None,
+        });
         self.changes += 1;
         Ok(())
     }
@@ -189,13 +201,14 @@ impl Machine {
         &mut self,
         poller: Handle,
         (descriptor, file): (u32, Handle),
-        interest: Option<Interest>,
+        interest: Option<PollInterest>,
     ) -> Result<()> {
         let position = self.position(poller, descriptor, file)?.ok_or(Errno::NoEnt)?;
         let watches = self.watches(poller)?;
         match interest {
             Some(interest) => {
-                watches[position] = Watch { descriptor, file, interest, reported_at: None };
+                watches[position] =
+                    PollRegistration { descriptor, file, interest, reported_at: None };
             }
             None => drop(watches.remove(position)),
         }
@@ -203,15 +216,19 @@ impl Machine {
         Ok(())
     }
 
-    /// Takes at most this many events from a poller, each with its token.
-    pub fn take_events(&mut self, poller: Handle, most: usize) -> Result<Vec<(Ready, u64)>> {
+    /// Collects up to `max_events` ready events from an `epoll` instance, each with its user data.
+    pub fn take_events(
+        &mut self,
+        poller: Handle,
+        max_events: usize,
+    ) -> Result<Vec<(Readiness, u64)>> {
         let (mut events, mut others, mut reported) = (Vec::new(), Vec::new(), Vec::new());
         for watch in self.watches(poller)?.clone() {
-            match self.event(&watch).filter(|_| events.len() < most) {
+            match self.event(&watch).filter(|_| events.len() < max_events) {
                 Some(ready) => {
                     events.push((ready, watch.interest.token));
                     let reported_at = Some(self.edges(watch.file, watch.interest.wanted));
-                    reported.push(Watch { reported_at, ..watch });
+                    reported.push(PollRegistration { reported_at, ..watch });
                 }
                 None => others.push(watch),
             }

@@ -10,20 +10,21 @@ use crate::wide;
 
 /// The result of an operation.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Answer {
+pub enum OperationResult {
     /// The value that the reply carries; `null` if it is a plain acknowledgement, or if a key does not exist.
     Value(Value),
     /// The reply does not match the schema for its request. Contains the reason and the reply's text.
     ///
-    /// The reason is part of the reply, so rewording it would change fingerprints.
+    /// The reason is hashed into the run's fingerprint, so rewording it would change the fingerprints of existing runs.
     Malformed(String),
 }
 
 /// How a client interprets a reply.
 pub(crate) enum ReplyOutcome {
-    Done(Answer),
-    /// A definite error: the operation had no effect. After `Unknown`, it may have had one.
+    Done(OperationResult),
+    /// The reply is a definite error, which means that the operation had no effect.
     Refused,
+    /// The reply is an indefinite error, so the operation may or may not have taken effect.
     Unknown,
 }
 
@@ -31,15 +32,15 @@ pub(crate) enum ReplyOutcome {
 /// (<https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md#errors>).
 const DEFINITE: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
-/// The error for a key that does not exist.
+/// Maelstrom's error code for a key that does not exist.
 const NO_SUCH_KEY: u64 = 20;
 
 /// The fields that every reply may have.
 const ENVELOPE: [&str; 3] = ["type", "in_reply_to", "msg_id"];
 
-impl Answer {
+impl OperationResult {
     /// Parses the body of the reply to a request.
-    pub(crate) fn to(operation: &Operation, body: &str) -> ReplyOutcome {
+    pub(crate) fn parse_reply(operation: &Operation, body: &str) -> ReplyOutcome {
         let malformed = |why: &str| ReplyOutcome::Done(Self::Malformed(format!("{why}: {body}")));
         let Ok(Value::Object(mut fields)) = wide::parse(body) else {
             return malformed("the body is no object");
@@ -49,20 +50,20 @@ impl Answer {
             let Some(code) = fields.get("code").and_then(Value::as_u64) else {
                 return malformed("an error needs a whole number as its `code`");
             };
-            // Maelstrom treats this as a failed read, but it never crashes nodes. Here a crash can lose a key, so the
-            // result must be checked.
+            // A read of a missing key succeeds with `null`. Maelstrom treats it as a failed read, but Maelstrom never
+            // crashes nodes. Here a crash can lose a key, so the result must be checked.
             if code == NO_SUCH_KEY && matches!(operation, Operation::Read(_)) {
                 return ReplyOutcome::Done(Self::Value(Value::Null));
             }
             let is_definite = DEFINITE.contains(&code) || operation.is_read();
             return if is_definite { ReplyOutcome::Refused } else { ReplyOutcome::Unknown };
         }
-        let asked = Value::from(operation);
-        let expected = format!("{}_ok", asked["type"].as_str().unwrap_or_default());
+        let request = Value::from(operation);
+        let expected = format!("{}_ok", request["type"].as_str().unwrap_or_default());
         if kind != expected {
             return malformed(&format!("the reply should have the type {expected}"));
         }
-        let (field, is_right): (Option<&str>, fn(&Value) -> bool) = match operation {
+        let (field, is_valid): (Option<&str>, fn(&Value) -> bool) = match operation {
             Operation::Echo(_) | Operation::EchoText(_) => (Some("echo"), |_| true),
             Operation::Generate => (Some("id"), |_| true),
             Operation::Messages(_) => (Some("messages"), is_list),
@@ -91,7 +92,7 @@ impl Answer {
         };
         let value = match field.map(|field| (field, fields.remove(field))) {
             None => Value::Null,
-            Some((_, Some(value))) if is_right(&value) => with_empty_lists(operation, value),
+            Some((_, Some(value))) if is_valid(&value) => with_empty_lists(operation, value),
             Some((field, Some(_))) => {
                 return malformed(&format!("`{field}` has another form than it should"));
             }
@@ -99,10 +100,10 @@ impl Answer {
         };
         // Maelstrom rejects fields that are not in its schema, such as request fields copied into an acknowledgement.
         let is_allowed = |name: &str, other: &Value| match (operation, name) {
-            // The exercises' own workloads have no such schema.
+            // These operations are not part of Maelstrom, so their replies may have extra fields.
             (Operation::Acquire | Operation::Get(..) | Operation::Propose(..), _) => true,
-            // A reference solution with no items and no `workload` cannot tell these two reads apart, so it sends both
-            // fields.
+            // The `broadcast` and `g-set` workloads send the same read request. A reference solution with no data and
+            // no configured `workload` cannot tell them apart, so allow both reply fields if they are empty.
             (Operation::Messages(_) | Operation::Elements(_), "messages" | "value") => {
                 *other == value && value.as_array().is_some_and(Vec::is_empty)
             }
@@ -154,13 +155,13 @@ fn is_polled(value: &Value) -> bool {
     entries(value).is_some_and(|mut lists| lists.all(are_pairs))
 }
 
-impl Hash for Answer {
+impl Hash for OperationResult {
     fn hash<H: Hasher>(&self, state: &mut H) {
         format!("{self:?}").hash(state);
     }
 }
 
-impl fmt::Debug for Answer {
+impl fmt::Debug for OperationResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Value(Value::Null) => f.write_str("ok"),
@@ -176,7 +177,7 @@ mod tests {
     use crate::operation::ReadPhase;
 
     fn meaning(operation: &Operation, body: &str) -> String {
-        match Answer::to(operation, body) {
+        match OperationResult::parse_reply(operation, body) {
             ReplyOutcome::Done(answer) => format!("{answer:?}"),
             ReplyOutcome::Refused => "refused".into(),
             ReplyOutcome::Unknown => "unknown".into(),

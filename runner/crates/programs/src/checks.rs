@@ -1,4 +1,5 @@
-//! The properties of the workloads. Maelstrom's workloads use the same checkers as `sim check`.
+//! The correctness properties that are checked for each workload. Those for Maelstrom's workloads use the same checkers
+//! as `sim check`.
 
 mod events;
 mod finals;
@@ -15,10 +16,12 @@ use sim_core::subject::{Check, Property};
 use sim_histories::Consistency;
 
 use crate::Maelstrom;
-use crate::answer::Answer;
-use crate::invariants::{Agreement, Converged, NeverDecreases, OneLeaderPerTerm, StableLeader};
+use crate::answer::OperationResult;
+use crate::invariants::{
+    Agreement, ElectionSafety, Monotonicity, ReplicaConvergence, StableLeader,
+};
 use crate::operation::Operation;
-use crate::servers::{Servers, StaysUp};
+use crate::servers::{NoUnexpectedExit, RealServerSubject};
 
 /// Expands to the properties of all workloads, followed by the given extra properties.
 macro_rules! with_workloads {
@@ -26,7 +29,7 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "well_formed",
             "every reply has the format that its request requires",
-            || by(well_formed),
+            || from_rule(well_formed),
         ),
         Property::of_the_history("echoes", "every reply echoes its request (`echo` workload)", || {
             check(workloads::echoes)
@@ -80,17 +83,17 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "one_holder",
             "no two clients hold the lock at the same time (for `acquire` requests)",
-            || by(leases::one_holder),
+            || from_rule(leases::one_holder),
         ),
         Property::of_the_history(
             "tokens_rise",
             "every grant has a higher token than all earlier grants (for `acquire` requests)",
-            || by(leases::tokens_rise),
+            || from_rule(leases::tokens_rise),
         ),
         Property::of_the_history(
             "refused_only_if_held",
             "the lock is refused only while another client holds it (for `acquire` requests)",
-            || by(leases::refused_only_if_held),
+            || from_rule(leases::refused_only_if_held),
         ),
         Property::of_the_history(
             "no_lost_write",
@@ -100,7 +103,7 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "no_stale_sibling",
             "no value is returned together with one that supersedes it (for `get` requests)",
-            || by(siblings::no_stale_sibling),
+            || from_rule(siblings::no_stale_sibling),
         ),
         Property::of_the_history(
             "same_siblings",
@@ -110,29 +113,30 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "one_value_chosen",
             "all replies for a slot return the same proposed value (for `propose` requests)",
-            || by(slots::one_value_chosen),
+            || from_rule(slots::one_value_chosen),
         ),
         $($own),*
     ] };
 }
 
-/// The properties of real servers.
-pub(crate) const OF_SERVERS: &[Property<Servers>] =
-    with_workloads![Property::invariant::<StaysUp>()];
+/// The properties that can be checked when nodes run real servers.
+pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] =
+    with_workloads![Property::invariant::<NoUnexpectedExit>()];
 
-/// The properties of programs, which include those of their published states.
+/// The properties that can be checked when nodes run Maelstrom programs, including properties of the state that the
+/// programs report to the simulator.
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     Property {
-        name: NeverDecreases::NAME,
+        name: Monotonicity::NAME,
         about: "the published numbers listed in `config.state` never decrease on a node",
-        check: Check::Invariant(|cluster| Box::new(NeverDecreases::new(cluster))),
+        check: Check::Invariant(|cluster| Box::new(Monotonicity::new(cluster))),
     },
     Property {
         name: Agreement::NAME,
         about: "the published values listed in `config.state` never differ once they are set",
         check: Check::Invariant(|cluster| Box::new(Agreement::new(cluster))),
     },
-    Property::always::<OneLeaderPerTerm>(
+    Property::always::<ElectionSafety>(
         "one_leader_per_term",
         "no two programs publish the `role` leader with the same `term`",
     ),
@@ -141,33 +145,37 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
         "one program publishes the `role` leader, and remains the only leader",
     ),
     Property {
-        name: Converged::NAME,
+        name: ReplicaConvergence::NAME,
         about: "the published values listed in `config.state` converge on all nodes and stay equal",
-        check: Check::Goal(|cluster| Box::new(Converged::new(cluster))),
+        check: Check::Goal(|cluster| Box::new(ReplicaConvergence::new(cluster))),
     },
 ];
 
 /// An operation recorded in a history.
-type HistoryEntry = sim_core::history::Operation<Operation, Answer>;
+type HistoryEntry = sim_core::history::Operation<Operation, OperationResult>;
 
 /// Adapts a function to the checker trait.
 struct FnChecker<F>(F);
 
-impl<F: Fn(&History<Operation, Answer>) -> Judgement> Judge<Operation, Answer> for FnChecker<F> {
-    fn judge(&mut self, history: &History<Operation, Answer>) -> Judgement {
+impl<F: Fn(&History<Operation, OperationResult>) -> Judgement> Judge<Operation, OperationResult>
+    for FnChecker<F>
+{
+    fn judge(&mut self, history: &History<Operation, OperationResult>) -> Judgement {
         self.0(history)
     }
 }
 
-type BoxedChecker = Box<dyn Judge<Operation, Answer>>;
+type BoxedChecker = Box<dyn Judge<Operation, OperationResult>>;
 
-fn checker(check: impl Fn(&History<Operation, Answer>) -> Judgement + 'static) -> BoxedChecker {
+fn checker(
+    check: impl Fn(&History<Operation, OperationResult>) -> Judgement + 'static,
+) -> BoxedChecker {
     Box::new(FnChecker(check))
 }
 
 /// Creates a checker from a function that returns a violation as an error.
-fn by(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
-    checker(move |history| judgement(rule(history.operations())))
+fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
+    checker(move |history| to_check_result(rule(history.operations())))
 }
 
 /// Creates a checker from a function whose result may be inconclusive.
@@ -175,8 +183,8 @@ fn check(property: fn(&[HistoryEntry]) -> Judgement) -> BoxedChecker {
     checker(move |history| property(history.operations()))
 }
 
-/// Creates a checker for a property that relies on final reads.
-fn final_state(property: fn(&[HistoryEntry], finals::FaultsEnded) -> Judgement) -> BoxedChecker {
+/// Creates a checker for a property of the final state, which also needs to know when the last fault ended.
+fn final_state(property: fn(&[HistoryEntry], finals::LastFaultEnd) -> Judgement) -> BoxedChecker {
     checker(move |history| property(history.operations(), history.faults_ended()))
 }
 
@@ -184,20 +192,20 @@ fn transactions(consistency: Consistency) -> BoxedChecker {
     checker(move |history| workloads::isolated(history.operations(), consistency))
 }
 
-fn judgement(result: Result<(), String>) -> Judgement {
+fn to_check_result(result: Result<(), String>) -> Judgement {
     result.err().map_or(Judgement::Holds, Judgement::Violated)
 }
 
 /// Returns the operation's result, if it got a well-formed reply.
 const fn result(entry: &HistoryEntry) -> Option<&Value> {
     match &entry.outcome {
-        Outcome::Ok(Answer::Value(value)) => Some(value),
+        Outcome::Ok(OperationResult::Value(value)) => Some(value),
         _ => None,
     }
 }
 
 /// Formats an operation with its outcome, such as `c1#3 acquire: 7`.
-fn described(entry: &HistoryEntry) -> String {
+fn describe(entry: &HistoryEntry) -> String {
     match (&entry.asked, result(entry)) {
         (Operation::Read(_), Some(Value::Null)) => {
             format!("{} {:?}: the key does not exist", entry.id, entry.asked)
@@ -208,13 +216,13 @@ fn described(entry: &HistoryEntry) -> String {
 
 /// Formats the evidence for a violation, with one operation per line.
 fn evidence<'a>(operations: impl IntoIterator<Item = &'a HistoryEntry>) -> String {
-    operations.into_iter().map(|entry| format!("\n  {}", described(entry))).collect()
+    operations.into_iter().map(|entry| format!("\n  {}", describe(entry))).collect()
 }
 
 /// Checks that every reply matches its workload's schema.
 fn well_formed(history: &[HistoryEntry]) -> Result<(), String> {
     history.iter().try_for_each(|entry| match &entry.outcome {
-        Outcome::Ok(Answer::Malformed(why)) => {
+        Outcome::Ok(OperationResult::Malformed(why)) => {
             Err(format!("{} {:?}: {why}", entry.id, entry.asked))
         }
         _ => Ok(()),
@@ -229,7 +237,7 @@ mod tests {
 
     use super::*;
 
-    pub(super) const NO_FAULTS: finals::FaultsEnded = Some(Time::ZERO);
+    pub(super) const NO_FAULTS: finals::LastFaultEnd = Some(Time::ZERO);
 
     /// Parses operations of the form `CLIENT FROM UNTIL REQUEST => RESULT`, in invocation order. Times are in
     /// milliseconds.
@@ -249,7 +257,9 @@ mod tests {
                 outcome: match result {
                     "refused" => Outcome::Refused,
                     "unknown" => Outcome::Unknown,
-                    value => Outcome::Ok(Answer::Value(serde_json::from_str(value).unwrap())),
+                    value => {
+                        Outcome::Ok(OperationResult::Value(serde_json::from_str(value).unwrap()))
+                    }
                 },
             }
         };

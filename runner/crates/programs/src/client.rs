@@ -7,17 +7,17 @@ use sim_core::client::{self, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_core::{NodeId, Protocol, RequestId};
 
-use crate::answer::{Answer, ReplyOutcome};
+use crate::answer::{OperationResult, ReplyOutcome};
 use crate::node::{Node, Request};
 use crate::operation::Operation;
 use crate::servers::Server;
 
 /// A workload client. It always uses the same node, so that a store can provide session guarantees.
 #[derive(Clone, Debug)]
-pub struct Caller {
+pub struct WorkloadClient {
     node: NodeId,
     requests: u32,
-    waits: Option<(RequestId, Operation, Request)>,
+    pending: Option<(RequestId, Operation, Request)>,
     /// The next offset to poll in each log. If this is empty, all logs are polled from the start.
     offsets: BTreeMap<u32, u64>,
     processed: BTreeMap<u32, u64>,
@@ -29,23 +29,25 @@ pub struct Caller {
     contexts: BTreeMap<u32, Value>,
 }
 
-/// The workload client for real servers. A second `impl` on the released type would make existing calls ambiguous.
+/// The workload client for real servers. This is a separate type because implementing `Client` twice for the public
+/// [`WorkloadClient`] would make method calls in existing user code ambiguous.
 #[derive(Clone, Debug)]
-pub(crate) struct ServerCaller(Caller);
+pub(crate) struct ServerWorkloadClient(WorkloadClient);
 
-impl From<Caller> for ServerCaller {
-    fn from(caller: Caller) -> Self {
-        Self(caller)
+impl From<WorkloadClient> for ServerWorkloadClient {
+    fn from(client: WorkloadClient) -> Self {
+        Self(client)
     }
 }
 
-/// A kind of node that serves the workloads.
+/// A node type that can serve the requests of Maelstrom's workloads.
 trait WorkloadNode: Protocol<Request = Request, Reply = Request> {
-    type Client: Client<Self, Asked = Operation, Told = Answer>;
+    type Client: Client<Self, Asked = Operation, Told = OperationResult>;
 }
 
-/// Implements `Client` for a node type. If the client type wraps a [`Caller`], the third argument names that field.
-macro_rules! serves {
+/// Implements `Client` for a node type. If the client type wraps a [`WorkloadClient`], the third argument names that
+/// field.
+macro_rules! impl_client {
     ($node:ty, $client:ty $(, $field:tt)?) => {
         impl WorkloadNode for $node {
             type Client = $client;
@@ -54,12 +56,13 @@ macro_rules! serves {
         impl Client<$node> for $client {
             type Task = Operation;
             type Asked = Operation;
-            type Told = Answer;
-            // A log client tracks its offsets, so its requests must not overlap.
+            type Told = OperationResult;
+            // In the `kafka` workload, each request depends on the offsets from the previous reply, so requests must
+            // not overlap.
             const OVERLAPS: bool = false;
 
             fn new(setup: &ClientSetup) -> Self {
-                Caller::at_start(setup).into()
+                WorkloadClient::at_start(setup).into()
             }
 
             fn next(&mut self, cx: &mut ClientContext<$node, Self>, operation: Operation) {
@@ -77,20 +80,20 @@ macro_rules! serves {
             }
 
             fn on_timer(&mut self, cx: &mut ClientContext<$node, Self>) {
-                self$(.$field)?.give_up(cx);
+                self$(.$field)?.time_out(cx);
             }
         }
     };
 }
 
-serves!(Node, Caller);
-serves!(Server, ServerCaller, 0);
+impl_client!(Node, WorkloadClient);
+impl_client!(Server, ServerWorkloadClient, 0);
 
-impl Caller {
+impl WorkloadClient {
     fn at_start(setup: &ClientSetup) -> Self {
         let node = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
         let (offsets, processed, drained, contexts) = Default::default();
-        Self { node, requests: 0, waits: None, offsets, processed, drained, token: 0, contexts }
+        Self { node, requests: 0, pending: None, offsets, processed, drained, token: 0, contexts }
     }
 
     fn begin<P: WorkloadNode>(
@@ -100,7 +103,7 @@ impl Caller {
     ) {
         let id = RequestId { client: cx.setup().me, number: self.requests + 1 };
         cx.invoke(id, operation.clone());
-        self.operation(cx, operation);
+        self.send_request(cx, operation);
     }
 
     fn receive<P: WorkloadNode>(
@@ -109,7 +112,8 @@ impl Caller {
         id: RequestId,
         answer: client::Answer<Request>,
     ) {
-        let Some((_, operation, request)) = self.waits.take_if(|(waits, ..)| *waits == id) else {
+        let Some((_, operation, request)) = self.pending.take_if(|(pending, ..)| *pending == id)
+        else {
             return;
         };
         match answer {
@@ -117,17 +121,17 @@ impl Caller {
             client::Answer::Redirect(_) => {
                 self.node = NodeId((self.node.0 + 1) % cx.setup().nodes);
                 cx.send(self.node, id, request.clone());
-                self.waits = Some((id, operation, request));
+                self.pending = Some((id, operation, request));
             }
             client::Answer::Reply(reply) => {
                 cx.cancel_timer();
-                cx.complete(match Answer::to(&operation, reply.body()) {
+                cx.complete(match OperationResult::parse_reply(&operation, reply.body()) {
                     ReplyOutcome::Done(answer) => {
-                        self.learn(&operation, &answer);
-                        self.keep(&operation, &answer, &reply);
+                        self.update_offsets(&operation, &answer);
+                        self.save_reply_state(&operation, &answer, &reply);
                         match self.drain(&operation, answer) {
                             Some(answer) => Outcome::Ok(answer),
-                            None => return self.operation(cx, operation),
+                            None => return self.send_request(cx, operation),
                         }
                     }
                     ReplyOutcome::Refused => Outcome::Refused,
@@ -137,13 +141,13 @@ impl Caller {
         }
     }
 
-    fn give_up<P: WorkloadNode>(&mut self, cx: &mut ClientContext<P, P::Client>) {
-        if let Some((_, operation, _)) = self.waits.take() {
+    fn time_out<P: WorkloadNode>(&mut self, cx: &mut ClientContext<P, P::Client>) {
+        if let Some((_, operation, _)) = self.pending.take() {
             cx.complete(if operation.is_read() { Outcome::Refused } else { Outcome::Unknown });
         }
     }
 
-    fn operation<P: WorkloadNode>(
+    fn send_request<P: WorkloadNode>(
         &mut self,
         cx: &mut ClientContext<P, P::Client>,
         operation: Operation,
@@ -153,13 +157,15 @@ impl Caller {
         let request = Request::new(&self.body(&operation));
         cx.send(self.node, id, request.clone());
         cx.set_timer(cx.setup().timeout);
-        self.waits = Some((id, operation, request));
+        self.pending = Some((id, operation, request));
     }
 
     /// Accumulates the messages of a `drain`, and returns `None` if another poll is needed. Other replies are returned
     /// unchanged.
-    fn drain(&mut self, operation: &Operation, answer: Answer) -> Option<Answer> {
-        let (Operation::Drain(_), Answer::Value(Value::Object(logs))) = (operation, &answer) else {
+    fn drain(&mut self, operation: &Operation, answer: OperationResult) -> Option<OperationResult> {
+        let (Operation::Drain(_), OperationResult::Value(Value::Object(logs))) =
+            (operation, &answer)
+        else {
             return Some(answer);
         };
         let mut is_over = true;
@@ -168,7 +174,7 @@ impl Caller {
             is_over &= messages.is_empty();
             self.drained.entry(key.clone()).or_default().extend_from_slice(messages);
         }
-        is_over.then(|| Answer::Value(json!(std::mem::take(&mut self.drained))))
+        is_over.then(|| OperationResult::Value(json!(std::mem::take(&mut self.drained))))
     }
 
     /// Builds the request body, adding the client's offsets, token or context.
@@ -193,12 +199,17 @@ impl Caller {
     }
 
     /// Saves the token or context from a reply, for use in a later request.
-    fn keep(&mut self, operation: &Operation, answer: &Answer, reply: &Request) {
+    fn save_reply_state(
+        &mut self,
+        operation: &Operation,
+        answer: &OperationResult,
+        reply: &Request,
+    ) {
         match (operation, answer) {
-            (Operation::Acquire, Answer::Value(token)) => {
+            (Operation::Acquire, OperationResult::Value(token)) => {
                 self.token = token.as_u64().unwrap_or_default()
             }
-            (Operation::Get(key, _), Answer::Value(_)) => {
+            (Operation::Get(key, _), OperationResult::Value(_)) => {
                 self.contexts.insert(*key, reply.value()["context"].take());
             }
             _ => {}
@@ -206,8 +217,8 @@ impl Caller {
     }
 
     /// Updates the client's log offsets from a reply.
-    fn learn(&mut self, operation: &Operation, answer: &Answer) {
-        let Answer::Value(Value::Object(logs)) = answer else { return };
+    fn update_offsets(&mut self, operation: &Operation, answer: &OperationResult) {
+        let OperationResult::Value(Value::Object(logs)) = answer else { return };
         let logs = logs.iter().filter_map(|(key, value)| Some((key.parse::<u32>().ok()?, value)));
         match operation {
             Operation::Poll(_) | Operation::Drain(_) => {

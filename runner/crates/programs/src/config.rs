@@ -7,7 +7,7 @@ use serde::Deserialize;
 use crate::flaw::Flaw;
 use crate::guest::Runtime;
 use crate::program::Program;
-use crate::service::Kind;
+use crate::service::ServiceKind;
 
 /// The settings of a node.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -20,9 +20,9 @@ pub struct Config {
     /// The runtime that executes a WASI program. Defaults to the compiler if this build includes it.
     pub runtime: Runtime,
     /// The fields of the program's published state that properties check.
-    pub state: Judged,
+    pub state: CheckedStateFields,
     /// Makes this node a built-in service instead of a program.
-    pub service: Option<Kind>,
+    pub service: Option<ServiceKind>,
     /// The workload for the reference solution, which runs on nodes that have no program.
     pub workload: Option<Workload>,
     /// A known bug to switch on in the reference solution.
@@ -32,21 +32,21 @@ pub struct Config {
     pub topology: Option<Topology>,
 }
 
-/// The config as written in a scenario. [`Config`] is released and cannot gain fields, so newer settings are stored in
-/// its [`Program`].
+/// The config as written in a scenario. Adding fields to the public [`Config`] would break backward compatibility, so
+/// the newer settings are stored in its [`Program`] instead.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default, rename = "Config", expecting = "struct Config")]
 struct RawConfig {
     program: Option<Program>,
     args: Vec<String>,
     runtime: Runtime,
-    state: Judged,
-    service: Option<Kind>,
+    state: CheckedStateFields,
+    service: Option<ServiceKind>,
     workload: Option<Workload>,
     flaw: Option<Flaw>,
     topology: Option<Topology>,
     env: BTreeMap<String, String>,
-    fsync: Fsync,
+    fsync: FsyncSemantics,
     image: Vec<String>,
     strace: bool,
 }
@@ -58,10 +58,10 @@ impl TryFrom<RawConfig> for Config {
         let RawConfig { program, args, runtime, state, service, workload, flaw, topology, .. } =
             keys;
         let RawConfig { env, fsync, image, strace, .. } = keys;
-        let options = Options { env, fsync, image, strace };
+        let options = ProgramOptions { env, fsync, image, strace };
         let program = match program {
             Some(program) => Some(program.with_options(options)?),
-            None if options == Options::default() || service.is_some() => None,
+            None if options == ProgramOptions::default() || service.is_some() => None,
             None => {
                 return Err(
                     "`env`, `fsync`, `image` and `strace` only apply to a program; name one \
@@ -76,19 +76,19 @@ impl TryFrom<RawConfig> for Config {
 
 /// Settings for the machine that a program runs on.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Options {
+pub(crate) struct ProgramOptions {
     /// The program's environment variables.
     pub(crate) env: BTreeMap<String, String>,
-    pub(crate) fsync: Fsync,
+    pub(crate) fsync: FsyncSemantics,
     /// Additional host files and directories that a Linux program can read.
     pub(crate) image: Vec<String>,
     /// Whether to add a Linux program's system calls to the trace.
     pub(crate) strace: bool,
 }
 
-impl Options {
-    /// Returns the environment as `NAME=value` strings. `SIM` tells a program that the special node `sim` exists, which
-    /// it does not in Maelstrom.
+impl ProgramOptions {
+    /// Returns the environment as `NAME=value` strings. `SIM=1` is added so that a program can tell that it may send
+    /// messages to the special node `sim`, which does not exist under Maelstrom.
     pub(crate) fn environment(&self) -> impl Iterator<Item = String> {
         let own = self.env.iter().map(|(name, value)| format!("{name}={value}"));
         (!self.env.contains_key("SIM")).then(|| "SIM=1".into()).into_iter().chain(own)
@@ -98,7 +98,7 @@ impl Options {
 /// What syncing a file makes durable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Fsync {
+pub(crate) enum FsyncSemantics {
     /// The file's contents and its directory entry.
     #[default]
     Ext4,
@@ -109,9 +109,9 @@ pub(crate) enum Fsync {
 /// The fields of the published state that each property checks. If a field is a list or an object,
 /// invariants check each entry separately.
 #[derive(Clone, Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
+#[serde(deny_unknown_fields, default, rename = "Judged", expecting = "struct Judged")]
 #[non_exhaustive]
-pub struct Judged {
+pub struct CheckedStateFields {
     /// Integers that never decrease on a node, even across a crash, such as a term, a counter or a
     /// vector clock.
     pub never_falls: Vec<String>,

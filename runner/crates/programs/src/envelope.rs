@@ -8,16 +8,16 @@ use sim_core::id::ClientId;
 
 const FIELDS: [&str; 4] = ["src", "dest", "body", "id"];
 
-/// A line of a program's output.
+/// A message parsed from one line of a program's standard output.
 #[derive(Deserialize)]
-pub(crate) struct Line<'a> {
+pub(crate) struct Envelope<'a> {
     pub(crate) src: Option<String>,
     pub(crate) dest: String,
     #[serde(borrow)]
     pub(crate) body: &'a RawValue,
 }
 
-impl Line<'_> {
+impl Envelope<'_> {
     /// Returns the `msg_id` of the request that this message replies to.
     pub(crate) fn in_reply_to(&self) -> Option<u32> {
         #[derive(Deserialize)]

@@ -1,4 +1,4 @@
-//! A running WASI program: a WebAssembly instance that runs until it waits, in either runtime.
+//! Runs a WASI program as a WebAssembly instance, using either the interpreter or the compiler.
 
 #[cfg(feature = "compiler")]
 pub(crate) mod compiler;
@@ -11,18 +11,18 @@ use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
 use sim_core::files::Call;
-use sim_os::{Builtin, Effect, FileSystem, Machine, Settings, Ticket};
+use sim_os::{Builtin, Effect, FileSystem, Machine, Settings, SyncTicket};
 
-use crate::config::{Config, Fsync, Options};
-use crate::limits::Limit;
-use crate::log::Log;
-use crate::program::Wasm;
+use crate::config::{Config, FsyncSemantics, ProgramOptions};
+use crate::limits::WasmLimit;
+use crate::log::LogExcerpt;
+use crate::program::WasiModule;
 use crate::running::{RunningProgram, Termination};
-use crate::wasi::System;
+use crate::wasi::WasiState;
 
-/// The limits that each runtime enforces in its own way.
-const MAX_INSTRUCTIONS: u64 = Limit::Instructions.most();
-const MAX_STACK: usize = Limit::Stack.most() as usize;
+/// The instruction and stack limits, which the interpreter and the compiler each enforce with their own mechanism.
+const MAX_INSTRUCTIONS: u64 = WasmLimit::Instructions.maximum();
+const MAX_STACK: usize = WasmLimit::Stack.maximum() as usize;
 
 /// The runtime that executes a program. Both runtimes produce the same run, except that they stop
 /// an infinite loop or recursion at different instructions.
@@ -57,9 +57,9 @@ impl TryFrom<String> for Runtime {
     }
 }
 
-/// A running program.
-pub(crate) struct Guest {
-    system: SharedSystem,
+/// A running WASI program.
+pub(crate) struct WasiProcess {
+    system: SharedWasiState,
     instance: Box<dyn Instance>,
 }
 
@@ -73,26 +73,27 @@ trait Instance {
 /// The WASI state, shared between the node and the runtime. The lock is never contended; it only exists because
 /// Wasmtime requires `Send`.
 #[derive(Clone)]
-struct SharedSystem(Arc<Mutex<System>>);
+struct SharedWasiState(Arc<Mutex<WasiState>>);
 
-impl SharedSystem {
-    fn lock(&self) -> MutexGuard<'_, System> {
+impl SharedWasiState {
+    fn lock(&self) -> MutexGuard<'_, WasiState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Guest {
+impl WasiProcess {
     /// Loads a program on a machine with the given disk, without running it yet.
     pub(crate) fn start(
-        program: &Wasm,
+        program: &WasiModule,
         config: &Config,
-        options: &Options,
+        options: &ProgramOptions,
         disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
-        // Storing directories would add writes to the runs of saved failures, and so change them.
+        // Directories are not stored on the disk, because the extra writes would stop failures saved by earlier
+        // versions from replaying.
         let settings = Settings {
-            sync_covers_names: options.fsync == Fsync::Ext4,
+            sync_covers_names: options.fsync == FsyncSemantics::Ext4,
             stores_directories: false,
             is_limited: true,
         };
@@ -109,8 +110,8 @@ impl Guest {
         let mut environment = vec!["PWD=/".into(), "HOME=/".into()];
         environment.extend(options.environment().chain(packed.environment.iter().cloned()));
         let system =
-            System::new(&arguments, &environment, !program.polls, Machine::new(fs, random));
-        let system = SharedSystem(Arc::new(Mutex::new(system)));
+            WasiState::new(&arguments, &environment, !program.polls, Machine::new(fs, random));
+        let system = SharedWasiState(Arc::new(Mutex::new(system)));
         let instance = match config.runtime {
             Runtime::Interpreter => program.interpreted.instance(system.clone()),
             #[cfg(feature = "compiler")]
@@ -120,7 +121,7 @@ impl Guest {
     }
 }
 
-impl RunningProgram for Guest {
+impl RunningProgram for WasiProcess {
     fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.system.lock().set_clocks(monotonic, wall);
     }
@@ -129,7 +130,7 @@ impl RunningProgram for Guest {
         self.system.lock().push_input(line);
     }
 
-    fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+    fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
         self.system.lock().machine.complete_sync(ticket, is_durable);
     }
 
@@ -145,7 +146,7 @@ impl RunningProgram for Guest {
         self.system.lock().deadline()
     }
 
-    fn log(&mut self) -> Log {
+    fn log(&mut self) -> LogExcerpt {
         self.system.lock().log()
     }
 }
@@ -166,7 +167,8 @@ impl From<Trap> for Termination {
     fn from(trap: Trap) -> Self {
         Self::Failed(match trap {
             Trap::Unreachable => "it aborted: it executed the instruction `unreachable`".into(),
-            // Rust and C keep part of their stack in the program's memory, where a runtime cannot tell it from other data.
+            // A stack overflow can also cause this trap, because Rust and C keep part of their stack in linear memory,
+            // where the runtime cannot distinguish it from other data.
             Trap::Memory => "it accessed an address outside its memory, because its stack \
                              overflowed or a pointer is invalid"
                 .into(),
@@ -175,15 +177,17 @@ impl From<Trap> for Termination {
             Trap::Overflow => {
                 "the result of a division or conversion does not fit in an integer".into()
             }
-            Trap::Stack => format!("its stack overflowed: {}", Limit::Stack),
-            Trap::Fuel => Limit::Instructions.to_string(),
+            Trap::Stack => format!("its stack overflowed: {}", WasmLimit::Stack),
+            Trap::Fuel => WasmLimit::Instructions.to_string(),
         })
     }
 }
 
-impl fmt::Debug for Guest {
+impl fmt::Debug for WasiProcess {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Guest").field("waits", &self.system.lock().waits()).finish_non_exhaustive()
+        f.debug_struct("WasiProcess")
+            .field("blocked_call", &self.system.lock().blocked_call())
+            .finish_non_exhaustive()
     }
 }
 

@@ -1,5 +1,5 @@
-//! Properties of the state that programs publish. They are checked at the end of each step in which a node published
-//! its state.
+//! Properties of the internal state that programs publish by sending it to the special node `sim`. They are checked
+//! whenever a node publishes its state.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -11,24 +11,24 @@ use sim_core::{Cluster, NodeId, Time};
 
 use crate::config::Config;
 use crate::node::Node;
-use crate::published::{LEADER, PUBLISHED, State};
+use crate::published::{LEADER, PUBLISHED, PublishedState};
 
 /// Returns the node's name and state, if it published one in this step.
-fn published<'a>(step: &Step<'a, Node>) -> Option<(&'a str, &'a State)> {
+fn published<'a>(step: &Step<'a, Node>) -> Option<(&'a str, &'a PublishedState)> {
     let is_publication =
         |effect: &Effect<Node>| matches!(effect, Effect::Reached { point } if *point == PUBLISHED);
     let node = step.state.filter(|_| step.effects.iter().any(is_publication))?;
     Some((node.name(), node.state()?))
 }
 
-/// The fields that a property checks.
+/// The names of the state fields that one property checks.
 #[derive(Clone, Hash)]
-struct Fields {
+struct CheckedFields {
     property: &'static str,
     names: Vec<String>,
 }
 
-impl Fields {
+impl CheckedFields {
     /// Collects the fields listed in any node's config.
     fn of(
         cluster: &Cluster<Config>,
@@ -43,7 +43,7 @@ impl Fields {
     }
 
     /// Fails if no fields are listed, because the property would then hold trivially.
-    fn are_named(&self) -> Result<(), String> {
+    fn require_non_empty(&self) -> Result<(), String> {
         if !self.names.is_empty() {
             return Ok(());
         }
@@ -59,7 +59,7 @@ impl Fields {
     fn entries<'a>(
         &self,
         node: &str,
-        state: &'a State,
+        state: &'a PublishedState,
     ) -> Result<Vec<(String, &'a Value)>, String> {
         let mut entries = Vec::new();
         for name in &self.names {
@@ -81,23 +81,23 @@ impl Fields {
 
 /// Checks that published numbers never decrease on a node, even across a crash.
 #[derive(Clone, Hash)]
-pub(crate) struct NeverDecreases {
-    fields: Fields,
+pub(crate) struct Monotonicity {
+    fields: CheckedFields,
     highest: BTreeMap<(NodeId, String), i128>,
 }
 
-impl NeverDecreases {
+impl Monotonicity {
     pub(crate) const NAME: &str = "never_falls";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
-        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.never_falls);
+        let fields = CheckedFields::of(cluster, Self::NAME, |config| &config.state.never_falls);
         Self { fields, highest: BTreeMap::new() }
     }
 }
 
-impl Invariant<Node> for NeverDecreases {
+impl Invariant<Node> for Monotonicity {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        self.fields.are_named()?;
+        self.fields.require_non_empty()?;
         let Some((node, state)) = published(step) else { return Ok(()) };
         for (path, value) in self.fields.entries(node, state)? {
             let Some(now) = value.as_number().and_then(serde_json::Number::as_i128) else {
@@ -119,7 +119,7 @@ impl Invariant<Node> for NeverDecreases {
 /// Checks that all values ever published for the same path are equal.
 #[derive(Clone, Hash)]
 pub(crate) struct Agreement {
-    fields: Fields,
+    fields: CheckedFields,
     /// The first value of each path, and the node that published it.
     decided: BTreeMap<String, (Value, String)>,
 }
@@ -128,21 +128,21 @@ impl Agreement {
     pub(crate) const NAME: &str = "agreement";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
-        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.agreement);
+        let fields = CheckedFields::of(cluster, Self::NAME, |config| &config.state.agreement);
         Self { fields, decided: BTreeMap::new() }
     }
 }
 
 impl Invariant<Node> for Agreement {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        self.fields.are_named()?;
+        self.fields.require_non_empty()?;
         let Some((node, state)) = published(step) else { return Ok(()) };
         for (path, value) in self.fields.entries(node, state)? {
             match self.decided.entry(path) {
-                Entry::Vacant(place) => drop(place.insert((value.clone(), node.into()))),
-                Entry::Occupied(place) if place.get().0 == *value => {}
-                Entry::Occupied(place) => {
-                    let (path, (was, first)) = (place.key(), place.get());
+                Entry::Vacant(entry) => drop(entry.insert((value.clone(), node.into()))),
+                Entry::Occupied(entry) if entry.get().0 == *value => {}
+                Entry::Occupied(entry) => {
+                    let (path, (was, first)) = (entry.key(), entry.get());
                     return Err(format!("`{path}` is {value} on {node}, but was {was} on {first}"));
                 }
             }
@@ -153,9 +153,9 @@ impl Invariant<Node> for Agreement {
 
 /// Checks that each term has at most one leader.
 #[derive(Clone, Default, Hash)]
-pub(crate) struct OneLeaderPerTerm(BTreeMap<String, String>);
+pub(crate) struct ElectionSafety(BTreeMap<String, String>);
 
-impl Invariant<Node> for OneLeaderPerTerm {
+impl Invariant<Node> for ElectionSafety {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let Some((node, state)) = published(step) else { return Ok(()) };
         let field = |name| state.field(name).map_err(|why| format!("{node} published {why}"));
@@ -219,8 +219,8 @@ impl Goal<Node> for StableLeader {
 }
 
 /// Checks that all running programs eventually publish the same values, and stay equal until the run ends.
-pub(crate) struct Converged {
-    fields: Fields,
+pub(crate) struct ReplicaConvergence {
+    fields: CheckedFields,
     /// Each running node's name, with its formatted values or the reason why they are missing.
     nodes: BTreeMap<NodeId, (String, Result<String, String>)>,
     /// The number of nodes that have each distinct set of values.
@@ -228,15 +228,15 @@ pub(crate) struct Converged {
     since: Option<Time>,
 }
 
-impl Converged {
+impl ReplicaConvergence {
     pub(crate) const NAME: &str = "converged";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
-        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.converged);
+        let fields = CheckedFields::of(cluster, Self::NAME, |config| &config.state.converged);
         Self { fields, nodes: BTreeMap::new(), counts: BTreeMap::new(), since: None }
     }
 
-    fn values(&self, state: &State) -> Result<String, String> {
+    fn values(&self, state: &PublishedState) -> Result<String, String> {
         let value = |name: &String| Ok(format!("`{name}` {}", state.field(name)?));
         let values: Result<Vec<String>, String> = self.fields.names.iter().map(value).collect();
         values.map(|values| values.join(", "))
@@ -259,7 +259,7 @@ impl Converged {
     }
 }
 
-impl Goal<Node> for Converged {
+impl Goal<Node> for ReplicaConvergence {
     fn observe(&mut self, step: &Step<'_, Node>) {
         let Some(node) = step.state.filter(|node| !node.is_service()) else { return };
         let values = match published(step) {
@@ -282,7 +282,8 @@ impl Goal<Node> for Converged {
         self.since
     }
 
-    // Being equal once is not enough, because replicas also start out equal.
+    // The replicas must stay equal until the run ends. Being equal once is not enough, because they also start out
+    // equal.
     fn must_last(&self) -> bool {
         true
     }
@@ -296,7 +297,7 @@ impl Goal<Node> for Converged {
     }
 
     fn waiting_for(&self) -> String {
-        if let Err(why) = self.fields.are_named() {
+        if let Err(why) = self.fields.require_non_empty() {
             return why;
         }
         let describe = |(node, values): &(String, Result<String, String>)| {

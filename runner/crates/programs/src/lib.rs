@@ -8,7 +8,7 @@
 //! - `linux` runs executables and scripts on the same simulated operating system.
 //! - `servers` is the `linux` protocol, whose nodes run real servers and a client program.
 //! - `log` selects the log lines to quote in a failure.
-//! - `node` runs a program as a node, `setup` initialises it, and `service` has Maelstrom's built-in services.
+//! - `node` runs a program as a node, `handshake` initialises it, and `service` has Maelstrom's built-in services.
 //! - `published` parses messages to the special node `sim`, and `invariants` checks the state in them.
 //! - `reference`, `store`, `rules` and `flaw` implement the reference solutions, which run on nodes without a program.
 //! - `operation`, `answer` and `client` implement the workloads, and `checks` has their properties.
@@ -27,6 +27,7 @@ mod config;
 mod envelope;
 mod flaw;
 mod guest;
+mod handshake;
 mod invariants;
 mod limits;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "linux/unavailable.rs")]
@@ -43,7 +44,6 @@ mod rules;
 mod running;
 mod servers;
 mod service;
-mod setup;
 mod store;
 mod wasi;
 mod wide;
@@ -51,20 +51,28 @@ mod wide;
 use sim_core::engine::{self, Engine};
 use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
 
-pub use self::answer::Answer;
-pub use self::client::Caller;
-pub use self::config::{Config, Judged, Topology, Workload};
+pub use self::answer::OperationResult;
+pub use self::client::WorkloadClient;
+pub use self::config::{CheckedStateFields, Config, Topology, Workload};
 pub use self::flaw::Flaw;
 pub use self::guest::Runtime;
 pub use self::node::{Message, Node, Request, Wake};
 pub use self::operation::{Access, Operation, ReadPhase};
 pub use self::program::Program;
-pub use self::service::Kind as Service;
+pub use self::service::ServiceKind;
 
+/// The former name of [`OperationResult`], kept for backward compatibility.
+pub use self::answer::OperationResult as Answer;
+/// The former name of [`WorkloadClient`], kept for backward compatibility.
+pub use self::client::WorkloadClient as Caller;
+/// The former name of [`CheckedStateFields`], kept for backward compatibility.
+pub use self::config::CheckedStateFields as Judged;
 /// The former name of [`Operation`], kept for backward compatibility.
 pub use self::operation::Operation as Ask;
 /// The former name of [`ReadPhase`], kept for backward compatibility.
 pub use self::operation::ReadPhase as When;
+/// The former name of [`ServiceKind`], kept for backward compatibility.
+pub use self::service::ServiceKind as Service;
 
 /// The script that packs a Python program and its interpreter into one module.
 pub const PACK_PY: &str = include_str!("../examples/python/pack.py");
@@ -75,7 +83,7 @@ pub struct Maelstrom;
 
 impl Subject for Maelstrom {
     type Protocol = Node;
-    type Client = Caller;
+    type Client = WorkloadClient;
 
     const NAME: &'static str = "maelstrom";
     const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
@@ -99,8 +107,8 @@ pub fn engine() -> Box<dyn Engine> {
     engine::of::<Maelstrom>()
 }
 
-/// The engine for the protocol `linux`, whose nodes run real servers.
+/// Returns the engine for the `linux` protocol, whose nodes run real servers.
 #[must_use]
 pub fn server_engine() -> Box<dyn Engine> {
-    engine::of::<servers::Servers>()
+    engine::of::<servers::RealServerSubject>()
 }

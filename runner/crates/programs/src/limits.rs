@@ -1,7 +1,8 @@
-//! Limits on a WASI program's computation and memory. The I/O limits are in [`sim_os::Limit`].
+//! Limits on a WASI program's computation and memory. The I/O limits are in [`sim_os::ResourceLimit`].
 //!
-//! Every limit is a count, so a seed exceeds it at the same point on every machine. Only instructions and the stack are
-//! counted differently by the two runtimes. The manual lists them in `docs/guides/programs.md`.
+//! Limits count operations or bytes rather than real time, so a run exceeds them at the same point on every machine.
+//! The interpreter and the compiler differ only in how they count instructions and stack usage. All limits are listed
+//! in `docs/guides/programs.md`.
 
 use std::fmt;
 
@@ -11,22 +12,22 @@ const MIB: u64 = 1 << 20;
 
 /// A resource whose use is limited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Limit {
-    // These are reset whenever the program waits.
+pub(crate) enum WasmLimit {
+    // The counters for these limits are reset whenever the program blocks.
     Instructions,
     Calls,
     Yields,
 
-    // These apply at all times.
+    // These limits apply to the current size, and are never reset.
     Memory,
     Stack,
 }
 
-impl Limit {
+impl WasmLimit {
     /// Returns the maximum allowed amount.
-    pub(crate) const fn most(self) -> u64 {
+    pub(crate) const fn maximum(self) -> u64 {
         match self {
-            // Unit tests run unoptimised, and would take minutes to reach the real values.
+            // Unit tests use lower limits, because they run unoptimised and would take minutes to reach the real ones.
             Self::Instructions if cfg!(test) => 1_000_000,
             Self::Calls if cfg!(test) => 1_000,
             Self::Yields if cfg!(test) => 100,
@@ -39,16 +40,17 @@ impl Limit {
         }
     }
 
-    /// Fails if this amount is more than is allowed.
+    /// Fails if `amount` exceeds the limit.
     pub(crate) const fn check(self, amount: u64) -> Result<(), Self> {
-        if amount <= self.most() { Ok(()) } else { Err(self) }
+        if amount <= self.maximum() { Ok(()) } else { Err(self) }
     }
 }
 
 /// Describes the exceeded limit and its usual cause.
-impl fmt::Display for Limit {
+impl fmt::Display for WasmLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
+        let (count, size) =
+            (grouped(self.maximum()), format!("{} MiB", grouped(self.maximum() / MIB)));
         let forever = "it appears to loop forever";
         f.write_str("it exceeded the limit of ")?;
         match self {
@@ -67,31 +69,32 @@ impl fmt::Display for Limit {
     }
 }
 
-/// The calls and yields of a process since it last waited.
+/// Counts the system calls and yields that a program has made since it last blocked.
 #[derive(Default)]
-pub(crate) struct Usage([u64; Limit::Yields as usize + 1]);
+pub(crate) struct CallCounts([u64; WasmLimit::Yields as usize + 1]);
 
-impl Usage {
+impl CallCounts {
     /// Counts one use of a resource whose limit is reset when the program waits.
-    pub(crate) const fn add(&mut self, limit: Limit) -> Result<(), Limit> {
+    pub(crate) const fn add(&mut self, limit: WasmLimit) -> Result<(), WasmLimit> {
         self.0[limit as usize] += 1;
         limit.check(self.0[limit as usize])
     }
 }
 
-/// The bytes in all the memories and tables of an instance.
+/// The total size in bytes of a WebAssembly instance's linear memories and tables.
 #[derive(Default)]
 pub(crate) struct MemoryUsage(u64);
 
 impl MemoryUsage {
-    /// Whether a memory may grow to `desired` bytes. WebAssembly itself refuses growth beyond the declared maximum or
-    /// the address space, and lets the program continue.
+    /// Accounts for growing a linear memory to `desired` bytes, and fails if that exceeds our limit. Returns
+    /// `Ok(false)` for growth beyond the module's declared maximum or the address space, which WebAssembly refuses
+    /// without terminating the program.
     pub(crate) fn grow_memory(
         &mut self,
         current: usize,
         desired: usize,
         maximum: Option<usize>,
-    ) -> Result<bool, Limit> {
+    ) -> Result<bool, WasmLimit> {
         self.grow(current, desired, maximum, 1)
     }
 
@@ -101,7 +104,7 @@ impl MemoryUsage {
         current: usize,
         desired: usize,
         maximum: Option<usize>,
-    ) -> Result<bool, Limit> {
+    ) -> Result<bool, WasmLimit> {
         self.grow(current, desired, maximum, 8)
     }
 
@@ -111,12 +114,12 @@ impl MemoryUsage {
         desired: usize,
         maximum: Option<usize>,
         bytes_each: u64,
-    ) -> Result<bool, Limit> {
+    ) -> Result<bool, WasmLimit> {
         if desired as u64 > maximum.map_or(1 << 32, |maximum| maximum as u64) {
             return Ok(false);
         }
         let more = (desired.saturating_sub(current) as u64).saturating_mul(bytes_each);
         self.0 = self.0.saturating_add(more);
-        Limit::Memory.check(self.0).map(|()| true)
+        WasmLimit::Memory.check(self.0).map(|()| true)
     }
 }

@@ -6,10 +6,10 @@ use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
 use sim_core::files::Call;
 use sim_linux::{Command, Guest};
-use sim_os::{Effect, Ticket};
+use sim_os::{Effect, SyncTicket};
 
-use crate::config::{Fsync, Options};
-use crate::log::Log;
+use crate::config::{FsyncSemantics, ProgramOptions};
+use crate::log::LogExcerpt;
 use crate::running::{RunningProgram, Termination};
 
 /// A program that is ready to be started.
@@ -33,15 +33,15 @@ impl Executable {
         &self,
         name: &str,
         arguments: &[String],
-        options: &Options,
+        options: &ProgramOptions,
         disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
-        let machine = sim_linux::Options {
+        let machine = sim_linux::GuestOptions {
             hosts: vec![name.into()],
-            strict_fsync: options.fsync == Fsync::Posix,
+            strict_fsync: options.fsync == FsyncSemantics::Posix,
             trace_calls: options.strace,
-            ..sim_linux::Options::default()
+            ..sim_linux::GuestOptions::default()
         };
         let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
         let mut guest = Guest::boot(image, machine, disk, random)?;
@@ -51,17 +51,17 @@ impl Executable {
             environment: options.environment().collect(),
             is_server: false,
         })?;
-        Ok(Box::new(Process { guest, log: Log::default() }))
+        Ok(Box::new(LinuxProcess { guest, log: LogExcerpt::default() }))
     }
 }
 
 #[derive(Debug)]
-struct Process {
+struct LinuxProcess {
     guest: Guest,
-    log: Log,
+    log: LogExcerpt,
 }
 
-impl RunningProgram for Process {
+impl RunningProgram for LinuxProcess {
     fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.guest.set_clocks(monotonic, wall);
     }
@@ -70,7 +70,7 @@ impl RunningProgram for Process {
         self.guest.machine().push_input(line);
     }
 
-    fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+    fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
         self.guest.machine().complete_sync(ticket, is_durable);
     }
 
@@ -85,7 +85,7 @@ impl RunningProgram for Process {
                 Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
                 // A dying program takes several steps to exit, so only an outgoing message proves that it survived a
                 // logged error.
-                Effect::Output(_) => self.log.survived(),
+                Effect::Output(_) => self.log.clear_error(),
                 Effect::Disk(_) | Effect::Barrier(_) => {}
             }
         }
@@ -96,7 +96,7 @@ impl RunningProgram for Process {
         self.guest.deadline()
     }
 
-    fn log(&mut self) -> Log {
+    fn log(&mut self) -> LogExcerpt {
         self.log.with(&self.guest.machine().incomplete_log_line())
     }
 }

@@ -1,4 +1,4 @@
-//! The lines of a program's log that explain why it ended.
+//! Extracts the lines of a program's log that explain why it terminated.
 //!
 //! The last line is rarely useful: Rust ends a panic with advice on backtraces, Go ends with a stack frame, and Python
 //! may print warnings while it shuts down. This module therefore recognises each language's error messages as they are
@@ -7,19 +7,19 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-/// The number of lines that a failure quotes.
+/// The number of log lines to include in a failure message.
 const QUOTED: usize = 3;
 
 /// Prefixes of log lines that state the cause of a crash.
 const CAUSES: [&str; 7] = [
-    // Go.
+    // Printed by the Go runtime.
     "panic: ",
     "fatal error: ",
-    // Rust.
+    // Printed by the Rust runtime.
     "panicked at ",
     "memory allocation of ",
     "fatal runtime error: ",
-    // C, and Python's interpreter.
+    // Printed by C's `assert` and by the Python interpreter.
     "Assertion failed: ",
     "Fatal Python error: ",
 ];
@@ -38,13 +38,13 @@ const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead
 
 /// The parts of a program's log that are kept for failure messages.
 #[derive(Clone, Debug)]
-pub(crate) struct Log {
+pub(crate) struct LogExcerpt {
     /// The number of lines that `last` keeps.
     quoted: usize,
     last: VecDeque<String>,
-    /// The most recent error message since the program last waited.
+    /// The lines of the most recent error message. They are cleared if the program keeps running afterwards.
     cause: Vec<String>,
-    within: ParseState,
+    state: ParseState,
 }
 
 /// The multi-line error message that is being parsed.
@@ -59,21 +59,16 @@ enum ParseState {
     Traceback(Option<String>),
 }
 
-impl Default for Log {
+impl Default for LogExcerpt {
     fn default() -> Self {
         Self::quoting(QUOTED)
     }
 }
 
-impl Log {
+impl LogExcerpt {
     /// Creates a log that quotes its last `lines` lines if it contains no recognised error.
     pub(crate) const fn quoting(lines: usize) -> Self {
-        Self {
-            quoted: lines,
-            last: VecDeque::new(),
-            cause: Vec::new(),
-            within: ParseState::Nothing,
-        }
+        Self { quoted: lines, last: VecDeque::new(), cause: Vec::new(), state: ParseState::Nothing }
     }
 
     pub(crate) fn add(&mut self, line: &str) {
@@ -82,7 +77,7 @@ impl Log {
         if line.is_empty() || line.starts_with("\tat ") {
             return;
         }
-        self.within = self.read(&line);
+        self.state = self.read(&line);
         if self.last.len() == self.quoted {
             self.last.pop_front();
         }
@@ -97,12 +92,12 @@ impl Log {
     }
 
     fn read(&mut self, line: &str) -> ParseState {
-        match std::mem::take(&mut self.within) {
+        match std::mem::take(&mut self.state) {
             ParseState::Traceback(outer) if line.starts_with("  File ") => {
                 let outer = outer.filter(|outer| unsupported(outer).is_some());
                 ParseState::Traceback(outer.or_else(|| Some(line.into())))
             }
-            within @ ParseState::Traceback(_) if line.starts_with(' ') => within,
+            state @ ParseState::Traceback(_) if line.starts_with(' ') => state,
             ParseState::Traceback(frame) => {
                 self.cause = frame.into_iter().chain([line.into()]).collect();
                 ParseState::Nothing
@@ -130,14 +125,14 @@ impl Log {
     }
 
     /// Forgets any logged error, because the program has kept running.
-    pub(crate) fn survived(&mut self) {
+    pub(crate) fn clear_error(&mut self) {
         self.cause.clear();
-        self.within = ParseState::Nothing;
+        self.state = ParseState::Nothing;
     }
 }
 
 /// Formats the excerpt for a failure message. An empty log produces no output.
-impl fmt::Display for Log {
+impl fmt::Display for LogExcerpt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (heading, mut lines): (_, Vec<&String>) = match self.cause.is_empty() {
             true => ("its log ends with:", self.last.iter().collect()),
@@ -154,7 +149,7 @@ impl fmt::Display for Log {
     }
 }
 
-/// The explanation, if a line shows that the program needs a feature which WASI lacks.
+/// Returns advice for the user if a log line shows that the program needs a feature that WASI lacks.
 fn unsupported(line: &str) -> Option<&'static str> {
     UNSUPPORTED.iter().find(|(words, _)| line.contains(words)).map(|(_, explanation)| *explanation)
 }
@@ -172,8 +167,8 @@ pub(crate) fn clipped(line: &str) -> String {
 mod tests {
     use super::*;
 
-    fn log(text: &str) -> Log {
-        let mut log = Log::default();
+    fn log(text: &str) -> LogExcerpt {
+        let mut log = LogExcerpt::default();
         text.lines().for_each(|line| log.add(line));
         log
     }
@@ -232,7 +227,7 @@ sys:1: RuntimeWarning: coroutine 'main' was never awaited";
     fn without_a_recent_cause_the_last_lines_are_quoted() {
         assert_eq!(log("").to_string(), "");
         let mut log = log("panic: recovered\none\ntwo");
-        log.survived();
+        log.clear_error();
         log.add(&"é".repeat(1_000));
         let long = "é".repeat(200);
         assert_eq!(log.to_string(), format!("\nits log ends with:\n  one\n  two\n  {long}…"));

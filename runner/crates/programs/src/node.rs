@@ -9,22 +9,22 @@ use sim_core::check::fail_node;
 use sim_core::files::{Call, Files};
 use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
-use sim_os::{Effect, Ticket};
+use sim_os::{Effect, SyncTicket};
 
 use crate::config::Config;
-use crate::envelope::{Line, client, envelope};
-use crate::log::{Log, clipped};
-use crate::published::{PUBLISHED, ROLES, SIM, SimMessage, State};
-use crate::reference::Reference;
+use crate::envelope::{Envelope, client, envelope};
+use crate::handshake::{self, Handshake};
+use crate::log::{LogExcerpt, clipped};
+use crate::published::{PUBLISHED, PublishedState, ROLES, SIM, SimMessage};
+use crate::reference::ReferenceSolution;
 use crate::running::{RunningProgram, Termination};
-use crate::service::{Kind, Service};
-use crate::setup::{self, Setup};
+use crate::service::{ServiceKind, ServiceState};
 use crate::wide;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Message {
-    /// A JSON object.
+    /// The message body, as the text of a JSON object.
     body: Rc<str>,
     /// The `src` field, if it differs from the sender. A node can forward a request unchanged so that the receiver
     /// replies directly to the client.
@@ -109,22 +109,23 @@ pub struct Node {
     /// The node names that programs see: `n0`, `n1` and so on, or a service name such as `lin-kv`.
     names: Rc<[String]>,
     config: Config,
-    process: Process,
-    setup: Setup,
+    process: NodeBackend,
+    handshake: Handshake,
     /// The state that the program last published.
-    state: Option<State>,
+    state: Option<PublishedState>,
     /// The files recovered after a restart, as the calls that recreate them.
-    found: Vec<Call>,
-    /// When the timer wakes the program.
-    wakes: Option<Time>,
+    recovered: Vec<Call>,
+    /// The time for which the wake-up timer is currently set, if any.
+    wake_time: Option<Time>,
 }
 
+/// The implementation that handles a node's messages.
 #[derive(Debug)]
-enum Process {
+enum NodeBackend {
     NotStarted,
     Program(Box<dyn RunningProgram>),
-    Service(Service),
-    Reference(Box<Reference>),
+    Service(ServiceState),
+    Reference(Box<ReferenceSolution>),
 }
 
 impl Protocol for Node {
@@ -145,49 +146,50 @@ impl Protocol for Node {
             me,
             names: (0..cluster.size()).map(name).collect(),
             config: cluster.config(me).clone(),
-            process: Process::NotStarted,
-            setup: Setup::default(),
+            process: NodeBackend::NotStarted,
+            handshake: Handshake::default(),
             state: None,
-            found: Vec::new(),
-            wakes: None,
+            recovered: Vec::new(),
+            wake_time: None,
         }
     }
 
-    fn restore(&mut self, found: Recovered<Call>) {
-        self.found = found.records().collect();
+    fn restore(&mut self, recovered: Recovered<Call>) {
+        self.recovered = recovered.records().collect();
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         if let Some(kind) = self.config.service {
-            self.process = Process::Service(Service::new(kind));
+            self.process = NodeBackend::Service(ServiceState::new(kind));
             return;
         }
         let Some(program) = self.config.program.clone() else {
             let Config { workload, flaw, .. } = self.config;
-            let mut reference = Reference::new(self.me, self.programs().count(), workload, flaw);
+            let mut reference =
+                ReferenceSolution::new(self.me, self.programs().count(), workload, flaw);
             let mut files = Files::default();
-            self.found.drain(..).for_each(|call| files.apply(&call));
+            self.recovered.drain(..).for_each(|call| files.apply(&call));
             reference.start(cx, &files);
-            self.process = Process::Reference(Box::new(reference));
+            self.process = NodeBackend::Reference(Box::new(reference));
             return;
         };
-        let disk = std::mem::take(&mut self.found);
+        let disk = std::mem::take(&mut self.recovered);
         match program.start(self.name(), &self.config, &disk, cx.entropy()) {
-            Ok(running) => self.process = Process::Program(running),
+            Ok(running) => self.process = NodeBackend::Program(running),
             Err(end) => self.end(&end),
         }
         let nodes: Vec<&String> = self.programs().collect();
-        self.setup = Setup::new(self.name(), &nodes, self.config.topology);
-        let first = self.setup.next(cx.now());
+        self.handshake = Handshake::new(self.name(), &nodes, self.config.topology);
+        let first = self.handshake.next(cx.now());
         self.deliver(cx, first);
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        if let Process::Reference(reference) = &mut self.process {
+        if let NodeBackend::Reference(reference) = &mut self.process {
             return reference.message(cx, from, &message.value());
         }
         let source = message.source.as_deref().unwrap_or(&self.names[from.index()]).to_owned();
-        if let Process::Service(service) = &mut self.process {
+        if let NodeBackend::Service(service) = &mut self.process {
             let request = message.value();
             let choose =
                 |of: usize| usize::try_from(cx.choose(of as u64)).expect("the bound was a usize");
@@ -200,28 +202,30 @@ impl Protocol for Node {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, _: Wake) {
-        if let Process::Reference(reference) = &mut self.process {
+        if let NodeBackend::Reference(reference) = &mut self.process {
             return reference.timer(cx);
         }
-        self.wakes = None;
+        self.wake_time = None;
         self.deliver(cx, []);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         match &mut self.process {
-            Process::Service(_) => return cx.redirect(id, None),
-            Process::Reference(reference) => return reference.request(cx, id, &request.value()),
-            Process::NotStarted | Process::Program(_) => {}
+            NodeBackend::Service(_) => return cx.redirect(id, None),
+            NodeBackend::Reference(reference) => {
+                return reference.request(cx, id, &request.value());
+            }
+            NodeBackend::NotStarted | NodeBackend::Program(_) => {}
         }
         let (client, body) = request.sent_as(id);
-        let request = self.setup.admit(client, body);
+        let request = self.handshake.admit(client, body);
         self.deliver(cx, request);
     }
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
-        let Process::Program(guest) = &mut self.process else { return };
+        let NodeBackend::Program(guest) = &mut self.process else { return };
         let (DiskDone::Synced(tag) | DiskDone::Failed(tag)) = done;
-        guest.complete_sync(Ticket(tag.0), matches!(done, DiskDone::Synced(_)));
+        guest.complete_sync(SyncTicket(tag.0), matches!(done, DiskDone::Synced(_)));
         self.deliver(cx, []);
     }
 
@@ -235,7 +239,7 @@ impl Node {
         &self.names[self.me.index()]
     }
 
-    pub(crate) const fn state(&self) -> Option<&State> {
+    pub(crate) const fn state(&self) -> Option<&PublishedState> {
         self.state.as_ref()
     }
 
@@ -244,13 +248,15 @@ impl Node {
     }
 
     fn node(&self, name: &str) -> Option<NodeId> {
-        let place = self.names.iter().position(|known| known == name)?;
-        u32::try_from(place).ok().map(NodeId)
+        let index = self.names.iter().position(|known| known == name)?;
+        u32::try_from(index).ok().map(NodeId)
     }
 
     /// Returns the names of all nodes except the built-in services.
     fn programs(&self) -> impl Iterator<Item = &String> {
-        let services = [Kind::LinKv, Kind::SeqKv, Kind::LwwKv, Kind::LinTso].map(Kind::name);
+        let services =
+            [ServiceKind::LinKv, ServiceKind::SeqKv, ServiceKind::LwwKv, ServiceKind::LinTso]
+                .map(ServiceKind::name);
         self.names.iter().filter(move |name| !services.contains(&name.as_str()))
     }
 
@@ -262,7 +268,7 @@ impl Node {
     ) {
         let mut messages: Vec<(String, String)> = messages.into_iter().collect();
         loop {
-            let Process::Program(guest) = &mut self.process else { return };
+            let NodeBackend::Program(guest) = &mut self.process else { return };
             guest.set_clocks(cx.now(), cx.wall());
             for (from, body) in messages {
                 guest.push_input(&envelope(&from, &self.names[self.me.index()], &body));
@@ -274,7 +280,7 @@ impl Node {
             if let Some(end) = end {
                 self.end(&end);
             }
-            messages = self.setup.next(cx.now());
+            messages = self.handshake.next(cx.now());
             if messages.is_empty() {
                 return self.wake_at(cx, deadline);
             }
@@ -289,20 +295,20 @@ impl Node {
                 tracing::info!(target: "stderr", "{line}")
             }
             Effect::Disk(call) => cx.write(call),
-            Effect::Barrier(Ticket(number)) => cx.sync(Tag(number)),
+            Effect::Barrier(SyncTicket(number)) => cx.sync(Tag(number)),
         }
     }
 
     /// Sets the timer for the program's own deadline or the handshake timeout, whichever is earlier.
     fn wake_at(&mut self, cx: &mut Context<Self>, deadline: Option<Time>) {
-        if let Some(why) = self.setup.overdue(cx.now()) {
+        if let Some(why) = self.handshake.overdue(cx.now()) {
             self.fail(&why);
         }
-        let deadline = deadline.into_iter().chain(self.setup.deadline()).min();
-        Wake::reschedule(cx, &mut self.wakes, deadline);
+        let deadline = deadline.into_iter().chain(self.handshake.deadline()).min();
+        Wake::reschedule(cx, &mut self.wake_time, deadline);
     }
 
-    /// Ends the run because the program has ended.
+    /// Fails the run because the program has terminated, which a node must never do.
     fn end(&mut self, end: &Termination) -> ! {
         if let Termination::Unsupported(why) = end {
             fail_node(format!("sim cannot simulate the program on {}: {why}", self.name()));
@@ -310,11 +316,11 @@ impl Node {
         self.fail(&end.to_string())
     }
 
-    /// Ends the run because the program ended or misbehaved, and quotes its log.
+    /// Fails the run with the reason `why`, followed by an excerpt from the program's log.
     fn fail(&mut self, why: &str) -> ! {
         let log = match &mut self.process {
-            Process::Program(guest) => guest.log(),
-            _ => Log::default(),
+            NodeBackend::Program(guest) => guest.log(),
+            _ => LogExcerpt::default(),
         };
         fail_node(format!("the program on {} {why}{log}", self.name()))
     }
@@ -322,7 +328,7 @@ impl Node {
     /// Routes a line of the program's output to its destination.
     fn route(&mut self, cx: &mut Context<Self>, line: &str) {
         let me = self.name();
-        let message: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
+        let message: Envelope<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
             fail_node(format!(
                 "{me} wrote a line to standard output that is not a valid message ({}); \
                  write logs to standard error instead: {}",
@@ -331,7 +337,7 @@ impl Node {
             ))
         });
         let exists = |name: &str| {
-            self.node(name).is_some() || client(name).is_some() || name == setup::CLIENT
+            self.node(name).is_some() || client(name).is_some() || name == handshake::CLIENT
         };
         if message.dest != SIM
             && let Err(why) = crate::envelope::check(line, exists)
@@ -353,8 +359,8 @@ impl Node {
         if message.dest == SIM {
             return self.publish(cx, body);
         }
-        if message.dest == setup::CLIENT {
-            return self.setup.replied(body).unwrap_or_else(|why| self.fail(&why));
+        if message.dest == handshake::CLIENT {
+            return self.handshake.on_reply(body).unwrap_or_else(|why| self.fail(&why));
         }
         let Some(client) = client(&message.dest) else {
             let (to, line) = (clipped(&message.dest), clipped(line));

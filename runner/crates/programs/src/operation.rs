@@ -9,7 +9,7 @@ use sim_core::rng::Draw;
 use sim_core::subject::{Operations, Scope};
 use sim_core::{Duration, RequestId};
 
-use crate::answer::Answer;
+use crate::answer::OperationResult;
 use crate::wide;
 
 /// The duration of a lease on the lock.
@@ -39,7 +39,7 @@ pub enum Operation {
     Send(u32, u64),
     /// `kafka`: fetches messages from the client's current offsets. A client with no offsets yet polls this many keys.
     Poll(u32),
-    /// `kafka`: polls these keys until nothing is left.
+    /// `kafka`: repeatedly polls this many keys until no new messages arrive.
     Drain(u32),
     /// `kafka`: commits the offsets of the messages that the client has polled.
     Commit,
@@ -65,7 +65,8 @@ pub enum Operation {
     Propose(u32, u64),
     /// `echo` with a string, as Maelstrom sends it.
     EchoText(String),
-    /// A [`Read`](Self::Read) that counts as refused if the key does not exist, as in saved failures up to schema 3.
+    /// Like [`Read`](Self::Read), but fails if the key does not exist. This is how reads behaved in failures saved with
+    /// schema version 3 or earlier.
     ReadExisting(u32),
 }
 
@@ -132,14 +133,14 @@ const NAMES: &[&str] = &[
 
 impl Operation {
     /// The operations available to scenarios. A scenario selects those of its workload in `mix`.
-    pub(crate) const OPERATIONS: Operations<Self, Self, Answer> = Operations {
+    pub(crate) const OPERATIONS: Operations<Self, Self, OperationResult> = Operations {
         names: NAMES,
         orders: NAMES.len() - 1,
         draw,
         parse: |text, _| parse(text),
         parse_told: |text| {
             let value = wide::parse(text).map_err(|_| "write the value as JSON: `value [1, 2]`")?;
-            Ok(Answer::Value(value))
+            Ok(OperationResult::Value(value))
         },
         reading: crate::readings::reading,
     };
@@ -195,8 +196,8 @@ fn draw(kind: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Operation 
         // All clients go through the slots in the same order, so they compete for each slot.
         "propose" => Operation::Propose(id.number, value),
         appends => {
-            let accesses = (0..1 + draw.below(4)).map(|place| {
-                let (key, value) = (key(draw), 10 * value + place);
+            let accesses = (0..1 + draw.below(4)).map(|index| {
+                let (key, value) = (key(draw), 10 * value + index);
                 match (draw.below(2), appends) {
                     (0, _) => Access::Read(key),
                     (_, "append") => Access::Append(key, value),
@@ -279,7 +280,7 @@ fn transaction(text: &str) -> Option<Operation> {
     accesses.into_iter().map(access).collect::<Option<_>>().map(Operation::Txn)
 }
 
-/// Uses the syntax of scenario scripts.
+/// Formats the operation with the same syntax as a scenario's `script`.
 impl fmt::Debug for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let when = |when: &ReadPhase| if *when == ReadPhase::Finally { " finally" } else { "" };

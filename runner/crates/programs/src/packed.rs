@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
-use sim_os::{Errno, Image, ImageEntry};
+use sim_os::{Errno, ImageEntry, ReadOnlyImage};
 
 /// The embedded files, indexed by path without a leading slash.
 #[derive(Default)]
@@ -21,7 +21,7 @@ impl PackedFiles {
 }
 
 /// Directories are writable, so a program can create files next to the embedded ones.
-impl Image for PackedFiles {
+impl ReadOnlyImage for PackedFiles {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         let Some(bytes) = self.0.get(path) else {
             return self.below(path).next().map(|_| ImageEntry::Directory { is_writable: true });
@@ -44,7 +44,7 @@ impl Image for PackedFiles {
 /// The contents of the sections `sim:arg`, `sim:env` and `sim:file:PATH`.
 #[derive(Default)]
 pub(crate) struct PackedSections {
-    /// These precede the arguments from the config.
+    /// Command-line arguments, which are passed before those from the node's config.
     pub(crate) arguments: Vec<String>,
     /// Variables in the form `NAME=value`.
     pub(crate) environment: Vec<String>,

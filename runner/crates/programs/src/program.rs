@@ -1,4 +1,4 @@
-//! A program file: read once, and shared by all nodes of all runs.
+//! Loads and validates program files. Each file is loaded once, and then shared by all nodes in all runs.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,11 +10,11 @@ use sim_core::files::Call;
 use sim_core::hash::content;
 use wasmi::{ExternType, FuncType, Module};
 
-use crate::config::{Config, Options};
+use crate::config::{Config, ProgramOptions};
 #[cfg(feature = "compiler")]
 use crate::guest::compiler;
-use crate::guest::{Guest, interpreter};
-use crate::limits::Limit;
+use crate::guest::{WasiProcess, interpreter};
+use crate::limits::WasmLimit;
 use crate::linux::Executable;
 use crate::packed::PackedSections;
 use crate::running::{RunningProgram, Termination};
@@ -24,36 +24,37 @@ use crate::wasi::{self, FUNCTIONS};
 #[derive(Clone)]
 pub struct Program {
     loaded: Arc<LoadedProgram>,
-    options: Options,
+    options: ProgramOptions,
 }
 
 struct LoadedProgram {
     /// The path as the user wrote it.
     path: String,
     hash: String,
-    code: Code,
+    code: ProgramCode,
 }
 
-enum Code {
-    Wasi(Wasm),
+enum ProgramCode {
+    Wasi(WasiModule),
     Linux(Executable),
 }
 
 /// A WASI module.
-pub(crate) struct Wasm {
+pub(crate) struct WasiModule {
     /// The file name without its directory, so that a run does not depend on the file's location.
     pub(crate) name: String,
-    pub(crate) interpreted: interpreter::Code,
+    pub(crate) interpreted: interpreter::InterpretedModule,
     #[cfg(feature = "compiler")]
-    pub(crate) compiled: compiler::Code,
+    pub(crate) compiled: compiler::CompiledModule,
     pub(crate) packed: PackedSections,
     /// Whether the program needs non-blocking standard input. Go does, because a blocking read would stop all
     /// goroutines.
     pub(crate) polls: bool,
 }
 
-/// The programs loaded so far, by path. One command may prepare the same scenario several times.
-static READ: LazyLock<Mutex<BTreeMap<String, Arc<LoadedProgram>>>> = LazyLock::new(Mutex::default);
+/// A cache of loaded programs by path, because one command may prepare the same scenario several times.
+static LOADED: LazyLock<Mutex<BTreeMap<String, Arc<LoadedProgram>>>> =
+    LazyLock::new(Mutex::default);
 
 impl Program {
     /// Loads a program file. With the form `file#hash`, the contents must match the hash.
@@ -77,38 +78,38 @@ impl Program {
                  --program {path}"
             ));
         }
-        let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut read = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = read.get(path).filter(|known| known.hash == found) {
-            return Ok(Self { loaded: known.clone(), options: Options::default() });
+            return Ok(Self { loaded: known.clone(), options: ProgramOptions::default() });
         }
         let code = match Executable::new(path, &bytes) {
-            Some(executable) => Code::Linux(executable?),
-            None => Code::Wasi(Wasm::new(path, &bytes)?),
+            Some(executable) => ProgramCode::Linux(executable?),
+            None => ProgramCode::Wasi(WasiModule::new(path, &bytes)?),
         };
         let loaded = Arc::new(LoadedProgram { path: path.into(), hash: found, code });
         read.insert(path.into(), loaded.clone());
-        Ok(Self { loaded, options: Options::default() })
+        Ok(Self { loaded, options: ProgramOptions::default() })
     }
 
     /// Validates the options, and attaches them to the program.
-    pub(crate) fn with_options(self, options: Options) -> Result<Self, String> {
-        let is_wrong = |(name, value): &(&String, &String)| {
+    pub(crate) fn with_options(self, options: ProgramOptions) -> Result<Self, String> {
+        let is_invalid = |(name, value): &(&String, &String)| {
             name.is_empty() || name.contains(['=', '\0']) || value.contains('\0')
         };
-        if let Some((name, _)) = options.env.iter().find(is_wrong) {
+        if let Some((name, _)) = options.env.iter().find(is_invalid) {
             return Err(format!(
                 "{name:?} cannot be set in `env`; use a name without `=`, and no NUL characters"
             ));
         }
         match &self.loaded.code {
-            Code::Linux(executable) => executable.check_image(&options.image)?,
-            Code::Wasi(_) if options.strace || !options.image.is_empty() => {
+            ProgramCode::Linux(executable) => executable.check_image(&options.image)?,
+            ProgramCode::Wasi(_) if options.strace || !options.image.is_empty() => {
                 return Err(format!(
                     "{} is built for WASI; remove `image` and `strace`, which are for Linux programs",
                     self.loaded.path
                 ));
             }
-            Code::Wasi(_) => {}
+            ProgramCode::Wasi(_) => {}
         }
         Ok(Self { options, ..self })
     }
@@ -122,21 +123,21 @@ impl Program {
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         match &self.loaded.code {
-            Code::Wasi(wasm) => {
-                Ok(Box::new(Guest::start(wasm, config, &self.options, disk, random)?))
+            ProgramCode::Wasi(wasm) => {
+                Ok(Box::new(WasiProcess::start(wasm, config, &self.options, disk, random)?))
             }
-            Code::Linux(executable) => {
+            ProgramCode::Linux(executable) => {
                 executable.start(node, &config.args, &self.options, disk, random)
             }
         }
     }
 }
 
-impl Wasm {
+impl WasiModule {
     fn new(path: &str, bytes: &[u8]) -> Result<Self, String> {
-        refuse_others(path, bytes)?;
+        require_wasm_module(path, bytes)?;
         // The interpreter validates the module for both runtimes, so that they accept the same programs.
-        let interpreted = interpreter::Code::new(bytes).map_err(|error| {
+        let interpreted = interpreter::InterpretedModule::new(bytes).map_err(|error| {
             format!(
                 "{path} is not a WebAssembly module that nodes can run: {error}; rebuild it for \
                  wasm32-wasip1"
@@ -146,6 +147,7 @@ impl Wasm {
         let sections = module.custom_sections().map(|section| (section.name(), section.data()));
         let packed = check_interface(module).and_then(|()| PackedSections::of(sections));
         let packed = packed.map_err(|why| format!("{path} {why}"))?;
+        // Detect Go programs by their build ID or their `producers` section. See
         // https://github.com/WebAssembly/tool-conventions/blob/main/ProducersSection.md
         let is_go = |name: &str, data: &[u8]| {
             name == "go:buildid"
@@ -156,7 +158,7 @@ impl Wasm {
             name: path.rsplit(['/', '\\']).next().unwrap_or(path).into(),
             interpreted,
             #[cfg(feature = "compiler")]
-            compiled: compiler::Code::new(bytes),
+            compiled: compiler::CompiledModule::new(bytes),
             packed,
             polls,
         })
@@ -172,10 +174,10 @@ fn check_interface(module: &Module) -> Result<(), String> {
     }
     for import in module.imports() {
         let (from, name) = (import.module(), import.name());
-        let is_it = |(known, arguments, _): &(&str, &str, _)| {
+        let is_match = |(known, arguments, _): &(&str, &str, _)| {
             *known == name && import.ty().func() == Some(&interpreter::signature(name, arguments))
         };
-        if from != wasi::MODULE || !FUNCTIONS.iter().any(is_it) {
+        if from != wasi::MODULE || !FUNCTIONS.iter().any(is_match) {
             let why = if name.contains("thread") { "threads" } else { "more than WASI preview 1" };
             return Err(format!(
                 "needs {why}: it imports {from}.{name}; build it for wasm32-wasip1"
@@ -184,7 +186,7 @@ fn check_interface(module: &Module) -> Result<(), String> {
     }
     match module.get_export("memory") {
         Some(ExternType::Memory(memory)) => {
-            Limit::Memory.check(memory.minimum().saturating_mul(PAGE)).map_err(|limit| {
+            WasmLimit::Memory.check(memory.minimum().saturating_mul(PAGE)).map_err(|limit| {
                 format!("cannot start: {limit}; link it with a smaller initial memory")
             })
         }
@@ -193,7 +195,7 @@ fn check_interface(module: &Module) -> Result<(), String> {
 }
 
 /// Rejects a file that is not a WebAssembly module, explaining what it is and how to build one.
-fn refuse_others(path: &str, bytes: &[u8]) -> Result<(), String> {
+fn require_wasm_module(path: &str, bytes: &[u8]) -> Result<(), String> {
     let build = "build it for WASI, for example with `GOOS=wasip1 GOARCH=wasm go build`";
     match bytes {
         [b'\0', b'a', b's', b'm', 1, 0, 0, 0, ..] => Ok(()),

@@ -40,15 +40,15 @@ pub(crate) const POINTS: &[Point] = &[
     Point { name: "point_3", about: "a program reached its third custom coverage point" },
 ];
 
-/// A message to `sim`.
+/// A message from a program to the simulator, which reports either its state or a coverage point that it reached.
 pub(crate) enum SimMessage {
-    State(State),
+    State(PublishedState),
     Reached(&'static str),
 }
 
-/// The state of a program, as it last published it.
+/// The internal state that a program most recently reported to the simulator.
 #[derive(Clone)]
-pub(crate) struct State {
+pub(crate) struct PublishedState {
     pub(crate) role: &'static str,
     fields: Rc<Map<String, Value>>,
 }
@@ -56,7 +56,7 @@ pub(crate) struct State {
 /// The body of a message to `sim`. Unknown fields are allowed, because libraries add some, such as `msg_id`.
 #[derive(Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-enum Body {
+enum RawSimMessage {
     State { state: Map<String, Value> },
     Reached { point: String },
 }
@@ -70,17 +70,17 @@ impl SimMessage {
             )
         })?;
         match body {
-            Body::Reached { point } => {
+            RawSimMessage::Reached { point } => {
                 known(&point, "point", POINTS.iter().map(|point| point.name)).map(Self::Reached)
             }
-            Body::State { state } => {
+            RawSimMessage::State { state } => {
                 let roles = ROLES.iter().copied();
                 let role = match state.get("role") {
                     None => ROLES[0],
                     Some(Value::String(role)) => known(role, "role", roles)?,
                     Some(other) => known(&other.to_string(), "role", roles)?,
                 };
-                Ok(Self::State(State { role, fields: Rc::new(state) }))
+                Ok(Self::State(PublishedState { role, fields: Rc::new(state) }))
             }
         }
     }
@@ -96,25 +96,26 @@ fn known(
     })
 }
 
-impl State {
+impl PublishedState {
     /// Shows the fields in the HTML view of the cluster. A list named `log` is the replicated log.
     pub(crate) fn highlight(&self, highlights: &mut dyn Highlights) {
         for (name, value) in self.fields.iter() {
             match (name.as_str(), value) {
                 ("role", _) => {}
                 ("log", Value::Array(entries)) => {
-                    let entries: Vec<_> = entries.iter().map(Json).collect();
+                    let entries: Vec<_> = entries.iter().map(JsonDebug).collect();
                     highlights.log(1..=entries.len() as u64, None, &|index| {
                         let entry = &entries[index as usize - 1];
                         Some((entry.0["term"].as_u64().unwrap_or(0), entry))
                     });
                 }
-                _ => highlights.field(name, &Json(value)),
+                _ => highlights.field(name, &JsonDebug(value)),
             }
         }
     }
 
-    /// Looks up a field for a property. A missing field is an error, so that a misspelt name cannot pass.
+    /// Looks up a field that a property checks. A missing field is an error, so that a misspelt name cannot make the
+    /// check pass trivially.
     pub(crate) fn field(&self, name: &str) -> Result<&Value, String> {
         self.fields.get(name).ok_or_else(|| {
             let fields: Vec<&str> = self.fields.keys().map(String::as_str).collect();
@@ -129,16 +130,16 @@ impl State {
 
 /// A value that prints as JSON.
 #[derive(Hash)]
-struct Json<'a>(&'a Value);
+struct JsonDebug<'a>(&'a Value);
 
-impl fmt::Debug for Json<'_> {
+impl fmt::Debug for JsonDebug<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.0)
     }
 }
 
 /// Formats each field separately, so that a trace can show which ones changed.
-impl fmt::Debug for State {
+impl fmt::Debug for PublishedState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut state = f.debug_struct("State");
         for (name, value) in self.fields.iter() {

@@ -1,25 +1,26 @@
-//! Operations as Maelstrom records them in a history, for `sim replay --export`.
+//! Converts operations to the form in which Maelstrom records them, for `sim replay --export`.
 //!
-//! A program can reply with any JSON, which a [`Value`] cannot represent. So `given` and `found` hold JSON text: the
-//! `:value` of the invocation and of the completion, as the clients in `maelstrom.workload` write them. A malformed reply
-//! has no `found`. The function `final-read` stands for a `read` that is marked `:final?`.
+//! A program can reply with arbitrary JSON, which a [`Value`] cannot represent. The argument (`given`) and the result
+//! (`found`) are therefore stored as JSON text. They correspond to the `:value` that Maelstrom's clients record for the
+//! invocation and the completion. A malformed reply has no result. The function name `final-read` means a `read` that
+//! is marked `:final?`.
 
 use serde_json::{Value as Json, json};
 use sim_core::RequestId;
 use sim_core::history::{Reading, Value};
 
-use crate::answer::Answer;
+use crate::answer::OperationResult;
 use crate::operation::{Operation, ReadPhase};
 
 /// Converts an operation and its reply, or returns `None` if Maelstrom has no such operation.
 pub(crate) fn reading(
     _: RequestId,
     operation: &Operation,
-    answer: Option<&Answer>,
+    answer: Option<&OperationResult>,
 ) -> Option<Reading> {
     let (function, given) = invocation(operation)?;
     let found = match answer {
-        Some(Answer::Value(reply)) => Some(completion(function, &given, reply)),
+        Some(OperationResult::Value(reply)) => Some(completion(function, &given, reply)),
         _ => None,
     };
     let text = |value: Json| Value::Name(value.to_string());

@@ -13,7 +13,7 @@ use sim_core::{Context, Duration, NodeId, RequestId};
 use crate::config::Workload;
 use crate::flaw::Flaw;
 use crate::node::{Message, Node, Wake};
-use crate::store::Store;
+use crate::store::ReferenceStore;
 
 /// The interval between retransmissions of unacknowledged items.
 const RESEND_INTERVAL: Duration = Duration::from_millis(100);
@@ -21,31 +21,31 @@ const RESEND_INTERVAL: Duration = Duration::from_millis(100);
 /// The write-ahead log, with one line per acknowledged change.
 const LOG: &str = "log";
 
-/// The state of a node.
+/// The state of a node that runs the built-in reference solution.
 #[derive(Clone, Debug)]
-pub(crate) struct Reference {
+pub(crate) struct ReferenceSolution {
     pub(super) me: usize,
     workload: Option<Workload>,
     pub(super) flaw: Option<Flaw>,
     /// The start time of this process, which keeps item names unique across restarts.
-    pub(super) born: u64,
-    pub(super) made: u64,
+    pub(super) started_at: u64,
+    pub(super) id_counter: u64,
     pub(super) last_echo: Value,
-    /// All known items, by name.
+    /// All broadcast messages, set elements and counter updates that this node knows, by unique name.
     items: BTreeMap<String, Value>,
-    untold: Vec<BTreeSet<String>>,
-    /// The registers, logs and transactions of the first node.
-    store: Store,
+    unacknowledged: Vec<BTreeSet<String>>,
+    /// The registers, lists and logs. Only the first node uses this, and the others forward requests to it.
+    store: ReferenceStore,
     /// The replies by request ID, used to deduplicate requests.
     served: BTreeMap<String, Value>,
     /// The last value of each key that this node forwarded.
     pub(super) copies: BTreeMap<String, Value>,
     /// The length of the log file in bytes.
     written: usize,
-    is_waking: bool,
+    is_timer_set: bool,
 }
 
-impl Reference {
+impl ReferenceSolution {
     pub(crate) fn new(
         me: NodeId,
         nodes: usize,
@@ -56,22 +56,22 @@ impl Reference {
             me: me.index(),
             workload,
             flaw,
-            born: 0,
-            made: 0,
+            started_at: 0,
+            id_counter: 0,
             last_echo: Value::Null,
             items: BTreeMap::new(),
-            untold: vec![BTreeSet::new(); nodes],
-            store: Store::new(flaw),
+            unacknowledged: vec![BTreeSet::new(); nodes],
+            store: ReferenceStore::new(flaw),
             served: BTreeMap::new(),
             copies: BTreeMap::new(),
             written: 0,
-            is_waking: false,
+            is_timer_set: false,
         }
     }
 
     /// Recovers the node's state from its log.
     pub(crate) fn start(&mut self, cx: &mut Context<Node>, files: &Files) {
-        self.born = cx.now().as_nanos();
+        self.started_at = cx.now().as_nanos();
         let log = files.read(LOG).unwrap_or_default();
         if !log.is_empty() {
             cx.reached("restarted");
@@ -90,7 +90,7 @@ impl Reference {
         if self.written < log.len() {
             cx.write(Call::Truncate { file: LOG.into(), length: self.written });
         }
-        self.wake_later(cx);
+        self.schedule_resend(cx);
     }
 
     pub(crate) fn request(&mut self, cx: &mut Context<Node>, id: RequestId, request: &Value) {
@@ -100,7 +100,7 @@ impl Reference {
             "echo" => json!({ "echo": self.echo(request) }),
             "generate" => json!({ "id": self.identifier(cx.choose(u64::MAX)) }),
             "broadcast" | "add" => {
-                self.take(cx, None, request.clone());
+                self.accept_item(cx, None, request.clone());
                 self.send_items(cx);
                 json!({})
             }
@@ -111,7 +111,7 @@ impl Reference {
             }
             _ => {
                 cx.reached("forwarded");
-                if let Some(reply) = self.own_reply(request) {
+                if let Some(reply) = self.cached_reply(request) {
                     return cx.reply(id, Message::new(&reply));
                 }
                 let forward = json!({ "type": "forward", "client": id.client.0, "number": id.number, "request": request });
@@ -128,14 +128,14 @@ impl Reference {
                 let items = message["items"].as_object().into_iter().flatten();
                 let names: Vec<&String> = items.clone().map(|(name, _)| name).collect();
                 for (name, item) in items {
-                    self.take(cx, Some((name, from)), item.clone());
+                    self.accept_item(cx, Some((name, from)), item.clone());
                 }
                 cx.send(from, Message::new(&json!({ "type": "items_ok", "names": names })));
-                self.wake_later(cx);
+                self.schedule_resend(cx);
             }
             "items_ok" => {
                 for name in message["names"].as_array().into_iter().flatten() {
-                    self.untold[from.index()].remove(name.as_str().unwrap_or_default());
+                    self.unacknowledged[from.index()].remove(name.as_str().unwrap_or_default());
                 }
             }
             "forward" => {
@@ -167,13 +167,18 @@ impl Reference {
     }
 
     pub(crate) fn timer(&mut self, cx: &mut Context<Node>) {
-        self.is_waking = false;
+        self.is_timer_set = false;
         cx.reached("told_again");
         self.send_items(cx);
     }
 
-    /// Stores an item from a client or a peer, and makes it durable.
-    fn take(&mut self, cx: &mut Context<Node>, origin: Option<(&String, NodeId)>, item: Value) {
+    /// Durably stores a broadcast message, set element or counter update, unless it is already known.
+    fn accept_item(
+        &mut self,
+        cx: &mut Context<Node>,
+        origin: Option<(&String, NodeId)>,
+        item: Value,
+    ) {
         let name = self.name(origin.map(|(name, _)| name.as_str()));
         if self.items.contains_key(&name) {
             return;
@@ -183,10 +188,10 @@ impl Reference {
     }
 
     fn add(&mut self, name: String, item: Value, from: Option<NodeId>) {
-        for (node, untold) in self.untold.iter_mut().enumerate() {
+        for (node, unacknowledged) in self.unacknowledged.iter_mut().enumerate() {
             // Items received from a peer are not forwarded.
             if node != self.me && from.is_none() {
-                untold.insert(name.clone());
+                unacknowledged.insert(name.clone());
             }
         }
         self.items.insert(name, item);
@@ -194,23 +199,24 @@ impl Reference {
 
     /// Sends each peer the items that it has not acknowledged.
     fn send_items(&mut self, cx: &mut Context<Node>) {
-        for (node, untold) in (0..).map(NodeId).zip(&self.untold) {
-            if !untold.is_empty() {
+        for (node, unacknowledged) in (0..).map(NodeId).zip(&self.unacknowledged) {
+            if !unacknowledged.is_empty() {
                 let items: BTreeMap<&String, &Value> =
-                    untold.iter().map(|name| (name, &self.items[name])).collect();
+                    unacknowledged.iter().map(|name| (name, &self.items[name])).collect();
                 cx.send(node, Message::new(&json!({ "type": "items", "items": items })));
             }
         }
         if !self.resends() {
-            self.untold.iter_mut().for_each(BTreeSet::clear);
+            self.unacknowledged.iter_mut().for_each(BTreeSet::clear);
         }
-        self.wake_later(cx);
+        self.schedule_resend(cx);
     }
 
-    fn wake_later(&mut self, cx: &mut Context<Node>) {
-        let has_pending = self.untold.iter().any(|untold| !untold.is_empty());
-        if has_pending && !self.is_waking {
-            self.is_waking = true;
+    fn schedule_resend(&mut self, cx: &mut Context<Node>) {
+        let has_pending =
+            self.unacknowledged.iter().any(|unacknowledged| !unacknowledged.is_empty());
+        if has_pending && !self.is_timer_set {
+            self.is_timer_set = true;
             cx.set_timer(Wake, RESEND_INTERVAL);
         }
     }
@@ -238,7 +244,8 @@ impl Reference {
         }
     }
 
-    /// Serves a request at the first node.
+    /// Executes a request against the store, returning the earlier reply if it is a duplicate. Only the first node does
+    /// this.
     fn serve(&mut self, cx: &mut Context<Node>, id: &str, request: &Value) -> Value {
         let key = Value::from(id).to_string();
         if let Some(reply) = self.served.get(&key) {

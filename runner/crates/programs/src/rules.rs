@@ -1,22 +1,23 @@
-//! The rules that make the reference solutions correct, and the flaws that break them.
+//! The decisions on which the correctness of the reference solutions depends. Each function also implements the
+//! deliberate bugs that can be switched on for it.
 
 use serde_json::{Value, json};
 
 use crate::flaw::Flaw;
-use crate::reference::Reference;
+use crate::reference::ReferenceSolution;
 
-impl Reference {
+impl ReferenceSolution {
     /// Generates a unique identifier. A counter would have to be stored on disk to survive a crash, whereas random
     /// 64-bit numbers are only likely to collide after about four billion identifiers.
     pub(super) fn identifier(&mut self, random: u64) -> Value {
-        self.made += 1;
+        self.id_counter += 1;
         if self.flaw != Some(Flaw::CountsInMemory) {
             return json!(format!("n{}-{random:016x}", self.me));
         }
-        json!(format!("n{}-{}", self.me, self.made))
+        json!(format!("n{}-{}", self.me, self.id_counter))
     }
 
-    /// The reply to an echo repeats its request.
+    /// Returns the value for an `echo` reply, which must be the value in the request.
     pub(super) fn echo(&mut self, request: &Value) -> Value {
         let text = request["echo"].clone();
         if self.flaw != Some(Flaw::EchoesTheLast) {
@@ -25,12 +26,13 @@ impl Reference {
         std::mem::replace(&mut self.last_echo, text)
     }
 
-    /// Unacknowledged items must be resent, because the network may have lost them.
+    /// Returns whether unacknowledged items are resent. They must be, because the network may have lost them.
     pub(super) fn resends(&self) -> bool {
         self.flaw != Some(Flaw::TellsOnce)
     }
 
-    /// An acknowledged change must survive a crash, so it is made durable before the reply is sent.
+    /// Returns whether a record is written to disk before the reply is sent. It must be, so that an acknowledged change
+    /// survives a crash.
     pub(super) fn is_durable(&self, record: &Value) -> bool {
         match self.flaw {
             None => true,
@@ -45,14 +47,15 @@ impl Reference {
         match (origin, self.flaw) {
             (Some(origin), flaw) if flaw != Some(Flaw::CountsAgain) => origin.into(),
             _ => {
-                self.made += 1;
-                format!("{}-{}-{}", self.me, self.born, self.made)
+                self.id_counter += 1;
+                format!("{}-{}-{}", self.me, self.started_at, self.id_counter)
             }
         }
     }
 
-    /// A forwarding node must not reply from its own copy, because only the first node knows the latest value.
-    pub(super) fn own_reply(&self, request: &Value) -> Option<Value> {
+    /// Returns a reply from the node's local cache, which only the flawed variant does. A correct node forwards every
+    /// read, because only the first node knows the latest value.
+    pub(super) fn cached_reply(&self, request: &Value) -> Option<Value> {
         let copy = self.copies.get(&request["key"].to_string())?;
         let reads_it = self.flaw == Some(Flaw::ReadsItsOwnCopy) && request["type"] == "read";
         reads_it.then(|| json!({ "type": "read_ok", "value": copy }))

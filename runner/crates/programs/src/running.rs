@@ -3,10 +3,10 @@
 use std::fmt;
 
 use sim_core::Time;
-use sim_os::{Effect, Ticket};
+use sim_os::{Effect, SyncTicket};
 
-use crate::limits::Limit;
-use crate::log::Log;
+use crate::limits::WasmLimit;
+use crate::log::LogExcerpt;
 
 /// A program that has been started.
 pub(crate) trait RunningProgram: fmt::Debug {
@@ -16,8 +16,8 @@ pub(crate) trait RunningProgram: fmt::Debug {
     /// Appends a line to the program's standard input.
     fn push_input(&mut self, line: &str);
 
-    /// Reports the result of an [`Effect::Barrier`].
-    fn complete_sync(&mut self, ticket: Ticket, is_durable: bool);
+    /// Tells the program whether the disk sync that it requested with [`Effect::Barrier`] succeeded.
+    fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool);
 
     /// Runs the program until it blocks, or returns how it terminated. Must not be called after termination.
     fn run(&mut self) -> Option<Termination>;
@@ -29,7 +29,7 @@ pub(crate) trait RunningProgram: fmt::Debug {
     fn deadline(&self) -> Option<Time>;
 
     /// Returns the log excerpt to quote in a failure.
-    fn log(&mut self) -> Log;
+    fn log(&mut self) -> LogExcerpt;
 }
 
 /// How a program terminated.
@@ -57,14 +57,14 @@ impl fmt::Display for Termination {
 
 impl std::error::Error for Termination {}
 
-impl From<Limit> for Termination {
-    fn from(limit: Limit) -> Self {
+impl From<WasmLimit> for Termination {
+    fn from(limit: WasmLimit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
 
-impl From<sim_os::Limit> for Termination {
-    fn from(limit: sim_os::Limit) -> Self {
+impl From<sim_os::ResourceLimit> for Termination {
+    fn from(limit: sim_os::ResourceLimit) -> Self {
         Self::Failed(limit.to_string())
     }
 }

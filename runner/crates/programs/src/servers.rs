@@ -18,7 +18,7 @@ use sim_os::net::Packet;
 
 use self::config::Config;
 pub(crate) use self::node::Server;
-use crate::client::ServerCaller;
+use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
 use crate::{checks, published};
 
@@ -26,11 +26,11 @@ const READY: &str = "ready";
 const EXITED: &str = "exited";
 
 /// The `linux` protocol, which tests real servers with Maelstrom's workloads.
-pub(crate) struct Servers;
+pub(crate) struct RealServerSubject;
 
-impl Subject for Servers {
+impl Subject for RealServerSubject {
     type Protocol = Server;
-    type Client = ServerCaller;
+    type Client = ServerWorkloadClient;
 
     const NAME: &'static str = "linux";
     const PROMISE: &'static str =
@@ -50,8 +50,8 @@ impl Subject for Servers {
         Point { name: "point_2", about: "a server logged the second custom event" },
         Point { name: "point_3", about: "a server logged the third custom event" },
     ];
-    /// Few servers claim to survive a failed `fsync` (Rebello et al. 2020, "Can Applications Recover
-    /// from fsync Failures?") or a clock that stands still, so a scenario has to ask for those.
+    /// Disk errors and stopped clocks are only injected if a scenario requests them, because few servers claim to
+    /// survive them (for `fsync`, see Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .without(&[Hazard::DiskErrors, Hazard::StoppedClocks, Hazard::SilentClients])
         .cluster_sizes(&[1])
@@ -64,9 +64,9 @@ impl Subject for Servers {
 
 /// `stays_up`: no server ends by itself, unless its disk has reported an error.
 #[derive(Clone, Default, Hash, Described)]
-pub(crate) struct StaysUp;
+pub(crate) struct NoUnexpectedExit;
 
-impl Invariant<Server> for StaysUp {
+impl Invariant<Server> for NoUnexpectedExit {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         step.state.and_then(Server::unexpected_exit).map_or(Ok(()), |exit| Err(exit.into()))
     }

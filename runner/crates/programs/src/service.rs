@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 /// A built-in service, which runs as a separate node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Kind {
+#[serde(rename_all = "kebab-case", rename = "Kind", expecting = "enum Kind")]
+pub enum ServiceKind {
     /// A linearizable key-value store.
     LinKv,
     /// A sequentially consistent key-value store: a read may return an earlier state.
@@ -20,7 +20,7 @@ pub enum Kind {
     LinTso,
 }
 
-impl Kind {
+impl ServiceKind {
     /// Returns the node name that programs use for this service.
     pub(crate) const fn name(self) -> &'static str {
         match self {
@@ -34,9 +34,9 @@ impl Kind {
 
 /// The state of a service.
 #[derive(Clone, Debug)]
-pub(crate) enum Service {
+pub(crate) enum ServiceState {
     LinKv(Store),
-    SeqKv(RecentStates),
+    SeqKv(SequentiallyConsistentStore),
     LwwKv { clock: u64, replicas: Vec<TimestampedStore> },
     LinTso(u64),
 }
@@ -49,7 +49,7 @@ type TimestampedStore = BTreeMap<String, (u64, Value)>;
 
 /// The recent states of a sequentially consistent store, and the newest state that each client has seen.
 #[derive(Clone, Debug)]
-pub(crate) struct RecentStates {
+pub(crate) struct SequentiallyConsistentStore {
     states: VecDeque<Store>,
     /// The version number of the newest state.
     last: usize,
@@ -62,19 +62,19 @@ const REMEMBERED: usize = 32;
 /// The number of replicas in the last-write-wins store.
 const REPLICAS: usize = 2;
 
-impl Service {
-    pub(crate) fn new(kind: Kind) -> Self {
+impl ServiceState {
+    pub(crate) fn new(kind: ServiceKind) -> Self {
         match kind {
-            Kind::LinKv => Self::LinKv(Store::new()),
-            Kind::SeqKv => Self::SeqKv(RecentStates {
+            ServiceKind::LinKv => Self::LinKv(Store::new()),
+            ServiceKind::SeqKv => Self::SeqKv(SequentiallyConsistentStore {
                 states: VecDeque::from([Store::new()]),
                 last: 0,
                 seen: BTreeMap::new(),
             }),
-            Kind::LwwKv => {
+            ServiceKind::LwwKv => {
                 Self::LwwKv { clock: 0, replicas: vec![TimestampedStore::new(); REPLICAS] }
             }
-            Kind::LinTso => Self::LinTso(0),
+            ServiceKind::LinTso => Self::LinTso(0),
         }
     }
 
@@ -123,7 +123,7 @@ impl Service {
     }
 }
 
-impl RecentStates {
+impl SequentiallyConsistentStore {
     /// Handles a request. A read may use any state that is at least as new as the last one this client saw. Writes
     /// apply to the newest state, so all clients see them in the same order.
     fn access(
@@ -182,7 +182,7 @@ fn access(store: &mut Store, request: &Value) -> Value {
 }
 
 fn unknown(request: &Value) -> Value {
-    // The text is sent to a program, so rewording it would change fingerprints.
+    // This text is part of a simulated message, so rewording it would change the fingerprints of existing runs.
     let text = format!("this service has no request of the type {}", request["type"]);
     json!({ "type": "error", "code": 10, "text": text })
 }
@@ -191,7 +191,7 @@ fn unknown(request: &Value) -> Value {
 mod tests {
     use super::*;
 
-    fn call(service: &mut Service, from: &str, request: Value, choice: usize) -> String {
+    fn call(service: &mut ServiceState, from: &str, request: Value, choice: usize) -> String {
         service.serve(from, &request, |of| choice.min(of - 1)).to_string()
     }
 
@@ -205,7 +205,7 @@ mod tests {
 
     #[test]
     fn a_linearizable_store_compares_and_sets() {
-        let mut store = Service::new(Kind::LinKv);
+        let mut store = ServiceState::new(ServiceKind::LinKv);
         let mut call = |request| call(&mut store, "n0", request, 0);
         assert!(call(read()).contains("\"code\":20"));
         let cas = |from: u64| json!({ "type": "cas", "key": "k", "from": from, "to": 2, "create_if_not_exists": true });
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn a_sequential_store_never_goes_back_for_a_user() {
-        let mut store = Service::new(Kind::SeqKv);
+        let mut store = ServiceState::new(ServiceKind::SeqKv);
         for value in 1..=3 {
             call(&mut store, "n0", write(value), 0);
         }
@@ -228,11 +228,11 @@ mod tests {
 
     #[test]
     fn replicas_in_which_the_last_write_wins_may_lose_one() {
-        let mut store = Service::new(Kind::LwwKv);
+        let mut store = ServiceState::new(ServiceKind::LwwKv);
         call(&mut store, "n0", write(1), 0);
         assert!(call(&mut store, "n0", read(), 1).contains("\"code\":20"), "the other replica");
         assert_eq!(
-            call(&mut Service::new(Kind::LinTso), "n0", json!({ "type": "ts" }), 0),
+            call(&mut ServiceState::new(ServiceKind::LinTso), "n0", json!({ "type": "ts" }), 0),
             r#"{"ts":0,"type":"ts_ok"}"#
         );
     }

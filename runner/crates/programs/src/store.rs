@@ -1,4 +1,5 @@
-//! The sequential store of registers, lists and logs that the first node of a reference solution runs.
+//! An in-memory store of registers, lists and logs. In the reference solution, the first node runs it for the whole
+//! cluster.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,7 @@ use serde_json::{Value, json};
 use crate::flaw::Flaw;
 
 #[derive(Clone, Default, Debug)]
-pub(crate) struct Store {
+pub(crate) struct ReferenceStore {
     flaw: Option<Flaw>,
     /// Registers and lists by their keys.
     values: BTreeMap<String, Value>,
@@ -17,7 +18,7 @@ pub(crate) struct Store {
     committed: BTreeMap<String, u64>,
 }
 
-impl Store {
+impl ReferenceStore {
     pub(crate) fn new(flaw: Option<Flaw>) -> Self {
         Self { flaw, ..Self::default() }
     }

@@ -1,7 +1,7 @@
-//! WASI preview 1 for one process, on a [`Machine`].
+//! Implements the WASI preview 1 system calls for one process, on top of the simulated [`Machine`].
 //!
 //! Each function takes the program's memory and arguments, so it is independent of the runtime. A call that blocks on
-//! input, a timer or the disk ends the step, and [`System::answer`] completes it in a later step.
+//! input, a timer or the disk ends the step, and [`WasiState::retry_blocked_call`] completes it in a later step.
 //!
 //! The interface: <https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md>.
 
@@ -12,14 +12,14 @@ mod memory;
 mod polling;
 
 use sim_core::Time;
-use sim_os::{Descriptors, Effect, Flags, Ino, Machine, OpenOptions, START_DATE, Ticket};
+use sim_os::{DescriptorTable, Effect, Flags, Ino, Machine, OpenOptions, START_DATE, SyncTicket};
 
 use self::errno::{AGAIN, Errno, INVAL, OK};
-use self::input::Input;
+use self::input::StdinState;
 pub(crate) use self::memory::Memory;
-use self::polling::Poll;
-use crate::limits::{Limit, Usage};
-use crate::log::Log;
+use self::polling::PendingPoll;
+use crate::limits::{CallCounts, WasmLimit};
+use crate::log::LogExcerpt;
 pub(crate) use crate::running::Termination;
 
 /// The name under which programs import the functions.
@@ -33,20 +33,20 @@ pub(crate) enum StopReason {
     /// The call blocks, and has no effect until it is resumed.
     Blocked(BlockedCall),
     /// The program ended with this exit code.
-    Exits(u32),
+    Exited(u32),
     /// The program exceeded a limit or did something that the simulation forbids.
-    Fails(String),
+    Failed(String),
 }
 
-impl From<Limit> for StopReason {
-    fn from(limit: Limit) -> Self {
-        Self::Fails(limit.to_string())
+impl From<WasmLimit> for StopReason {
+    fn from(limit: WasmLimit) -> Self {
+        Self::Failed(limit.to_string())
     }
 }
 
-impl From<sim_os::Limit> for StopReason {
-    fn from(limit: sim_os::Limit) -> Self {
-        Self::Fails(limit.to_string())
+impl From<sim_os::ResourceLimit> for StopReason {
+    fn from(limit: sim_os::ResourceLimit) -> Self {
+        Self::Failed(limit.to_string())
     }
 }
 
@@ -67,14 +67,14 @@ pub(crate) enum BlockedCall {
     /// A non-blocking read in a busy loop. It returns `EAGAIN` at this time or when input arrives, and the program then
     /// retries.
     Retry(Time),
-    /// A `poll_oneoff`.
-    Poll(Poll),
+    /// A `poll_oneoff` call that is waiting for input or a timeout.
+    Poll(PendingPoll),
     /// An `fsync` or a synchronous write.
-    Disk(Ticket),
+    Disk(SyncTicket),
 }
 
 impl BlockedCall {
-    /// Whether input ends the wait.
+    /// Returns whether the call is unblocked by data on standard input.
     fn is_for_input(&self) -> bool {
         match self {
             Self::Input(_) | Self::Retry(_) => true,
@@ -88,31 +88,31 @@ impl BlockedCall {
 const CLOCK_READ_NS: u64 = 100;
 
 /// The state of WASI for one process.
-pub(crate) struct System {
+pub(crate) struct WasiState {
     /// The arguments and environment variables, as NUL-terminated strings.
     arguments: Vec<Vec<u8>>,
     environment: Vec<Vec<u8>>,
     /// The node's clocks, in nanoseconds since the start of the run.
     monotonic: u64,
     wall: u64,
-    usage: Usage,
+    usage: CallCounts,
     /// The number of consecutive zero-timeout polls that found no input.
     empty_polls: u32,
-    input: Input,
+    input: StdinState,
     pub(crate) machine: Machine,
-    descriptors: Descriptors,
-    log: Log,
-    waits: Option<BlockedCall>,
+    descriptors: DescriptorTable,
+    log: LogExcerpt,
+    blocked_call: Option<BlockedCall>,
 }
 
-impl System {
+impl WasiState {
     pub(crate) fn new(
         arguments: &[String],
         environment: &[String],
         is_blocking: bool,
         mut machine: Machine,
     ) -> Self {
-        let mut descriptors = Descriptors::standard(&mut machine, 1);
+        let mut descriptors = DescriptorTable::standard(&mut machine, 1);
         let flags = Flags { read: true, ..Flags::default() };
         let root = machine.open(Ino::ROOT, "/", OpenOptions { flags, ..OpenOptions::default() });
         root.and_then(|root| descriptors.insert(root, false)).expect("the root can be opened");
@@ -122,13 +122,13 @@ impl System {
             environment: environment.iter().map(ended).collect(),
             monotonic: 0,
             wall: 0,
-            usage: Usage::default(),
+            usage: CallCounts::default(),
             empty_polls: 0,
-            input: Input::new(is_blocking),
+            input: StdinState::new(is_blocking),
             machine,
             descriptors,
-            log: Log::default(),
-            waits: None,
+            log: LogExcerpt::default(),
+            blocked_call: None,
         }
     }
 
@@ -137,7 +137,7 @@ impl System {
         // Clock reads may have advanced the time beyond the simulation's, and it must not go backwards.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
-        self.usage = Usage::default();
+        self.usage = CallCounts::default();
         self.machine.set_clocks(monotonic, wall);
     }
 
@@ -158,28 +158,31 @@ impl System {
         effects
     }
 
-    /// The lines of the log that a failure quotes.
-    pub(crate) fn log(&self) -> Log {
+    /// Returns the log lines to include in a failure message.
+    pub(crate) fn log(&self) -> LogExcerpt {
         self.log.with(&self.machine.incomplete_log_line())
     }
 
     /// Executes a system call. Returns `None` if it blocks.
     pub(crate) fn call(
         &mut self,
-        function: Function,
+        function: WasiFunction,
         memory: &mut Memory<'_>,
         arguments: &[u64],
     ) -> Result<Option<Errno>, Termination> {
-        self.usage.add(Limit::Calls)?;
+        self.usage.add(WasmLimit::Calls)?;
         function(self, memory, arguments).map(Some).or_else(|stop| self.stop(stop))
     }
 
     /// Retries the blocked call, and returns its result if it has completed.
-    pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, Termination> {
-        let Some(waits) = self.waits.take() else { return Ok(None) };
+    pub(crate) fn retry_blocked_call(
+        &mut self,
+        memory: &mut Memory<'_>,
+    ) -> Result<Option<Errno>, Termination> {
+        let Some(blocked_call) = self.blocked_call.take() else { return Ok(None) };
         // Wake-ups caused by incoming messages do not count towards the program's limit.
-        let is_own_doing = !self.has_input() || !waits.is_for_input();
-        let answer = match &waits {
+        let is_charged = !self.has_input() || !blocked_call.is_for_input();
+        let answer = match &blocked_call {
             BlockedCall::Input(buffers) => self.try_read_input(memory, *buffers),
             BlockedCall::Retry(at) => {
                 Ok((self.has_input() || at.as_nanos() <= self.monotonic).then_some(AGAIN))
@@ -195,14 +198,14 @@ impl System {
         };
         match answer {
             Ok(Some(answer)) => {
-                self.machine.charge(sim_os::Limit::WakeUps, is_own_doing.into())?;
-                self.log.survived();
-                if !matches!(waits, BlockedCall::Retry(_)) {
+                self.machine.charge(sim_os::ResourceLimit::WakeUps, is_charged.into())?;
+                self.log.clear_error();
+                if !matches!(blocked_call, BlockedCall::Retry(_)) {
                     self.input.empty_reads = 0;
                 }
                 Ok(Some(answer))
             }
-            Ok(None) => self.stop(StopReason::Blocked(waits)),
+            Ok(None) => self.stop(StopReason::Blocked(blocked_call)),
             Err(stop) => self.stop(stop),
         }
     }
@@ -210,21 +213,21 @@ impl System {
     fn stop(&mut self, stop: StopReason) -> Result<Option<Errno>, Termination> {
         match stop {
             StopReason::Errno(errno) => return Ok(Some(errno)),
-            StopReason::Blocked(waits) => self.waits = Some(waits),
-            StopReason::Exits(code) => return Err(Termination::Exited(code)),
-            StopReason::Fails(why) => return Err(Termination::Failed(why)),
+            StopReason::Blocked(blocked_call) => self.blocked_call = Some(blocked_call),
+            StopReason::Exited(code) => return Err(Termination::Exited(code)),
+            StopReason::Failed(why) => return Err(Termination::Failed(why)),
         }
         Ok(None)
     }
 
     /// Returns the call in which the program is blocked.
-    pub(crate) const fn waits(&self) -> Option<&BlockedCall> {
-        self.waits.as_ref()
+    pub(crate) const fn blocked_call(&self) -> Option<&BlockedCall> {
+        self.blocked_call.as_ref()
     }
 
     /// Returns the time at which the blocked call completes if no input arrives.
     pub(crate) fn deadline(&self) -> Option<Time> {
-        match self.waits.as_ref()? {
+        match self.blocked_call.as_ref()? {
             BlockedCall::Retry(at) => Some(*at),
             BlockedCall::Poll(poll) => poll.deadline(),
             BlockedCall::Input(_) | BlockedCall::Disk(_) => None,
@@ -233,7 +236,7 @@ impl System {
 
     /// Yields are limited because Go's `os/signal` yields in an infinite loop and never polls its input.
     fn sched_yield(&mut self) -> CallResult {
-        self.usage.add(Limit::Yields)?;
+        self.usage.add(WasmLimit::Yields)?;
         Ok(OK)
     }
 
@@ -253,7 +256,7 @@ impl System {
 pub(crate) type CallResult = Result<Errno, StopReason>;
 
 /// The implementation of a WASI function, which receives its arguments as unsigned integers.
-pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> CallResult;
+pub(crate) type WasiFunction = fn(&mut WasiState, &mut Memory<'_>, &[u64]) -> CallResult;
 
 /// Returns whether the named function has a return value.
 pub(crate) fn returns(name: &str) -> bool {
@@ -261,7 +264,7 @@ pub(crate) fn returns(name: &str) -> bool {
 }
 
 /// All functions, with the types of their arguments: `i` for 32 bits, `I` for 64.
-pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
+pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
     ("args_get", "ii", |system, memory, at| list(&system.arguments, memory, at)),
     ("args_sizes_get", "ii", |system, memory, at| sizes(&system.arguments, memory, at)),
     ("environ_get", "ii", |system, memory, at| list(&system.environment, memory, at)),
@@ -282,41 +285,41 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     }),
     ("sched_yield", "", |system, _, _| system.sched_yield()),
     ("proc_exit", "i", |_, _, code| {
-        Err(StopReason::Exits(u32::try_from(code[0]).unwrap_or(u32::MAX)))
+        Err(StopReason::Exited(u32::try_from(code[0]).unwrap_or(u32::MAX)))
     }),
     ("proc_raise", "i", |_, _, signal| {
-        Err(StopReason::Exits(128 + u32::try_from(signal[0]).unwrap_or(0)))
+        Err(StopReason::Exited(128 + u32::try_from(signal[0]).unwrap_or(0)))
     }),
-    ("poll_oneoff", "iiii", System::poll_oneoff),
-    ("fd_read", "iiii", System::fd_read),
-    ("fd_write", "iiii", System::fd_write),
-    ("fd_pread", "iiiIi", System::fd_pread),
-    ("fd_pwrite", "iiiIi", System::fd_pwrite),
-    ("fd_close", "i", System::fd_close),
-    ("fd_seek", "iIii", System::fd_seek),
-    ("fd_tell", "ii", System::fd_tell),
-    ("fd_sync", "i", System::fd_sync),
-    ("fd_datasync", "i", System::fd_sync),
+    ("poll_oneoff", "iiii", WasiState::poll_oneoff),
+    ("fd_read", "iiii", WasiState::fd_read),
+    ("fd_write", "iiii", WasiState::fd_write),
+    ("fd_pread", "iiiIi", WasiState::fd_pread),
+    ("fd_pwrite", "iiiIi", WasiState::fd_pwrite),
+    ("fd_close", "i", WasiState::fd_close),
+    ("fd_seek", "iIii", WasiState::fd_seek),
+    ("fd_tell", "ii", WasiState::fd_tell),
+    ("fd_sync", "i", WasiState::fd_sync),
+    ("fd_datasync", "i", WasiState::fd_sync),
     ("fd_advise", "iIIi", |_, _, _| Ok(OK)),
     ("fd_allocate", "iII", |_, _, _| Ok(errno::NOTSUP)),
     ("fd_renumber", "ii", |_, _, _| Ok(errno::NOTSUP)),
-    ("fd_fdstat_get", "ii", System::fd_fdstat_get),
-    ("fd_fdstat_set_flags", "ii", System::fd_fdstat_set_flags),
+    ("fd_fdstat_get", "ii", WasiState::fd_fdstat_get),
+    ("fd_fdstat_set_flags", "ii", WasiState::fd_fdstat_set_flags),
     ("fd_fdstat_set_rights", "iII", |_, _, _| Ok(OK)),
-    ("fd_filestat_get", "ii", System::fd_filestat_get),
-    ("fd_filestat_set_size", "iI", System::fd_filestat_set_size),
+    ("fd_filestat_get", "ii", WasiState::fd_filestat_get),
+    ("fd_filestat_set_size", "iI", WasiState::fd_filestat_set_size),
     ("fd_filestat_set_times", "iIIi", |_, _, _| Ok(OK)),
-    ("fd_prestat_get", "ii", System::fd_prestat_get),
-    ("fd_prestat_dir_name", "iii", System::fd_prestat_dir_name),
-    ("fd_readdir", "iiiIi", System::fd_readdir),
-    ("path_open", "iiiiiIIii", System::path_open),
-    ("path_filestat_get", "iiiii", System::path_filestat_get),
+    ("fd_prestat_get", "ii", WasiState::fd_prestat_get),
+    ("fd_prestat_dir_name", "iii", WasiState::fd_prestat_dir_name),
+    ("fd_readdir", "iiiIi", WasiState::fd_readdir),
+    ("path_open", "iiiiiIIii", WasiState::path_open),
+    ("path_filestat_get", "iiiii", WasiState::path_filestat_get),
     ("path_filestat_set_times", "iiiiIIi", |_, _, _| Ok(OK)),
-    ("path_create_directory", "iii", System::path_create_directory),
-    ("path_remove_directory", "iii", System::path_remove_directory),
-    ("path_unlink_file", "iii", System::path_unlink_file),
-    ("path_rename", "iiiiii", System::path_rename),
-    ("path_link", "iiiiiii", System::path_link),
+    ("path_create_directory", "iii", WasiState::path_create_directory),
+    ("path_remove_directory", "iii", WasiState::path_remove_directory),
+    ("path_unlink_file", "iii", WasiState::path_unlink_file),
+    ("path_rename", "iiiiii", WasiState::path_rename),
+    ("path_link", "iiiiiii", WasiState::path_link),
     ("path_symlink", "iiiii", |_, _, _| Ok(errno::NOTSUP)),
     ("path_readlink", "iiiiii", |_, _, _| Ok(INVAL)),
     ("sock_accept", "iii", no_socket),
@@ -325,10 +328,10 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     ("sock_shutdown", "ii", no_socket),
 ];
 
-fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> CallResult {
+fn no_socket(_: &mut WasiState, _: &mut Memory<'_>, _: &[u64]) -> CallResult {
     let why = "it uses a socket; a simulated program must exchange lines of JSON on standard input and \
          output";
-    Err(StopReason::Fails(why.into()))
+    Err(StopReason::Failed(why.into()))
 }
 
 /// Copies the strings to `at[1]`, and writes an array of pointers to them at `at[0]`.

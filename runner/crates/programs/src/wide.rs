@@ -1,4 +1,4 @@
-//! JSON with integers of any size.
+//! Parses and prints JSON without losing the precision of integers wider than 64 bits.
 //!
 //! `serde_json` rounds an integer beyond 64 bits to a float, so distinct identifiers would be equal. Its feature
 //! `arbitrary_precision` would change every other crate in the build, so such an integer is wrapped in an object instead.

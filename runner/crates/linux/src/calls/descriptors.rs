@@ -1,14 +1,15 @@
 //! Creating, copying and controlling descriptors.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
-use sim_os::{Handle, Limit};
+use sim_os::{Handle, ResourceLimit};
 
 use super::check_flags;
 use crate::abi::{StructBuilder, int};
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
+use crate::termination::{SyscallResult, fail, unsupported};
 
-/// The kernel's value, which it sets on every file that is opened by name. The C library defines it as 0.
+/// The kernel's value of `O_LARGEFILE`, which it sets on every file that is opened by path. We cannot use the C
+/// library's constant, which is 0.
 pub(super) const O_LARGEFILE: i32 = 0o100_000;
 
 impl Guest {
@@ -70,7 +71,7 @@ impl Guest {
         lowest: u32,
         closes_on_exec: bool,
     ) -> SyscallResult {
-        if u64::from(lowest) >= Limit::Descriptors.most() {
+        if u64::from(lowest) >= ResourceLimit::Descriptors.maximum() {
             return fail(libc::EINVAL);
         }
         let table = &mut self.process.descriptors;
@@ -87,7 +88,7 @@ impl Guest {
         if descriptor == target || flags & !O_CLOEXEC != 0 {
             return fail(libc::EINVAL);
         }
-        if u64::from(target) >= Limit::Descriptors.most() {
+        if u64::from(target) >= ResourceLimit::Descriptors.maximum() {
             return fail(libc::EBADF);
         }
         self.process.descriptors.replace(&mut self.machine, descriptor, target, flags != 0)?;

@@ -1,21 +1,22 @@
-//! `signalfd` and `timerfd`.
+//! Implements `signalfd` and `timerfd`, which deliver signals and timer expiries through file descriptors.
 
 use libc::{O_CLOEXEC, O_NONBLOCK};
-use sim_os::{Handle, Kind, Ready};
+use sim_os::{Handle, Kind, Readiness};
 
 use super::check_flags;
 use super::signals::{UNBLOCKABLE, first};
 use super::timers::Countdown;
 use crate::abi::{StructBuilder, int};
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
+use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::Tid;
 
 const SIGNAL_SIZE: usize = size_of::<libc::signalfd_siginfo>();
 
-pub(crate) struct EventFile(Source);
+/// An open `signalfd` or `timerfd`.
+pub(crate) struct EventFile(EventSource);
 
-enum Source {
+enum EventSource {
     /// On Linux, a `signalfd` reports the signals of whichever thread uses it. Here it is ready when `reader`, the last
     /// thread to create, change or read it, has a pending signal.
     Signals {
@@ -33,7 +34,7 @@ impl EventFile {
     /// Returns the time at which the timer makes the file readable.
     pub(crate) const fn deadline(&self) -> Option<u64> {
         match &self.0 {
-            Source::Timer { countdown, expiries: 0, .. } => countdown.due,
+            EventSource::Timer { countdown, expiries: 0, .. } => countdown.due,
             _ => None,
         }
     }
@@ -42,11 +43,11 @@ impl EventFile {
 impl Guest {
     pub(super) fn signalfd(&mut self, descriptor: u64, mask: u64, flags: i32) -> SyscallResult {
         let [mask] = self.tracee.read_words(mask)?;
-        let new = Source::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
+        let new = EventSource::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
         if int(descriptor) == -1 {
             return self.add_event_file(new, flags);
         }
-        let old @ Source::Signals { .. } = self.source(self.handle(descriptor)?)? else {
+        let old @ EventSource::Signals { .. } = self.source(self.handle(descriptor)?)? else {
             return fail(libc::EINVAL);
         };
         *old = new;
@@ -58,7 +59,7 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         self.add_event_file(
-            Source::Timer { clock, countdown: Countdown::default(), expiries: 0 },
+            EventSource::Timer { clock, countdown: Countdown::default(), expiries: 0 },
             flags,
         )
     }
@@ -73,13 +74,13 @@ impl Guest {
     ) -> SyscallResult {
         check_flags(flags, libc::TFD_TIMER_ABSTIME)?;
         let (handle, now) = (self.handle(descriptor)?, self.clock.now);
-        let Source::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
+        let EventSource::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
             return fail(libc::EINVAL);
         };
         let before = countdown.describe(now, 1);
         if let Some(new) = new {
             let countdown = self.read_countdown(new, clock, flags)?;
-            *self.source(handle)? = Source::Timer { clock, countdown, expiries: 0 };
+            *self.source(handle)? = EventSource::Timer { clock, countdown, expiries: 0 };
         }
         self.tracee.put(old, before)
     }
@@ -90,17 +91,17 @@ impl Guest {
         room: usize,
     ) -> SyscallResult<Vec<u8>> {
         match *self.source(handle)? {
-            Source::Timer { .. } if room < 8 => fail(libc::EINVAL),
-            Source::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
-            Source::Timer { ref mut expiries, .. } => {
+            EventSource::Timer { .. } if room < 8 => fail(libc::EINVAL),
+            EventSource::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
+            EventSource::Timer { ref mut expiries, .. } => {
                 Ok(std::mem::take(expiries).to_le_bytes().into())
             }
-            Source::Signals { .. } if room < SIGNAL_SIZE => fail(libc::EINVAL),
-            Source::Signals { mask, reader } => {
+            EventSource::Signals { .. } if room < SIGNAL_SIZE => fail(libc::EINVAL),
+            EventSource::Signals { mask, reader } => {
                 if self.threads.get(&reader).is_some_and(|it| it.pid != self.process.pid) {
                     return unsupported("on the `signalfd` of another process");
                 }
-                *self.source(handle)? = Source::Signals { mask, reader: self.current };
+                *self.source(handle)? = EventSource::Signals { mask, reader: self.current };
                 self.read_signals(mask, room)
             }
         }
@@ -111,8 +112,8 @@ impl Guest {
         while records.len() + SIGNAL_SIZE <= room
             && let Some(signal) = first(self.pending_signals(self.current) & mask)
         {
-            // The record has the number and code, the sender, and the status of a child, as `siginfo`
-            // does, but at other offsets.
+            // Convert the `siginfo` to a `signalfd_siginfo`. Both contain the signal number, code, sender and child
+            // status, but at different offsets.
             let info = self.take_signal(signal).pad_to(28).0;
             let record =
                 StructBuilder::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
@@ -121,39 +122,40 @@ impl Guest {
         if records.is_empty() { fail(libc::EAGAIN) } else { Ok(records) }
     }
 
-    /// Counts the expiries of timers, and tells the machine which files are readable.
+    /// Updates the expiry count of each `timerfd`, and the readiness of each `timerfd` and `signalfd`.
     pub(crate) fn refresh_event_files(&mut self) {
         let mut files = std::mem::take(&mut self.event_files);
         for (handle, EventFile(source)) in &mut files {
             let is_readable = match source {
-                Source::Signals { mask, reader } => self.pending_signals(*reader) & *mask != 0,
-                Source::Timer { countdown, expiries, .. } => {
+                EventSource::Signals { mask, reader } => self.pending_signals(*reader) & *mask != 0,
+                EventSource::Timer { countdown, expiries, .. } => {
                     *expiries += countdown.take_expiries(self.clock.now);
                     *expiries > 0
                 }
             };
             self.machine.set_readiness(
                 *handle,
-                Ready::NONE.with(Ready::READ, is_readable),
-                Ready::NONE,
+                Readiness::NONE.with(Readiness::READ, is_readable),
+                Readiness::NONE,
             );
         }
         self.event_files = files;
     }
 
-    fn add_event_file(&mut self, source: Source, flags: i32) -> SyscallResult {
+    fn add_event_file(&mut self, source: EventSource, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
         let handle = self.machine.external(Kind::Anonymous);
         self.event_files.insert(handle, EventFile(source));
         self.add_descriptor(handle, flags)
     }
 
-    /// Returns the file's state for modification. Clears its readiness, so that becoming readable triggers a new edge.
-    fn source(&mut self, handle: Handle) -> SyscallResult<&mut Source> {
+    /// Returns the file's state for modification. This clears the file's readiness, so that edge-triggered pollers are
+    /// notified when it is next readable.
+    fn source(&mut self, handle: Handle) -> SyscallResult<&mut EventSource> {
         let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
             return fail(libc::EINVAL);
         };
-        self.machine.set_readiness(handle, Ready::NONE, Ready::NONE);
+        self.machine.set_readiness(handle, Readiness::NONE, Readiness::NONE);
         Ok(source)
     }
 }

@@ -1,11 +1,11 @@
-//! Futexes. Those in shared memory work across processes.
+//! The `futex` system call. Futexes in shared memory work across processes.
 
 use crate::abi::int;
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
-use crate::thread::Wait;
+use crate::termination::{SyscallResult, fail, unsupported};
+use crate::thread::WaitCondition;
 
-/// `FUTEX_BITSET_MATCH_ANY`.
+/// The bit set that matches every waiter (`FUTEX_BITSET_MATCH_ANY`).
 pub(super) const ANY: u32 = u32::MAX;
 
 impl Guest {
@@ -16,7 +16,8 @@ impl Guest {
             _ => libc::CLOCK_REALTIME,
         };
         let count = |argument: u64| usize::try_from(int(argument)).unwrap_or(0);
-        // The private flag only saves the kernel from looking up the mapping.
+        // `FUTEX_PRIVATE_FLAG` is ignored, because it is only an optimisation that lets the kernel skip looking up the
+        // mapping.
         match int(operation) & !(libc::FUTEX_PRIVATE_FLAG | libc::FUTEX_CLOCK_REALTIME) {
             _ if !address.is_multiple_of(4) => fail(libc::EINVAL),
             libc::FUTEX_WAIT_BITSET | libc::FUTEX_WAKE_BITSET if third as u32 == 0 => {
@@ -33,7 +34,7 @@ impl Guest {
                 let timeout = self.tracee.read_time(timeout, 1)?.map(|end| end.saturating_sub(now));
                 self.futex_wait(address, value as u32, third as u32, timeout)
             }
-            // Linux wakes one waiter even if it is asked for none.
+            // Linux wakes one waiter even if the requested count is 0.
             libc::FUTEX_WAKE => Ok(self.wake(address, ANY, count(value).max(1), None)),
             libc::FUTEX_WAKE_BITSET => {
                 Ok(self.wake(address, third as u32, count(value).max(1), None))
@@ -60,8 +61,8 @@ impl Guest {
             return fail(libc::EAGAIN);
         }
         self.scheduler.futex_waits += 1;
-        let wait = Wait::Futex {
-            place: self.location_of(address),
+        let wait = WaitCondition::Futex {
+            location: self.location_of(address),
             bits,
             arrival: self.scheduler.futex_waits,
         };
@@ -74,8 +75,8 @@ impl Guest {
     fn continue_futex_wait(&mut self) -> SyscallResult {
         let call = &self.thread().call;
         match (call.wait, call.deadline) {
-            (Some(wait @ Wait::Futex { .. }), None) => Err(self.block(wait)),
-            (Some(wait @ Wait::Futex { .. }), Some(_)) => {
+            (Some(wait @ WaitCondition::Futex { .. }), None) => Err(self.block(wait)),
+            (Some(wait @ WaitCondition::Futex { .. }), Some(_)) => {
                 self.sleep(wait, None).and(fail(libc::ETIMEDOUT))
             }
             _ => Ok(0),
@@ -87,23 +88,29 @@ impl Guest {
         &mut self,
         futex: u64,
         wanted: u32,
-        most: usize,
+        max_waiters: usize,
         move_to: Option<u64>,
     ) -> u64 {
         let (futex, move_to) = (self.location_of(futex), move_to.map(|it| self.location_of(it)));
         let waits = self.threads.values_mut().filter_map(|thread| thread.call.wait.as_mut());
         let matching = waits.filter_map(|wait| match *wait {
-            Wait::Futex { place, bits, arrival } if place == futex && bits & wanted != 0 => {
+            WaitCondition::Futex { location, bits, arrival }
+                if location == futex && bits & wanted != 0 =>
+            {
                 Some((arrival, bits, wait))
             }
             _ => None,
         });
         let mut waiters: Vec<_> = matching.collect();
         waiters.sort_unstable_by_key(|(arrival, ..)| *arrival);
-        waiters.truncate(most);
+        waiters.truncate(max_waiters);
         let count = waiters.len() as u64;
         for (arrival, bits, wait) in waiters {
-            *wait = move_to.map_or(Wait::Woken, |place| Wait::Futex { place, bits, arrival });
+            *wait = move_to.map_or(WaitCondition::Woken, |location| WaitCondition::Futex {
+                location,
+                bits,
+                arrival,
+            });
         }
         count
     }

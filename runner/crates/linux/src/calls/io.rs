@@ -2,32 +2,33 @@
 
 use std::net::SocketAddrV4;
 
-use sim_os::{Errno, Error, FileSystem, Handle, Kind, Limit, Seek};
+use sim_os::{Errno, Error, FileSystem, Handle, Kind, ResourceLimit, Seek};
 
 use crate::abi::{field, int};
-use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::Guest;
-use crate::scheduler::Backoff;
-use crate::thread::Wait;
+use crate::scheduler::BusyWaitBackoff;
+use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
+use crate::thread::WaitCondition;
 
-/// The maximum size of one read or write, like Linux's 2 GiB limit. It exceeds all of the machine's write limits.
-const LONGEST_TRANSFER: u64 = 2 * Limit::DiskBytes.most();
+/// The maximum number of bytes in one read or write. Longer transfers are truncated, as Linux does at 2 GiB. The value
+/// is above the normal disk limit, so an oversized write still exceeds that limit.
+const LONGEST_TRANSFER: u64 = 2 * ResourceLimit::DiskBytes.maximum();
 
-/// `UIO_MAXIOV`.
+/// The maximum number of buffers in a vectored read or write (`UIO_MAXIOV`).
 const MAX_BUFFERS: u64 = 1_024;
 
 const WOULD_BLOCK: Error = Error::Errno(Errno::Again);
 
 /// The memory that a call reads into or writes from.
 #[derive(Clone, Copy)]
-pub(super) enum Buffers {
+pub(super) enum IoBuffers {
     /// An address and a length.
     One(u64, u64),
     /// The address of an array of `iovec`, and its length.
     Many(u64, u64),
 }
 
-/// The options of a transfer.
+/// The optional arguments of a read, write, send or receive.
 #[derive(Clone, Copy, Default)]
 pub(super) struct TransferOptions {
     /// The offset in a file, if it is not the current position.
@@ -42,7 +43,7 @@ impl Guest {
     pub(super) fn read(
         &mut self,
         descriptor: u64,
-        to: Buffers,
+        to: IoBuffers,
         offset: Option<u64>,
     ) -> SyscallResult {
         self.read_with(self.handle(descriptor)?, to, at(offset)?)
@@ -51,7 +52,7 @@ impl Guest {
     pub(super) fn write(
         &mut self,
         descriptor: u64,
-        from: Buffers,
+        from: IoBuffers,
         offset: Option<u64>,
     ) -> SyscallResult {
         self.write_with(self.handle(descriptor)?, from, at(offset)?)
@@ -60,14 +61,14 @@ impl Guest {
     pub(super) fn read_with(
         &mut self,
         handle: Handle,
-        to: Buffers,
-        how: TransferOptions,
+        to: IoBuffers,
+        options: TransferOptions,
     ) -> SyscallResult {
         let buffers = self.buffers(to)?;
         let room = buffers.iter().map(|(_, length)| length).sum();
-        let bytes = match self.try_read(handle, room, how) {
+        let bytes = match self.try_read(handle, room, options) {
             Err(SyscallError::Errno(libc::EAGAIN)) => {
-                return self.would_block(handle, how.flags, libc::SO_RCVTIMEO);
+                return self.would_block(handle, options.flags, libc::SO_RCVTIMEO);
             }
             result => result?,
         };
@@ -76,7 +77,7 @@ impl Guest {
             let (part, later) = rest.split_at(length.min(rest.len()));
             match self.tracee.write(address, part) {
                 Err(SyscallError::Errno(_)) => {
-                    return self.unread(handle, how, bytes.len(), rest.len());
+                    return self.unread(handle, options, bytes.len(), rest.len());
                 }
                 result => result?,
             }
@@ -89,13 +90,13 @@ impl Guest {
         &mut self,
         handle: Handle,
         room: usize,
-        how: TransferOptions,
+        options: TransferOptions,
     ) -> SyscallResult<Vec<u8>> {
-        match how.offset {
+        match options.offset {
             Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),
             None if self.event_files.contains_key(&handle) => self.read_event_file(handle, room),
             None if self.sockets.contains(handle) => {
-                self.sockets.receive(&mut self.machine, handle, room, how.flags)
+                self.sockets.receive(&mut self.machine, handle, room, options.flags)
             }
             None => Ok(self.machine.read(handle, room)?),
         }
@@ -105,14 +106,14 @@ impl Guest {
     fn unread(
         &mut self,
         handle: Handle,
-        how: TransferOptions,
+        options: TransferOptions,
         read: usize,
         left: usize,
     ) -> SyscallResult {
         if self.machine.ino(handle).is_none() {
             return unsupported("with an invalid buffer");
         }
-        if how.offset.is_none() {
+        if options.offset.is_none() {
             self.machine.seek(handle, Seek::Current, -(left as i64))?;
         }
         if read > left { Ok((read - left) as u64) } else { fail(libc::EFAULT) }
@@ -121,11 +122,11 @@ impl Guest {
     pub(super) fn write_with(
         &mut self,
         handle: Handle,
-        from: Buffers,
-        how: TransferOptions,
+        from: IoBuffers,
+        options: TransferOptions,
     ) -> SyscallResult {
         if self.thread().call.ticket.is_none() {
-            let result = self.write_rest(handle, from, how);
+            let result = self.write_rest(handle, from, options);
             // If some bytes were written before an error or a signal, report the partial write instead.
             let is_partial = self.thread().call.written > 0
                 && matches!(result, Err(SyscallError::Errno(_) | SyscallError::Restart));
@@ -143,12 +144,12 @@ impl Guest {
         Ok(self.transferred(written))
     }
 
-    /// Writes the bytes that earlier attempts at this call did not.
+    /// Writes the remaining bytes, skipping any that were written before the call last blocked.
     fn write_rest(
         &mut self,
         handle: Handle,
-        from: Buffers,
-        how: TransferOptions,
+        from: IoBuffers,
+        options: TransferOptions,
     ) -> SyscallResult<()> {
         let (mut bytes, mut skip) = (Vec::new(), self.thread().call.written as usize);
         for (address, length) in self.buffers(from)? {
@@ -156,7 +157,7 @@ impl Guest {
             bytes.extend(self.tracee.read(address + skipped as u64, length - skipped)?);
             skip -= skipped;
         }
-        match self.try_write(handle, &bytes, how) {
+        match self.try_write(handle, &bytes, options) {
             Ok(written) => {
                 self.thread_mut().call.written += written as u64;
                 let is_stream =
@@ -166,29 +167,29 @@ impl Guest {
                 }
             }
             Err(SyscallError::Errno(libc::EAGAIN)) => {}
-            Err(SyscallError::Errno(libc::EPIPE)) if how.flags & libc::MSG_NOSIGNAL == 0 => {
+            Err(SyscallError::Errno(libc::EPIPE)) if options.flags & libc::MSG_NOSIGNAL == 0 => {
                 return self.signal_thread(self.current, libc::SIGPIPE).and(fail(libc::EPIPE));
             }
             Err(other) => return Err(other),
         }
-        self.would_block(handle, how.flags, libc::SO_SNDTIMEO)
+        self.would_block(handle, options.flags, libc::SO_SNDTIMEO)
     }
 
     fn try_write(
         &mut self,
         handle: Handle,
         bytes: &[u8],
-        how: TransferOptions,
+        options: TransferOptions,
     ) -> SyscallResult<usize> {
-        match how.offset {
-            // On Linux, `O_APPEND` overrides the offset; see the bugs in pwrite(2).
+        match options.offset {
+            // On Linux, `O_APPEND` overrides the offset; see the BUGS section of pwrite(2).
             Some(offset) => {
                 let end = self.machine.metadata(handle).length;
                 let offset = if self.machine.flags(handle).append { end } else { offset };
                 Ok(self.machine.write_at(handle, offset, bytes).map(|()| bytes.len())?)
             }
             None if self.sockets.contains(handle) => {
-                self.sockets.send(&mut self.machine, handle, bytes, how.to)
+                self.sockets.send(&mut self.machine, handle, bytes, options.to)
             }
             None => Ok(self.machine.write(handle, bytes)?),
         }
@@ -214,17 +215,17 @@ impl Guest {
     /// Resets the thread's busy-wait backoff if any data was transferred, and returns `length`.
     fn transferred(&mut self, length: u64) -> u64 {
         if length > 0 {
-            self.thread_mut().backoff = Backoff::default();
+            self.thread_mut().backoff = BusyWaitBackoff::default();
         }
         length
     }
 
     /// The address and length of each buffer.
-    fn buffers(&self, buffers: Buffers) -> SyscallResult<Vec<(u64, usize)>> {
+    fn buffers(&self, buffers: IoBuffers) -> SyscallResult<Vec<(u64, usize)>> {
         let buffers = match buffers {
-            Buffers::One(address, length) => vec![(address, length)],
-            Buffers::Many(_, count) if count > MAX_BUFFERS => return fail(libc::EINVAL),
-            Buffers::Many(address, count) => {
+            IoBuffers::One(address, length) => vec![(address, length)],
+            IoBuffers::Many(_, count) if count > MAX_BUFFERS => return fail(libc::EINVAL),
+            IoBuffers::Many(address, count) => {
                 let array = self.tracee.read(address, 16 * count as usize)?;
                 array.chunks(16).map(|it| (field(it, 0, 8), field(it, 8, 8))).collect()
             }
@@ -246,17 +247,19 @@ impl Guest {
     /// Requests syncs on the call's first attempt, and then blocks until the disk completes them.
     pub(super) fn sync_with(
         &mut self,
-        ask: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
+        request_syncs: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
     ) -> SyscallResult {
         let ticket = match self.thread().call.ticket {
             Some(ticket) => ticket,
-            None => ask(self.machine.fs()).map(|()| self.machine.barrier())?,
+            None => request_syncs(self.machine.fs()).map(|()| self.machine.barrier())?,
         };
         self.thread_mut().call.ticket = Some(ticket);
         match self.machine.finish_sync(ticket) {
-            Err(WOULD_BLOCK) => Err(SyscallError::Wait(Wait::Disk(self.machine.changes()))),
+            Err(WOULD_BLOCK) => {
+                Err(SyscallError::Wait(WaitCondition::Disk(self.machine.changes())))
+            }
             result => {
-                self.machine.charge(Limit::WakeUps, 1)?;
+                self.machine.charge(ResourceLimit::WakeUps, 1)?;
                 Ok(result.map(|()| 0)?)
             }
         }
@@ -269,7 +272,7 @@ impl Guest {
             libc::SEEK_SET => (Seek::Start, distance),
             libc::SEEK_CUR => (Seek::Current, distance),
             libc::SEEK_END => (Seek::End, distance),
-            // lseek(2) allows a file system to report no holes.
+            // Treat the whole file as data with no holes, which lseek(2) allows.
             libc::SEEK_DATA | libc::SEEK_HOLE if distance >= length => return fail(libc::ENXIO),
             libc::SEEK_DATA => (Seek::Start, distance),
             libc::SEEK_HOLE => (Seek::End, 0),

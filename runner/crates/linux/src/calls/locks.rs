@@ -1,16 +1,16 @@
 //! Advisory locks on files.
 
-use sim_os::{Errno, Handle, Lock, LockOwner, RecordLock, Seek};
+use sim_os::{Errno, Handle, LockMode, LockOwner, RecordLock, Seek};
 
 use crate::abi::{StructBuilder, field, int};
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
+use crate::termination::{SyscallResult, fail, unsupported};
 
 impl Guest {
     pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> SyscallResult {
         let lock = match operation & !libc::LOCK_NB {
-            libc::LOCK_SH => Some(Lock::Shared),
-            libc::LOCK_EX => Some(Lock::Exclusive),
+            libc::LOCK_SH => Some(LockMode::Shared),
+            libc::LOCK_EX => Some(LockMode::Exclusive),
             libc::LOCK_UN => None,
             _ => return fail(libc::EINVAL),
         };
@@ -39,7 +39,7 @@ impl Guest {
         let access = self.machine.flags(handle);
         if wanted
             .mode
-            .is_some_and(|mode| if mode == Lock::Shared { !access.read } else { !access.write })
+            .is_some_and(|mode| if mode == LockMode::Shared { !access.read } else { !access.write })
         {
             return fail(libc::EBADF);
         }
@@ -55,8 +55,8 @@ impl Guest {
     ) -> SyscallResult<RecordLock> {
         let lock = self.tracee.read(address, size_of::<libc::flock>())?;
         let mode = match int(field(&lock, 0, 2)) {
-            libc::F_RDLCK => Some(Lock::Shared),
-            libc::F_WRLCK => Some(Lock::Exclusive),
+            libc::F_RDLCK => Some(LockMode::Shared),
+            libc::F_WRLCK => Some(LockMode::Exclusive),
             libc::F_UNLCK => None,
             _ => return fail(libc::EINVAL),
         };
@@ -68,7 +68,8 @@ impl Guest {
         };
         let [distance, length] = [8, 16].map(|offset| field(&lock, offset, 8).cast_signed());
         let from = origin.checked_add_signed(distance);
-        // A length of 0 includes whatever is appended later, and a negative one extends backwards.
+        // A length of 0 locks to the end of the file, however large it grows. A negative length locks the bytes before
+        // the start offset.
         let to = if length == 0 {
             Some(u64::MAX)
         } else {
@@ -91,7 +92,7 @@ fn describe(conflict: Option<RecordLock>) -> StructBuilder {
     let Some(RecordLock { owner, mode, start, end }) = conflict else {
         return StructBuilder::default().u16(libc::F_UNLCK as u16);
     };
-    let mode = if mode == Some(Lock::Shared) { libc::F_RDLCK } else { libc::F_WRLCK };
+    let mode = if mode == Some(LockMode::Shared) { libc::F_RDLCK } else { libc::F_WRLCK };
     let length = if end == u64::MAX { 0 } else { end - start };
     let pid = match owner {
         LockOwner::Process(pid) => pid,

@@ -6,9 +6,9 @@ use syscalls::Sysno;
 
 use super::check_flags;
 use crate::abi::{PAGE, int};
-use crate::address_space::{Backing, MemoryLocation};
-use crate::end::{SyscallError, SyscallResult, fail, unsupported};
+use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::Guest;
+use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 use crate::tracee::GUEST_END;
 
 pub(crate) const READ_WRITE: i32 = PROT_READ | PROT_WRITE;
@@ -45,7 +45,7 @@ impl Guest {
             libc::MAP_SHARED | libc::MAP_SHARED_VALIDATE => true,
             _ => return fail(libc::EINVAL),
         };
-        // The machine has no huge pages, which is the default of Linux.
+        // As in Linux's default configuration, no huge pages are available.
         if flags & libc::MAP_HUGETLB != 0 {
             return fail(libc::ENOMEM);
         }
@@ -54,7 +54,7 @@ impl Guest {
             libc::MAP_TYPE | MAP_ANONYMOUS | MAP_FIXED | MAP_FIXED_NOREPLACE | HINTS,
         )?;
         let length = pages(0, length)?;
-        let start = self.place(hint, length, flags)?;
+        let start = self.choose_address(hint, length, flags)?;
         if flags & MAP_ANONYMOUS != 0 && is_shared {
             return self.map_shared_zeros(start, length, protection);
         }
@@ -68,8 +68,10 @@ impl Guest {
         }
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
             (Kind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
-                let (pages, first) =
-                    (self.pages_of(ino)?, MemoryLocation { backing: Backing::File(ino), offset });
+                let (pages, first) = (
+                    self.pages_of(ino)?,
+                    MemoryLocation { backing: MemoryBacking::File(ino), offset },
+                );
                 self.map_shared(&pages, start..start + length, first, protection, access.write)
             }
             (Kind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
@@ -79,7 +81,7 @@ impl Guest {
     }
 
     /// Chooses the address of a new mapping.
-    pub(super) fn place(&self, hint: u64, length: u64, flags: i32) -> SyscallResult {
+    pub(super) fn choose_address(&self, hint: u64, length: u64, flags: i32) -> SyscallResult {
         let memory = self.process.memory.borrow();
         if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
             if hint >= GUEST_END {
@@ -108,14 +110,15 @@ impl Guest {
             .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
         self.shared_memory.last_number += 1;
         let first = MemoryLocation {
-            backing: Backing::Anonymous(self.shared_memory.last_number),
+            backing: MemoryBacking::Anonymous(self.shared_memory.last_number),
             offset: 0,
         };
         self.process.memory.borrow_mut().insert_shared(start, length, first);
         Ok(start)
     }
 
-    /// Maps a private copy of a file. A file of the image is mapped from the host, which is faster.
+    /// Maps a private copy of a file. Files in the read-only image are mapped directly from the host, which is faster
+    /// than copying them.
     pub(crate) fn map_file(
         &mut self,
         start: u64,
@@ -150,7 +153,7 @@ impl Guest {
         check_flags(flags, libc::MREMAP_MAYMOVE)?;
         let (old, new) = (pages(start, old)?, pages(0, new)?);
         let mut memory = self.process.memory.borrow_mut();
-        let shared = memory.shared_within(start, 1).next().map(|range| range.place(start));
+        let shared = memory.shared_within(start, 1).next().map(|range| range.location_of(start));
         let (target, flags) = if new <= old || memory.is_free(start + old, new - old) {
             (start, 0)
         } else {
@@ -176,9 +179,9 @@ impl Guest {
         self.change_memory(Sysno::mprotect, start, length, protection)
     }
 
-    /// Syncs whole files, which is more than the range requires.
+    /// Implements `msync`. Each file that is mapped in the range is synced in full, which is more than is required.
     pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> SyscallResult {
-        // The real call checks the arguments.
+        // Forward the call to the real kernel, so that it validates the arguments.
         self.change_memory(Sysno::msync, start, length, flags)?;
         let files = self.mapped_files(start, length);
         if int(flags) & libc::MS_SYNC == 0 || files.is_empty() {
@@ -189,7 +192,8 @@ impl Guest {
 
     pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> SyscallResult {
         match advice {
-            // After `MADV_FREE`, the contents would depend on the host's memory pressure.
+            // Treat `MADV_FREE` as `MADV_DONTNEED`. Otherwise, the memory's contents would depend on the host's memory
+            // pressure.
             libc::MADV_DONTNEED | libc::MADV_FREE => {
                 self.change_memory(Sysno::madvise, start, length, libc::MADV_DONTNEED as u64)
             }
@@ -200,7 +204,7 @@ impl Guest {
             libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_DONTFORK..=libc::MADV_PAGEOUT => {
                 Ok(0)
             }
-            // Programs probe for newer advice, which older kernels refuse in this way.
+            // Reject other advice as an older kernel would. Programs expect this when they probe for newer features.
             _ => fail(libc::EINVAL),
         }
     }

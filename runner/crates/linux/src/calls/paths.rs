@@ -1,4 +1,4 @@
-//! Calls that open, create, rename and list by path.
+//! System calls that open, create, rename, remove and list files and directories.
 
 use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
@@ -11,8 +11,8 @@ use super::descriptors::O_LARGEFILE;
 use super::io::non_negative;
 use super::status::file_type;
 use crate::abi::{StructBuilder, int};
-use crate::end::{SyscallResult, fail};
 use crate::guest::Guest;
+use crate::termination::{SyscallResult, fail};
 
 const OPEN_FLAGS: i32 = O_ACCMODE
     | O_APPEND
@@ -42,7 +42,7 @@ fn named_descriptor(path: &str) -> Option<u64> {
     }
 }
 
-/// Reading the arguments.
+/// Helpers that decode path and descriptor arguments.
 impl Guest {
     /// Reads a path argument, and returns it with its base directory.
     pub(super) fn path(&mut self, directory: u64, address: u64) -> SyscallResult<(Ino, String)> {
@@ -114,7 +114,7 @@ impl Guest {
                 None => return self.duplicate(descriptor, 0, flags & O_CLOEXEC != 0),
             }
         }
-        // Not all file systems have anonymous files, so programs fall back when they see this error.
+        // `O_TMPFILE` is not simulated. Some real file systems lack it too, so programs have a fallback for this error.
         if flags & libc::O_TMPFILE == libc::O_TMPFILE {
             return fail(libc::EOPNOTSUPP);
         }

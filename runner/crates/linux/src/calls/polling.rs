@@ -1,18 +1,18 @@
 //! Waiting for any of several files: `poll`, `select` and `epoll`.
 
-use sim_os::{Interest, Limit, Ready, Trigger};
+use sim_os::{PollInterest, Readiness, ResourceLimit, TriggerMode};
 
 use super::check_flags;
 use crate::abi::{StructBuilder, field, int};
-use crate::end::{SyscallError, SyscallResult, fail};
 use crate::guest::Guest;
+use crate::termination::{SyscallError, SyscallResult, fail};
 
-/// The conditions that put a descriptor into each set of `select`. Nothing here has urgent data,
-/// which is what the third set is for.
-const SELECTED: [Ready; 3] = [
-    Ready(Ready::READ.0 | Ready::HANG_UP.0 | Ready::ERROR.0),
-    Ready(Ready::WRITE.0 | Ready::ERROR.0),
-    Ready(0),
+/// The readiness flags that correspond to the read, write and exception sets of `select`. The exception set is always
+/// empty, because out-of-band data is not simulated.
+const SELECTED: [Readiness; 3] = [
+    Readiness(Readiness::READ.0 | Readiness::HANG_UP.0 | Readiness::ERROR.0),
+    Readiness(Readiness::WRITE.0 | Readiness::ERROR.0),
+    Readiness(0),
 ];
 
 impl Guest {
@@ -37,13 +37,13 @@ impl Guest {
     }
 
     pub(super) fn poll(&mut self, array: u64, count: u64, timeout: Option<u64>) -> SyscallResult {
-        if u64::from(count as u32) > Limit::Descriptors.most() {
+        if u64::from(count as u32) > ResourceLimit::Descriptors.maximum() {
             return fail(libc::EINVAL);
         }
         let mut entries = self.tracee.read(array, 8 * count as u32 as usize)?;
         let mut ready = 0;
         for entry in entries.chunks_mut(8) {
-            let (descriptor, wanted) = (field(entry, 0, 4), Ready(field(entry, 4, 2) as u32));
+            let (descriptor, wanted) = (field(entry, 0, 4), Readiness(field(entry, 4, 2) as u32));
             let events = match self.handle(descriptor) {
                 _ if int(descriptor) < 0 => 0,
                 Ok(handle) => self.machine.readiness(handle).reported(wanted).0 as u16,
@@ -66,7 +66,7 @@ impl Guest {
         timeout: Option<u64>,
     ) -> SyscallResult {
         let Ok(count) = usize::try_from(int(count)) else { return fail(libc::EINVAL) };
-        let count = count.min(Limit::Descriptors.most() as usize);
+        let count = count.min(ResourceLimit::Descriptors.maximum() as usize);
         let (mut results, mut ready) = (Vec::new(), 0);
         for (address, wanted) in sets.into_iter().zip(SELECTED).filter(|(address, _)| *address != 0)
         {
@@ -113,15 +113,19 @@ impl Guest {
     }
 
     /// Reads an `epoll_event`, which is packed on x86-64.
-    fn interest(&self, address: u64) -> SyscallResult<Interest> {
+    fn interest(&self, address: u64) -> SyscallResult<PollInterest> {
         let event = self.tracee.read(address, 12)?;
         let events = int(field(&event, 0, 4));
         let trigger = match events {
-            _ if events & libc::EPOLLONESHOT != 0 => Trigger::Once,
-            _ if events & libc::EPOLLET != 0 => Trigger::Edge,
-            _ => Trigger::Level,
+            _ if events & libc::EPOLLONESHOT != 0 => TriggerMode::Once,
+            _ if events & libc::EPOLLET != 0 => TriggerMode::Edge,
+            _ => TriggerMode::Level,
         };
-        Ok(Interest { wanted: Ready(events.cast_unsigned()), trigger, token: field(&event, 4, 8) })
+        Ok(PollInterest {
+            wanted: Readiness(events.cast_unsigned()),
+            trigger,
+            token: field(&event, 4, 8),
+        })
     }
 
     pub(super) fn epoll_wait(
@@ -130,16 +134,17 @@ impl Guest {
         timeout: Option<u64>,
         mask: u64,
     ) -> SyscallResult {
-        let [epoll, array, most] = arguments;
-        if int(most) <= 0 {
+        let [epoll, array, max_events] = arguments;
+        if int(max_events) <= 0 {
             return fail(libc::EINVAL);
         }
         self.replace_mask_during_call(mask)?;
-        let events = self.machine.take_events(self.handle(epoll)?, int(most) as usize)?;
+        let events = self.machine.take_events(self.handle(epoll)?, int(max_events) as usize)?;
         if events.is_empty() {
             self.sleep(self.any_change(), timeout)?;
         }
-        let add = |all: StructBuilder, (ready, token): &(Ready, u64)| all.u32(ready.0).u64(*token);
+        let add =
+            |all: StructBuilder, (ready, token): &(Readiness, u64)| all.u32(ready.0).u64(*token);
         self.tracee.write(array, &events.iter().fold(StructBuilder::default(), add).0)?;
         Ok(events.len() as u64)
     }

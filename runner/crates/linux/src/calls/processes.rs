@@ -1,13 +1,13 @@
-//! Calls about other processes: waiting for them, signalling them, and their groups and sessions.
+//! System calls that wait for or signal other processes, and that manage process groups and sessions.
 
 use libc::{WEXITED, WNOHANG, WNOWAIT};
 
 use super::check_flags;
 use crate::abi::StructBuilder;
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::process::{INIT, Process, Zombie};
-use crate::thread::{Tid, Wait};
+use crate::termination::{SyscallResult, fail, unsupported};
+use crate::thread::{Tid, WaitCondition};
 
 /// `wait` options that have no effect, because processes are never stopped.
 const WITHOUT_EFFECT: i32 = libc::WUNTRACED | libc::WCONTINUED | libc::__WALL;
@@ -31,7 +31,7 @@ impl ProcessSelector {
 }
 
 impl Guest {
-    /// Reads the first argument of `kill` and `wait4`.
+    /// Decodes the `pid` argument of `kill` and `wait4`.
     const fn selection(&self, argument: i32) -> ProcessSelector {
         match argument {
             -1 => ProcessSelector::All,
@@ -94,7 +94,7 @@ impl Guest {
             return fail(libc::ECHILD);
         }
         if options & WNOHANG == 0 {
-            return Err(self.block(Wait::Child));
+            return Err(self.block(WaitCondition::Child));
         }
         self.note_empty_poll();
         Ok(None)

@@ -9,15 +9,16 @@ use super::check_flags;
 use super::memory::READ_WRITE;
 use super::system::MEMORY;
 use crate::abi::{PAGE, StructBuilder};
-use crate::address_space::{Backing, MemoryLocation};
-use crate::end::{SyscallResult, fail, unsupported};
+use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, USER};
-use crate::shared_memory::Pages;
+use crate::shared_memory::MemfdPages;
+use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::Tid;
 
+/// A System V shared memory segment, as created by `shmget`.
 #[derive(Clone)]
-pub(crate) struct Segment {
-    pages: Rc<Pages>,
+pub(crate) struct SharedMemorySegment {
+    pages: Rc<MemfdPages>,
     key: i32,
     size: u64,
     permissions: u32,
@@ -37,11 +38,18 @@ impl Guest {
             None if key != IPC_PRIVATE && flags & IPC_CREAT == 0 => fail(libc::ENOENT),
             None if !(1..=MEMORY).contains(&size) => fail(libc::EINVAL),
             None => {
-                let pages = Rc::new(Pages::new()?);
+                let pages = Rc::new(MemfdPages::new()?);
                 pages.set_len(size.next_multiple_of(PAGE));
                 let (permissions, creator) = (flags.cast_unsigned() & 0o777, self.process.pid);
                 shared.last_number += 1;
-                let segment = Segment { pages, key, size, permissions, creator, is_removed: false };
+                let segment = SharedMemorySegment {
+                    pages,
+                    key,
+                    size,
+                    permissions,
+                    creator,
+                    is_removed: false,
+                };
                 shared.segments.insert(shared.last_number as i32, segment);
                 Ok(shared.last_number)
             }
@@ -50,19 +58,20 @@ impl Guest {
 
     pub(super) fn attach_segment(&mut self, id: i32, address: u64, flags: i32) -> SyscallResult {
         check_flags(flags, libc::SHM_RDONLY)?;
-        let Segment { pages, size, .. } = self.segment(id)?.clone();
+        let SharedMemorySegment { pages, size, .. } = self.segment(id)?.clone();
         let length = size.next_multiple_of(PAGE);
-        let start = self.place(address, length, 0)?;
+        let start = self.choose_address(address, length, 0)?;
         if address != 0 && start != address {
             return fail(libc::EINVAL);
         }
         let protection = if flags == 0 { READ_WRITE } else { libc::PROT_READ };
-        let first = MemoryLocation { backing: Backing::Segment(id), offset: 0 };
+        let first = MemoryLocation { backing: MemoryBacking::Segment(id), offset: 0 };
         self.map_shared(&pages, start..start + length, first, protection, flags == 0)
     }
 
     pub(super) fn detach_segment(&mut self, address: u64) -> SyscallResult {
-        let MemoryLocation { backing: Backing::Segment(id), offset: 0 } = self.location_of(address)
+        let MemoryLocation { backing: MemoryBacking::Segment(id), offset: 0 } =
+            self.location_of(address)
         else {
             return fail(libc::EINVAL);
         };
@@ -71,7 +80,7 @@ impl Guest {
     }
 
     pub(super) fn control_segment(&mut self, id: i32, command: i32, to: u64) -> SyscallResult {
-        let mappings = self.mappings(Backing::Segment(id)) as u64;
+        let mappings = self.mappings(MemoryBacking::Segment(id)) as u64;
         let segment = self.segment(id)?;
         match command {
             libc::IPC_RMID => {
@@ -91,7 +100,7 @@ impl Guest {
         }
     }
 
-    fn segment(&mut self, id: i32) -> SyscallResult<&mut Segment> {
+    fn segment(&mut self, id: i32) -> SyscallResult<&mut SharedMemorySegment> {
         self.shared_memory.segments.get_mut(&id).map_or(fail(libc::EINVAL), Ok)
     }
 }

@@ -1,14 +1,14 @@
-//! Signals. They come from the processes of the guest, from timers, and from faults. None reaches the real
-//! process: we build the handler's stack frame ourselves, as the kernel would.
+//! Simulates signals from the guest's processes, from timers and from CPU faults. No signal is delivered to the real
+//! process. Instead, we build the handler's stack frame ourselves, as the kernel would.
 
 use std::collections::BTreeMap;
 
 use libc::{SIGKILL, SIGSEGV, SIGSTOP};
 
 use crate::abi::{StructBuilder, field, int};
-use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::{Guest, USER};
-use crate::thread::{Thread, Tid, Wait};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
+use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::Registers;
 
 /// Returns a signal's bit in a signal set.
@@ -72,14 +72,14 @@ const fn saved(it: &mut Registers) -> [&mut u64; 18] {
 
 /// The kernel's `sigaction`.
 #[derive(Clone, Copy, Default)]
-struct Action {
+struct SignalAction {
     handler: u64,
     flags: u64,
     restorer: u64,
     mask: u64,
 }
 
-impl Action {
+impl SignalAction {
     const fn has(self, flag: i32) -> bool {
         int(self.flags) & flag != 0
     }
@@ -87,14 +87,14 @@ impl Action {
 
 #[derive(Default)]
 pub(crate) struct ProcessSignals {
-    actions: BTreeMap<i32, Action>,
+    actions: BTreeMap<i32, SignalAction>,
     pending: u64,
     /// The `siginfo` of each pending signal.
     infos: BTreeMap<i32, StructBuilder>,
 }
 
 impl ProcessSignals {
-    fn action(&self, signal: i32) -> Action {
+    fn action(&self, signal: i32) -> SignalAction {
         self.actions.get(&signal).copied().unwrap_or_default()
     }
 
@@ -120,7 +120,7 @@ impl ProcessSignals {
         }
     }
 
-    /// A child has the same handlers, and no pending signal.
+    /// Returns the signal state for a forked child, which inherits the handlers but no pending signals.
     pub(crate) fn fork(&self) -> Self {
         Self { actions: self.actions.clone(), ..Self::default() }
     }
@@ -150,14 +150,14 @@ pub(crate) struct ThreadSignals {
     mask_after_call: Option<u64>,
     /// The start and size of the alternate signal stack.
     stack: Option<(u64, u64)>,
-    /// The extended registers of the code that each handler interrupted, by the address of its frame.
-    /// They are kept here because their size depends on the host.
+    /// The floating-point and vector registers saved on entry to each running handler, keyed by the address of its
+    /// stack frame. They are not stored in the frame because their size depends on the host.
     interrupted: BTreeMap<u64, Vec<u8>>,
 }
 
 impl ThreadSignals {
-    /// Returns the signal state for a new thread or process. A child process can return from a handler that its parent
-    /// entered.
+    /// Returns the signal state for a new thread or process. A child process also inherits the saved registers, because
+    /// it may have been forked inside a signal handler and return from it.
     pub(crate) fn inherited(&self, is_new_process: bool) -> Self {
         let new = Self { mask: self.mask, ..Self::default() };
         if is_new_process {
@@ -180,7 +180,7 @@ impl ThreadSignals {
     }
 }
 
-/// Sending and delivering.
+/// Sending and delivering signals.
 impl Guest {
     /// Makes a signal pending for a thread, which must exist.
     pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> SyscallResult<()> {
@@ -222,7 +222,7 @@ impl Guest {
     pub(crate) fn due_signals_of(&self, tid: Tid, thread: &Thread) -> u64 {
         let of_process = self.shared_signals(thread);
         let mut shared = of_process.pending;
-        // Like Linux, we prefer the first thread for a signal that was sent to the process.
+        // As on Linux, a signal sent to the whole process goes to the main thread unless that thread blocks it.
         if shared != 0 && tid != thread.pid {
             shared &= self.threads.get(&thread.pid).map_or(u64::MAX, |first| first.signals.mask);
         }
@@ -230,7 +230,8 @@ impl Guest {
         due & !of_process.ignored(due)
     }
 
-    /// If a signal interrupts the current call, whether its handler has `SA_RESTART`.
+    /// Returns whether the handler of the next deliverable signal has `SA_RESTART`, or `None` if there is no such
+    /// signal.
     pub(crate) fn interrupting_handler_restarts(&self) -> Option<bool> {
         let signal = first(self.due_signals())?;
         Some(self.process.signals.action(signal).has(libc::SA_RESTART))
@@ -244,7 +245,8 @@ impl Guest {
             let info = self.take_signal(signal);
             self.enter_handler(signal, info)?;
         }
-        // Another thread may have taken the signal that interrupted the call.
+        // If another thread consumed the signal that interrupted this call, no handler ran, so the original mask must
+        // be restored here.
         self.restore_mask_unless_interrupted();
         Ok(())
     }
@@ -273,7 +275,8 @@ impl Guest {
         self.process.signals.infos.remove(&signal).expect("a pending signal has a description")
     }
 
-    /// Drops signals that are pending for the process, and for one thread or all.
+    /// Discards the pending signals in `set` from the current process, and from thread `only` or, if that is `None`,
+    /// from all its threads.
     fn discard_signals(&mut self, set: u64, only: Option<Tid>) {
         if set == 0 {
             return;
@@ -327,7 +330,8 @@ impl Guest {
         Ok(())
     }
 
-    /// Applies the mask at this address, unless it is null, until the current call returns.
+    /// Replaces the thread's signal mask with the one at `address` until the current call returns. Does nothing if
+    /// `address` is null.
     pub(super) fn replace_mask_during_call(&mut self, address: u64) -> SyscallResult<()> {
         if address != 0 && self.thread().call.wait.is_none() {
             let [mask] = self.tracee.read_words(address)?;
@@ -373,7 +377,7 @@ fn killed(signal: i32) -> Termination {
 /// The signal system calls.
 impl Guest {
     pub(super) fn sigreturn(&mut self) -> SyscallResult {
-        // The handler has popped its return address.
+        // The signal frame starts 8 bytes below the stack pointer, because the handler has popped its return address.
         let address = self.thread().registers.rsp.wrapping_sub(8);
         let frame = self.tracee.read(address, INFO).map_err(|_| killed(SIGSEGV))?;
         let thread = self.thread_mut();
@@ -392,10 +396,13 @@ impl Guest {
         if !(1..=64).contains(&signal) || (new != 0 && bit(signal) & UNBLOCKABLE != 0) {
             return fail(libc::EINVAL);
         }
-        let Action { handler, flags, restorer, mask } = self.process.signals.action(signal);
+        let SignalAction { handler, flags, restorer, mask } = self.process.signals.action(signal);
         if new != 0 {
             let [handler, flags, restorer, mask] = self.tracee.read_words(new)?;
-            self.process.signals.actions.insert(signal, Action { handler, flags, restorer, mask });
+            self.process
+                .signals
+                .actions
+                .insert(signal, SignalAction { handler, flags, restorer, mask });
             self.discard_signals(self.process.signals.ignored(bit(signal)), None);
         }
         self.tracee.put(old, StructBuilder::default().words([handler, flags, restorer, mask]))
@@ -423,14 +430,16 @@ impl Guest {
 
     pub(super) fn sigsuspend(&mut self, mask: u64) -> SyscallResult {
         self.replace_mask_during_call(mask)?;
-        self.sleep(Wait::Time, None).map(|()| 0)
+        self.sleep(WaitCondition::Time, None).map(|()| 0)
     }
 
     pub(super) fn sigtimedwait(&mut self, set: u64, info: u64, timeout: u64) -> SyscallResult {
         let [set] = self.tracee.read_words(set)?;
         let Some(signal) = first(self.pending_signals(self.current) & set & !UNBLOCKABLE) else {
             let timeout = self.tracee.read_time(timeout, 1)?;
-            return self.sleep(Wait::Signals(set & !UNBLOCKABLE), timeout).and(fail(libc::EAGAIN));
+            return self
+                .sleep(WaitCondition::Signals(set & !UNBLOCKABLE), timeout)
+                .and(fail(libc::EAGAIN));
         };
         let taken = self.take_signal(signal);
         self.tracee.put(info, taken.pad_to(INFO_SIZE))?;

@@ -7,26 +7,26 @@ use libc::{
 use sim_os::Handle;
 
 use super::check_flags;
-use super::io::{Buffers, TransferOptions};
+use super::io::{IoBuffers, TransferOptions};
 use crate::abi::{StructBuilder, int};
-use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::Guest;
-use crate::sockets::{Address, Protocol, UnixName};
+use crate::sockets::{SocketAddress, SocketProtocol, UnixSocketName};
+use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 
-/// The bits of a socket's type that are flags of its descriptor.
+/// The descriptor flags that can be combined with the `type` argument of `socket`.
 const TYPE_FLAGS: i32 = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
-/// Creating and connecting.
+/// Creating and connecting sockets.
 impl Guest {
     pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
-            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Protocol::Tcp,
-            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Protocol::Udp,
+            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,
+            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => SocketProtocol::Udp,
             (AF_INET, SOCK_STREAM, _) => return fail(libc::EPROTONOSUPPORT),
-            (AF_UNIX, SOCK_STREAM, 0) => Protocol::Unix,
-            (AF_UNIX, SOCK_DGRAM, 0) => Protocol::UnixDatagram,
-            // Many real machines have no IPv6, and many services may not use netlink, so programs
-            // expect this error.
+            (AF_UNIX, SOCK_STREAM, 0) => SocketProtocol::Unix,
+            (AF_UNIX, SOCK_DGRAM, 0) => SocketProtocol::UnixDatagram,
+            // IPv6 and netlink are not simulated. They are often unavailable on real systems too, so programs handle
+            // this error.
             (libc::AF_INET6 | libc::AF_NETLINK, ..) => return fail(libc::EAFNOSUPPORT),
             (_, kind, _) => {
                 return unsupported(format!(
@@ -42,7 +42,7 @@ impl Guest {
         if (domain, kind & !TYPE_FLAGS) != (AF_UNIX, SOCK_STREAM) {
             return unsupported("for anything but Unix stream sockets");
         }
-        let one = self.sockets.create(&mut self.machine, Protocol::Unix, self.process.pid);
+        let one = self.sockets.create(&mut self.machine, SocketProtocol::Unix, self.process.pid);
         let other = self.sockets.pair_up(&mut self.machine, one, one)?;
         self.add_pair([one, other], kind, array)
     }
@@ -53,10 +53,11 @@ impl Guest {
         let socket = self.sockets.get(handle)?;
         match address {
             _ if socket.local.is_some() => return fail(libc::EINVAL),
-            Address::Internet(at) => self.sockets.bind(handle, at)?,
-            Address::Unix(mut bytes) => {
+            SocketAddress::Internet(at) => self.sockets.bind(handle, at)?,
+            SocketAddress::Unix(mut bytes) => {
                 if bytes.is_empty() {
-                    // The "autobind" of unix(7): an abstract name of five hexadecimal digits.
+                    // An empty address requests "autobind" (see unix(7)), which assigns an abstract name of five
+                    // hexadecimal digits.
                     bytes =
                         format!("\0{:05x}", self.machine.metadata(handle).number & 0xf_ffff).into();
                 }
@@ -68,7 +69,8 @@ impl Guest {
     }
 
     pub(super) fn listen(&mut self, descriptor: u64, backlog: u32) -> SyscallResult {
-        /// The default of `net.core.somaxconn`. Linux queues one connection more than it is asked to.
+        /// The maximum backlog, which is the default of `net.core.somaxconn`. Linux queues one more connection than the
+        /// backlog.
         const LONGEST_BACKLOG: u32 = 4_096;
         self.sockets
             .listen(self.handle(descriptor)?, backlog.min(LONGEST_BACKLOG) as usize + 1)
@@ -84,7 +86,7 @@ impl Guest {
             }
             result => result?,
         };
-        let address = self.sockets.get(socket)?.peer.as_ref().map(Address::encode);
+        let address = self.sockets.get(socket)?.peer.as_ref().map(SocketAddress::encode);
         let descriptor = self.add_descriptor(socket, flags)?;
         self.put_sized(peer, address.unwrap_or_default()).map(|_| descriptor)
     }
@@ -92,8 +94,8 @@ impl Guest {
     pub(super) fn connect(&mut self, descriptor: u64, address: u64, length: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let result = match self.read_address(handle, address, length)? {
-            Address::Internet(to) => self.sockets.connect(handle, to),
-            Address::Unix(bytes) => {
+            SocketAddress::Internet(to) => self.sockets.connect(handle, to),
+            SocketAddress::Unix(bytes) => {
                 let name = self.unix_name(&bytes, false)?;
                 self.sockets.connect_unix(&mut self.machine, handle, &name)
             }
@@ -124,25 +126,30 @@ impl Guest {
             .map(|()| 0)
     }
 
-    fn read_address(&self, socket: Handle, address: u64, length: u64) -> SyscallResult<Address> {
+    fn read_address(
+        &self,
+        socket: Handle,
+        address: u64,
+        length: u64,
+    ) -> SyscallResult<SocketAddress> {
         let (family, length) =
             (self.sockets.get(socket)?.protocol.family(), length as u32 as usize);
         if length > size_of::<libc::sockaddr_storage>() {
             return fail(libc::EINVAL);
         }
-        Address::decode(family, &self.tracee.read(address, length)?)
+        SocketAddress::decode(family, &self.tracee.read(address, length)?)
     }
 
     /// Resolves a Unix socket address. If `creates` is set, creates the socket file.
-    fn unix_name(&mut self, bytes: &[u8], creates: bool) -> SyscallResult<UnixName> {
+    fn unix_name(&mut self, bytes: &[u8], creates: bool) -> SyscallResult<UnixSocketName> {
         let path = match str::from_utf8(bytes) {
-            _ if bytes.starts_with(&[0]) => return Ok(UnixName::Abstract(bytes.into())),
+            _ if bytes.starts_with(&[0]) => return Ok(UnixSocketName::Abstract(bytes.into())),
             Ok("") | Err(_) => return unsupported("with a name that is empty or not UTF-8"),
             Ok(path) => path.trim_end_matches('\0'),
         };
         let (base, permissions, fs) =
             (self.process.directory, self.permissions(0o777), self.machine.fs());
-        Ok(UnixName::File(if creates {
+        Ok(UnixSocketName::File(if creates {
             fs.create_socket(base, path, permissions)?
         } else {
             fs.resolve(base, path, true)?
@@ -150,28 +157,28 @@ impl Guest {
     }
 }
 
-/// Sending and receiving.
+/// Sending and receiving data.
 impl Guest {
     pub(super) fn send(
         &mut self,
         descriptor: u64,
-        from: Buffers,
+        from: IoBuffers,
         flags: i32,
         [address, length]: [u64; 2],
     ) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let protocol = self.sockets.get(handle)?.protocol;
-        // On a stream, `MSG_MORE` only allows a delay.
-        let hints = if protocol == Protocol::Udp { 0 } else { libc::MSG_MORE };
+        // `MSG_MORE` can be ignored on a stream socket, where it only allows the kernel to delay sending.
+        let hints = if protocol == SocketProtocol::Udp { 0 } else { libc::MSG_MORE };
         check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL | hints)?;
         let to = match protocol {
             _ if address == 0 || int(length) == 0 => None,
-            Protocol::Tcp => None,
-            Protocol::Unix => return fail(libc::EISCONN),
-            Protocol::Udp | Protocol::UnixDatagram => {
+            SocketProtocol::Tcp => None,
+            SocketProtocol::Unix => return fail(libc::EISCONN),
+            SocketProtocol::Udp | SocketProtocol::UnixDatagram => {
                 match self.read_address(handle, address, length)? {
-                    Address::Internet(to) => Some(to),
-                    Address::Unix(bytes) => {
+                    SocketAddress::Internet(to) => Some(to),
+                    SocketAddress::Unix(bytes) => {
                         let name = self.unix_name(&bytes, false)?;
                         return self
                             .sockets
@@ -184,16 +191,16 @@ impl Guest {
         self.write_with(handle, from, TransferOptions { offset: None, flags, to })
     }
 
-    /// Returns the result of the call, and whether a datagram was longer than the buffers.
+    /// Implements `recvfrom`. Returns the call's result, and whether a datagram was truncated to fit the buffers.
     pub(super) fn receive(
         &mut self,
         descriptor: u64,
-        to: Buffers,
+        to: IoBuffers,
         flags: i32,
         sender: [u64; 2],
     ) -> SyscallResult<(u64, bool)> {
         let handle = self.handle(descriptor)?;
-        let special = if self.sockets.get(handle)?.protocol == Protocol::Udp {
+        let special = if self.sockets.get(handle)?.protocol == SocketProtocol::Udp {
             MSG_TRUNC
         } else {
             libc::MSG_WAITALL
@@ -224,7 +231,7 @@ impl Guest {
         if control_length != 0 {
             return unsupported("with ancillary data");
         }
-        self.send(descriptor, Buffers::Many(buffers, count), flags, [address, length])
+        self.send(descriptor, IoBuffers::Many(buffers, count), flags, [address, length])
     }
 
     pub(super) fn receive_message(
@@ -234,15 +241,19 @@ impl Guest {
         flags: i32,
     ) -> SyscallResult {
         let [address, _, buffers, count] = self.tracee.read_words(header)?;
-        let (length, is_truncated) =
-            self.receive(descriptor, Buffers::Many(buffers, count), flags, [address, header + 8])?;
-        // `msg_controllen` and `msg_flags`.
+        let (length, is_truncated) = self.receive(
+            descriptor,
+            IoBuffers::Many(buffers, count),
+            flags,
+            [address, header + 8],
+        )?;
+        // Fill in the `msg_controllen` and `msg_flags` fields of the `msghdr`.
         let flags = if is_truncated { MSG_TRUNC.cast_unsigned() } else { 0 };
         self.tracee.put(header + 40, StructBuilder::default().u64(0).u32(flags)).map(|_| length)
     }
 }
 
-/// Names and options.
+/// Socket addresses and options.
 impl Guest {
     pub(super) fn socket_name(&self, descriptor: u64, to: [u64; 2]) -> SyscallResult {
         self.put_sized(to, self.sockets.get(self.handle(descriptor)?)?.name().encode())

@@ -1,11 +1,11 @@
 //! Reading and changing the metadata of files.
 
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
-use sim_os::{Ino, Kind, Limit, Metadata};
+use sim_os::{Ino, Kind, Metadata, ResourceLimit};
 
 use crate::abi::{PAGE, StructBuilder, int};
-use crate::end::{SyscallResult, fail};
 use crate::guest::{Guest, USER};
+use crate::termination::{SyscallResult, fail};
 
 /// The bits of a mode that give the type of a file.
 pub(super) const fn file_type(kind: Kind) -> u32 {
@@ -58,7 +58,7 @@ impl Guest {
 
     pub(super) fn statfs(&mut self, to: u64) -> SyscallResult {
         const EXT4: u64 = 0xef53;
-        let (blocks, files) = (self.machine.fs().capacity() / PAGE, Limit::Files.most());
+        let (blocks, files) = (self.machine.fs().capacity() / PAGE, ResourceLimit::Files.maximum());
         let (id, longest_name) = (0, 255);
         let fields = [EXT4, PAGE, blocks, blocks, blocks, files, files, id, longest_name, PAGE];
         self.tracee

@@ -1,14 +1,14 @@
 //! System and process information. The results are the same on every host.
 
-use sim_os::Limit;
+use sim_os::ResourceLimit;
 
 use crate::abi::{SECOND, StructBuilder};
 use crate::address_space::STACK;
 use crate::cpu::PROCESSORS;
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::{Guest, USER};
+use crate::termination::{SyscallResult, fail, unsupported};
 
-/// The memory that the machine claims to have. Runtimes size their heaps by it.
+/// The amount of RAM that is reported to the guest. Language runtimes use it to size their heaps.
 pub(crate) const MEMORY: u64 = 2 << 30;
 
 /// The size of a thread's name, including its terminator.
@@ -33,7 +33,7 @@ impl Guest {
         self.tracee.put(to, StructBuilder::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
     }
 
-    /// The guest has no capabilities.
+    /// Implements `capget`, reporting that the process has no capabilities.
     pub(super) fn capabilities(&self, header: u64, to: u64) -> SyscallResult {
         const VERSION_3: u32 = 0x2008_0522;
         if self.tracee.read_u32(header)? == VERSION_3 {
@@ -45,7 +45,7 @@ impl Guest {
 
     pub(super) fn resource_limit(&mut self, resource: u32, new: u64, old: u64) -> SyscallResult {
         let (default, can_change) = match resource as _ {
-            libc::RLIMIT_NOFILE => (Limit::Descriptors.most(), true),
+            libc::RLIMIT_NOFILE => (ResourceLimit::Descriptors.maximum(), true),
             libc::RLIMIT_STACK => (STACK.end - STACK.start, true),
             libc::RLIMIT_CORE => (0, true),
             ..=libc::RLIMIT_RTTIME => (libc::RLIM_INFINITY, false),
@@ -87,7 +87,8 @@ impl Guest {
             libc::PR_CAPBSET_READ => fail(libc::EINVAL),
             libc::PR_GET_SECUREBITS | libc::PR_GET_NO_NEW_PRIVS | libc::PR_GET_SECCOMP => Ok(0),
             libc::PR_CAP_AMBIENT if argument == libc::PR_CAP_AMBIENT_IS_SET as u64 => Ok(0),
-            // Naming memory needs an option that many kernels are built without.
+            // Naming memory regions is not supported. Many real kernels are built without it, and return the same
+            // error.
             libc::PR_SET_VMA => fail(libc::EINVAL),
             _ => unsupported(format!("with the option {option}")),
         }
@@ -111,7 +112,7 @@ impl Guest {
     }
 
     pub(super) fn getrandom(&mut self, to: u64, length: u64) -> SyscallResult {
-        // getrandom(2) documents this as the most that one call returns.
+        // getrandom(2) returns at most 32 MiB minus one byte per call.
         let bytes = self.machine.random_bytes(length.min((32 << 20) - 1) as usize)?;
         self.tracee.write(to, &bytes)?;
         Ok(bytes.len() as u64)

@@ -5,13 +5,13 @@ use libc::{CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID, CLONE_PARENT_SETTID, CLONE_
 use super::check_flags;
 use super::futex::ANY;
 use crate::abi::{StructBuilder, int};
-use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::Guest;
-use crate::thread::{Thread, Wait};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
+use crate::thread::{Thread, WaitCondition};
 use crate::tracee::GUEST_END;
 
-/// The flags of `clone` that make a thread.
-const SHARES_EVERYTHING: i32 =
+/// The `clone` flags that create a thread rather than a process.
+const THREAD_FLAGS: i32 =
     libc::CLONE_VM | libc::CLONE_FS | libc::CLONE_FILES | libc::CLONE_SIGHAND | libc::CLONE_THREAD;
 
 /// The `clone` flags equivalent to `fork` and `vfork`.
@@ -38,7 +38,7 @@ impl Guest {
         if let Some(child) = self.thread().call.child {
             return Ok(child.into());
         }
-        let kind = [SHARES_EVERYTHING, VFORK, FORK].into_iter().find(|kind| has(*kind));
+        let kind = [THREAD_FLAGS, VFORK, FORK].into_iter().find(|kind| has(*kind));
         let Some(kind) = kind else { return unsupported(format!("with the flags {flags:#x}")) };
         check_flags(int(flags), kind | OPTIONAL)?;
         if self.threads.len() >= MAX_THREADS {
@@ -46,7 +46,7 @@ impl Guest {
         }
         self.last_tid += 1;
         let (tid, parent) = (self.last_tid, self.thread());
-        let pid = if kind == SHARES_EVERYTHING { parent.pid } else { tid };
+        let pid = if kind == THREAD_FLAGS { parent.pid } else { tid };
         let mut child = Thread::new(pid, parent.registers, parent.name.clone());
         child.extended = self.tracee.extended_state()?;
         child.signals = parent.signals.inherited(pid == tid);
@@ -78,14 +78,19 @@ impl Guest {
         self.other_processes.extend(process.map(|process| (pid, process)));
         self.threads.insert(tid, child);
         self.thread_mut().call.child = Some(tid);
-        if kind == VFORK { Err(SyscallError::Wait(Wait::Vfork(pid))) } else { Ok(tid.into()) }
+        if kind == VFORK {
+            Err(SyscallError::Wait(WaitCondition::Vfork(pid)))
+        } else {
+            Ok(tid.into())
+        }
     }
 
     pub(super) fn exit_thread(&mut self, code: u8) -> SyscallResult {
         if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
             return Err(Termination::Exited(code).into());
         }
-        // A detached thread may already have unmapped the futex with its stack.
+        // A failure to clear the futex is ignored, because a detached thread may already have unmapped it along with
+        // its stack.
         let futex = self.thread().exit_futex;
         if futex != 0 && self.put_zeros(futex, 4).is_ok() {
             self.wake(futex, ANY, 1, None);
@@ -106,7 +111,7 @@ impl Guest {
                 self.tracee
                     .put(address, StructBuilder::default().u64(self.thread().registers.fs_base))?;
             }
-            // The others probe for features, such as shadow stacks, that our processor lacks.
+            // The remaining operations probe for features that the simulated processor lacks, such as shadow stacks.
             _ => return fail(libc::EINVAL),
         }
         Ok(0)
@@ -115,7 +120,8 @@ impl Guest {
     pub(super) fn execve(&mut self, path: u64, arguments: u64, environment: u64) -> SyscallResult {
         let (_, path) = self.path(libc::AT_FDCWD as u64, path)?;
         self.execute(&path, self.strings(arguments)?, &self.strings(environment)?)?;
-        // The registers are new, but the trace should still name this call.
+        // Loading the program reset the registers. Restore the call number, so that the trace shows this call as
+        // `execve`.
         self.thread_mut().registers.orig_rax = libc::SYS_execve as u64;
         Ok(0)
     }

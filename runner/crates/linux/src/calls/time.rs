@@ -4,25 +4,26 @@ use sim_core::Time;
 use sim_os::START_DATE;
 
 use crate::abi::{MICROSECOND, SECOND, StructBuilder};
-use crate::end::{SyscallError, SyscallResult, fail};
 use crate::guest::Guest;
-use crate::thread::Wait;
+use crate::termination::{SyscallError, SyscallResult, fail};
+use crate::thread::WaitCondition;
 
-/// How long the machine has been up when a run starts. Some runtimes treat a time of 0 as unset.
+/// The machine's uptime at the start of a run. It is not 0, because some runtimes treat a time of 0 as unset.
 const UPTIME: u64 = 1_000 * SECOND;
 
-/// The unit of `times`.
+/// The number of clock ticks per second, in which the `times` system call reports its results.
 pub(crate) const TICKS_PER_SECOND: u64 = 100;
 
 #[derive(Default)]
-pub(crate) struct Clock {
-    /// The node's monotonic clock, plus the time that the calls of this step have taken.
+pub(crate) struct GuestClock {
+    /// The node's monotonic time in nanoseconds, including the time that system calls have taken in the current
+    /// simulation step.
     pub(crate) now: u64,
     /// The wall clock minus the monotonic one, modulo 2^64.
     wall_offset: u64,
 }
 
-impl Clock {
+impl GuestClock {
     pub(crate) fn set(&mut self, monotonic: Time, wall: Time) {
         self.now = self.now.max(monotonic.as_nanos());
         self.wall_offset = wall.as_nanos().wrapping_sub(monotonic.as_nanos());
@@ -95,7 +96,7 @@ impl Guest {
         let Some(time) = self.tracee.read_time(request, 1)? else { return fail(libc::EFAULT) };
         let is_absolute = flags & libc::TIMER_ABSTIME != 0;
         let duration = if is_absolute { time.saturating_sub(now) } else { time };
-        let result = self.sleep(Wait::Time, Some(duration));
+        let result = self.sleep(WaitCondition::Time, Some(duration));
         if matches!(result, Err(SyscallError::Errno(libc::EINTR))) && !is_absolute {
             self.tracee.put(
                 remaining,

@@ -4,21 +4,21 @@ use std::collections::BTreeMap;
 
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND, StructBuilder, field, int};
-use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
+use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The maximum number of timers per process. Linux limits them through `RLIMIT_SIGPENDING`.
 const MAX_TIMERS: usize = 1_000;
 
 /// The timers of a process.
 #[derive(Default)]
-pub(crate) struct Timers {
+pub(crate) struct ProcessTimers {
     alarm: Countdown,
-    created: BTreeMap<i32, Timer>,
+    created: BTreeMap<i32, PosixTimer>,
     next_id: i32,
 }
 
-struct Timer {
+struct PosixTimer {
     countdown: Countdown,
     clock: i32,
     signal: i32,
@@ -26,6 +26,7 @@ struct Timer {
     value: u64,
 }
 
+/// The next expiry and the repeat interval of a timer.
 #[derive(Default)]
 pub(super) struct Countdown {
     /// The next expiry time, or `None` if the timer is disarmed.
@@ -59,13 +60,13 @@ impl Countdown {
     }
 }
 
-impl Timers {
+impl ProcessTimers {
     /// The time at which the next timer expires.
     pub(crate) fn next(&self) -> Option<u64> {
         self.created.values().filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
     }
 
-    /// A new program inherits only the alarm.
+    /// Deletes the POSIX timers on `execve`. Only the `alarm` timer is preserved.
     pub(crate) fn exec(&mut self) {
         self.created.clear();
     }
@@ -83,13 +84,13 @@ impl Timers {
         }
     }
 
-    fn get(&mut self, id: i32) -> SyscallResult<&mut Timer> {
+    fn get(&mut self, id: i32) -> SyscallResult<&mut PosixTimer> {
         self.created.get_mut(&id).map_or(fail(libc::EINVAL), Ok)
     }
 }
 
 impl Guest {
-    /// Returns the seconds that the previous alarm had left, which is 0 only if there was none.
+    /// Implements `alarm`. Returns the seconds remaining on the previous alarm, or 0 if none was set.
     pub(super) fn alarm(&mut self, seconds: u32) -> u64 {
         let new = Countdown::new(self.clock.now, u64::from(seconds) * SECOND, 0);
         let left = std::mem::replace(&mut self.process.timers.alarm, new).left(self.clock.now);
@@ -126,7 +127,7 @@ impl Guest {
             return fail(libc::EAGAIN);
         }
         self.tracee.write(to, &id.to_le_bytes())?;
-        let timer = Timer { countdown: Countdown::default(), clock, signal, value };
+        let timer = PosixTimer { countdown: Countdown::default(), clock, signal, value };
         self.process.timers.created.insert(id, timer);
         self.process.timers.next_id += 1;
         Ok(0)

@@ -6,13 +6,13 @@ use libc::{AF_INET, AF_UNIX};
 use sim_os::Ino;
 
 use crate::abi::{StructBuilder, field, int};
-use crate::end::{SyscallResult, fail, unsupported};
+use crate::termination::{SyscallResult, fail, unsupported};
 
-/// Any address and any port.
+/// The wildcard address, `0.0.0.0:0`.
 pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) enum Address {
+pub(crate) enum SocketAddress {
     Internet(SocketAddrV4),
     /// A NUL-terminated path, an abstract name that starts with NUL, or empty for an unnamed socket.
     Unix(Vec<u8>),
@@ -20,12 +20,12 @@ pub(crate) enum Address {
 
 /// A resolved Unix socket address.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum UnixName {
+pub(crate) enum UnixSocketName {
     File(Ino),
     Abstract(Vec<u8>),
 }
 
-impl Address {
+impl SocketAddress {
     pub(super) const fn unnamed(family: i32) -> Self {
         if family == AF_INET { Self::Internet(ANY) } else { Self::Unix(Vec::new()) }
     }
@@ -60,7 +60,7 @@ impl Address {
     }
 }
 
-impl From<SocketAddr> for Address {
+impl From<SocketAddr> for SocketAddress {
     fn from(address: SocketAddr) -> Self {
         let SocketAddr::V4(address) = address else {
             unreachable!("nodes only have IPv4 addresses")

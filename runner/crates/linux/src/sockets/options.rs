@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use libc::{IPPROTO_IP, IPPROTO_TCP, SOL_SOCKET};
 use sim_core::Duration;
 use sim_os::Handle;
-use sim_os::net::{Keepalive, Timeouts};
+use sim_os::net::{KeepaliveSettings, TcpTimeouts};
 
-use super::{Protocol, Sockets, State};
+use super::{SocketProtocol, SocketState, SocketTable};
 use crate::abi::{MICROSECOND, SECOND, StructBuilder, field, int};
-use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::USER;
+use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 
 const SO_INCOMING_NAPI_ID: i32 = 56;
 
@@ -23,7 +23,7 @@ enum OptionType {
     /// A boolean `int`, which defaults to 0.
     Switch,
     /// An `int` with a default and a minimum.
-    Number { default: u64, least: i32 },
+    Number { default: u64, minimum: i32 },
     /// The size of a buffer, which Linux doubles.
     Size,
     /// A `timeval`, which is stored as nanoseconds.
@@ -40,12 +40,12 @@ fn option_type(name: OptionName) -> SyscallResult<OptionType> {
         }
         [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => OptionType::Time,
         [SOL_SOCKET, libc::SO_LINGER] => OptionType::Linger,
-        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => OptionType::Number { default: 7_200, least: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => OptionType::Number { default: 75, least: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPCNT] => OptionType::Number { default: 9, least: 1 },
-        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => OptionType::Number { default: 0, least: 0 },
-        // The remaining options are stored but have no effect. They tune performance or enable broadcasts, which have
-        // no route.
+        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => OptionType::Number { default: 7_200, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => OptionType::Number { default: 75, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPCNT] => OptionType::Number { default: 9, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => OptionType::Number { default: 0, minimum: 0 },
+        // The remaining options are stored but have no effect. They either tune performance or enable broadcasts, which
+        // are not simulated.
         [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => OptionType::Size,
         [SOL_SOCKET, libc::SO_BROADCAST]
         | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => {
@@ -54,7 +54,7 @@ fn option_type(name: OptionName) -> SyscallResult<OptionType> {
         [SOL_SOCKET, libc::SO_PRIORITY]
         | [IPPROTO_IP, libc::IP_TOS]
         | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN] => {
-            OptionType::Number { default: 0, least: 0 }
+            OptionType::Number { default: 0, minimum: 0 }
         }
         [level, option] => return unsupported(format!("with option {option} of level {level}")),
     })
@@ -82,10 +82,10 @@ impl SocketOptions {
         self.is_on(option).then(|| self.value([SOL_SOCKET, option]))
     }
 
-    fn timeouts(&self) -> Timeouts {
+    fn timeouts(&self) -> TcpTimeouts {
         let tcp = |option| self.value([IPPROTO_TCP, option]);
-        Timeouts {
-            keepalive: self.is_on(libc::SO_KEEPALIVE).then(|| Keepalive {
+        TcpTimeouts {
+            keepalive: self.is_on(libc::SO_KEEPALIVE).then(|| KeepaliveSettings {
                 idle: Duration::from_secs(tcp(libc::TCP_KEEPIDLE)),
                 interval: Duration::from_secs(tcp(libc::TCP_KEEPINTVL)),
                 probes: tcp(libc::TCP_KEEPCNT) as u32,
@@ -96,7 +96,7 @@ impl SocketOptions {
     }
 }
 
-impl Sockets {
+impl SocketTable {
     pub(crate) fn option(
         &mut self,
         handle: Handle,
@@ -105,25 +105,28 @@ impl Sockets {
         let socket = self.get(handle)?;
         let (empty, value) = (StructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
-            ([SOL_SOCKET, libc::SO_TYPE], Protocol::Tcp | Protocol::Unix) => libc::SOCK_STREAM,
+            ([SOL_SOCKET, libc::SO_TYPE], SocketProtocol::Tcp | SocketProtocol::Unix) => {
+                libc::SOCK_STREAM
+            }
             ([SOL_SOCKET, libc::SO_TYPE], _) => libc::SOCK_DGRAM,
             ([SOL_SOCKET, libc::SO_DOMAIN], protocol) => protocol.family(),
-            ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Tcp) => IPPROTO_TCP,
-            ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Udp) => libc::IPPROTO_UDP,
+            ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Tcp) => IPPROTO_TCP,
+            ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Udp) => libc::IPPROTO_UDP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], _) => 0,
-            // Java asks for the receive queue of the network card, and there is none.
+            // Java queries which receive queue of the network card a socket uses. 0 means none.
             ([SOL_SOCKET, SO_INCOMING_NAPI_ID], _) => 0,
             ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
-                matches!(socket.state, State::Listener(_) | State::UnixListener { .. }).into()
+                matches!(socket.state, SocketState::Listener(_) | SocketState::UnixListener { .. })
+                    .into()
             }
-            ([SOL_SOCKET, libc::SO_PEERCRED], Protocol::Unix) => {
+            ([SOL_SOCKET, libc::SO_PEERCRED], SocketProtocol::Unix) => {
                 return Ok(empty.u32(socket.process).u32(USER).u32(USER));
             }
             ([SOL_SOCKET, libc::SO_ERROR], _) => match self.take_error(handle) {
                 Err(SyscallError::Errno(errno)) => errno,
                 other => other.map(|()| 0)?,
             },
-            ([IPPROTO_TCP, _], protocol) if protocol != Protocol::Tcp => {
+            ([IPPROTO_TCP, _], protocol) if protocol != SocketProtocol::Tcp => {
                 return fail(libc::EOPNOTSUPP);
             }
             _ => match option_type(name)? {
@@ -145,8 +148,8 @@ impl Sockets {
         const LARGEST_BUFFER: u64 = 212_992;
         let socket = self.change(handle)?;
         match (name[0], socket.protocol) {
-            (IPPROTO_TCP, Protocol::Udp) => return fail(libc::ENOPROTOOPT),
-            (IPPROTO_TCP | IPPROTO_IP, Protocol::Unix | Protocol::UnixDatagram) => {
+            (IPPROTO_TCP, SocketProtocol::Udp) => return fail(libc::ENOPROTOOPT),
+            (IPPROTO_TCP | IPPROTO_IP, SocketProtocol::Unix | SocketProtocol::UnixDatagram) => {
                 return fail(libc::EOPNOTSUPP);
             }
             _ => {}
@@ -160,7 +163,7 @@ impl Sockets {
         };
         let value = match option_type(name)? {
             OptionType::Switch => read(0, 4)?.min(1),
-            OptionType::Number { least, .. } if int(read(0, 4)?) < least => {
+            OptionType::Number { minimum, .. } if int(read(0, 4)?) < minimum => {
                 return fail(libc::EINVAL);
             }
             OptionType::Number { .. } => read(0, 4)?,
@@ -177,10 +180,11 @@ impl Sockets {
 
     /// Passes the options of a socket on to its connection, if it has one.
     pub(super) fn apply_options(&mut self, handle: Handle) -> SyscallResult<()> {
-        /// A `struct linger` that is switched on, with a time of 0.
+        /// The stored value of `SO_LINGER` when it is enabled with a timeout of 0, which makes `close` reset the
+        /// connection.
         const RESET: u64 = 1;
         let socket = self.get(handle)?;
-        if let State::Stream(stream) = socket.state {
+        if let SocketState::Stream(stream) = socket.state {
             let resets = socket.options.value([SOL_SOCKET, libc::SO_LINGER]) == RESET;
             self.network.set_timeouts(stream, socket.options.timeouts());
             self.network.set_resets_on_close(stream, resets);

@@ -1,17 +1,17 @@
-//! Sending and receiving.
+//! Sends and receives data on sockets.
 
 use std::net::SocketAddrV4;
 
-use sim_os::{Handle, Machine, Ready};
+use sim_os::{Handle, Machine, Readiness};
 
-use super::{Address, Protocol, Sockets, State};
-use crate::end::{SyscallResult, fail, unsupported};
+use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
+use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The largest supported `MSG_WAITALL` read. All its bytes must fit in the socket's buffer at once.
 const LONGEST_WAIT_FOR_ALL: usize = 32 << 10;
 
-impl Sockets {
-    /// Sends as many bytes as there is room for, and returns their number.
+impl SocketTable {
+    /// Sends as many bytes as fit in the send buffer, and returns how many were sent.
     pub(crate) fn send(
         &mut self,
         machine: &mut Machine,
@@ -21,17 +21,18 @@ impl Sockets {
     ) -> SyscallResult<usize> {
         let socket = self.change(handle)?;
         match (socket.protocol, &socket.state) {
-            (_, State::UnixStream) => Ok(machine.write(handle, bytes)?),
-            (_, &State::Stream(stream)) => {
+            (_, SocketState::UnixStream) => Ok(machine.write(handle, bytes)?),
+            (_, &SocketState::Stream(stream)) => {
                 let mut sent = self.network.write(stream, bytes)?;
                 while sent < bytes.len() && self.network.connection(stream).can_write() {
                     sent += self.network.write(stream, &bytes[sent..])?;
                 }
-                // Update the readiness now, so that a local peer draining the buffer triggers a new edge.
-                machine.set_readiness(handle, self.readiness(self.get(handle)?), Ready::NONE);
+                // Record now that the buffer may be full, so that edge-triggered pollers are notified when a local peer
+                // drains it.
+                machine.set_readiness(handle, self.readiness(self.get(handle)?), Readiness::NONE);
                 Ok(sent)
             }
-            (Protocol::Udp, _) => {
+            (SocketProtocol::Udp, _) => {
                 let binding = self.udp_binding(handle)?;
                 let peer = match to {
                     Some(to) => self.route(to)?,
@@ -39,52 +40,53 @@ impl Sockets {
                 };
                 Ok(self.network.send(binding, peer, bytes).map(|()| bytes.len())?)
             }
-            (Protocol::Tcp, _) => fail(libc::EPIPE),
+            (SocketProtocol::Tcp, _) => fail(libc::EPIPE),
             _ => fail(libc::ENOTCONN),
         }
     }
 
-    /// Receives at most this many bytes, given the flags of `recv`.
+    /// Receives up to `max_len` bytes. `flags` holds the `MSG_*` flags of `recv`.
     pub(crate) fn receive(
         &mut self,
         machine: &mut Machine,
         handle: Handle,
-        most: usize,
+        max_len: usize,
         flags: i32,
     ) -> SyscallResult<Vec<u8>> {
         if flags & (libc::MSG_WAITALL | libc::MSG_DONTWAIT) == libc::MSG_WAITALL {
-            self.wait_for_all(machine, handle, most)?;
+            self.wait_for_all(machine, handle, max_len)?;
         }
         let (socket, peeks) = (self.change(handle)?, flags & libc::MSG_PEEK != 0);
         let (is_shut, mut bytes) = (socket.is_shut_for_reading, Vec::new());
         match socket.state {
-            State::UnixStream if peeks => bytes = machine.peek(handle, most)?,
-            State::UnixStream => bytes = machine.read(handle, most)?,
-            State::Datagram(binding) => {
+            SocketState::UnixStream if peeks => bytes = machine.peek(handle, max_len)?,
+            SocketState::UnixStream => bytes = machine.read(handle, max_len)?,
+            SocketState::Datagram(binding) => {
                 let (_, whole) = if peeks {
                     self.network.peek_datagram(binding)?
                 } else {
                     self.network.receive(binding)?
                 };
-                bytes.extend(whole.iter().take(most));
+                bytes.extend(whole.iter().take(max_len));
             }
-            State::Stream(stream) if peeks => {
-                self.network.peek(stream, most, |part| bytes.extend(part))?
+            SocketState::Stream(stream) if peeks => {
+                self.network.peek(stream, max_len, |part| bytes.extend(part))?
             }
-            State::Stream(stream) => {
+            SocketState::Stream(stream) => {
                 if !is_shut {
-                    self.network.read(stream, most, |part| bytes.extend(part))?;
+                    self.network.read(stream, max_len, |part| bytes.extend(part))?;
                 }
-                // The network may split a read, but programs rely on Linux returning all that it has.
-                while bytes.len() < most && self.network.connection(stream).unread() > 0 {
-                    self.network.read(stream, most - bytes.len(), |part| bytes.extend(part))?;
+                // Keep reading, because the simulated stack may return a short read, whereas programs rely on Linux
+                // returning all buffered data.
+                while bytes.len() < max_len && self.network.connection(stream).unread() > 0 {
+                    self.network.read(stream, max_len - bytes.len(), |part| bytes.extend(part))?;
                 }
             }
             _ => {
                 return fail(match socket.protocol {
-                    Protocol::Tcp => libc::ENOTCONN,
-                    Protocol::Unix => libc::EINVAL,
-                    Protocol::Udp | Protocol::UnixDatagram => libc::EAGAIN,
+                    SocketProtocol::Tcp => libc::ENOTCONN,
+                    SocketProtocol::Unix => libc::EINVAL,
+                    SocketProtocol::Udp | SocketProtocol::UnixDatagram => libc::EAGAIN,
                 });
             }
         }
@@ -97,7 +99,7 @@ impl Sockets {
         handle: Handle,
         wanted: usize,
     ) -> SyscallResult<()> {
-        let has_ended = machine.readiness(handle).intersects(Ready::READ_HANG_UP);
+        let has_ended = machine.readiness(handle).intersects(Readiness::READ_HANG_UP);
         if has_ended
             || machine.flags(handle).nonblocking
             || self.available(machine, handle) >= wanted as u64
@@ -111,9 +113,9 @@ impl Sockets {
     }
 
     /// The sender and the length of the datagram that a UDP socket would receive.
-    pub(crate) fn next_datagram(&mut self, handle: Handle) -> Option<(Address, u64)> {
+    pub(crate) fn next_datagram(&mut self, handle: Handle) -> Option<(SocketAddress, u64)> {
         match self.open.get(&handle)?.state {
-            State::Datagram(binding) if !self.network.has_udp_error(binding) => {
+            SocketState::Datagram(binding) if !self.network.has_udp_error(binding) => {
                 let (sender, bytes) = self.network.peek_datagram(binding).ok()?;
                 Some((sender.address().into(), bytes.len() as u64))
             }
@@ -124,8 +126,10 @@ impl Sockets {
     /// The number of bytes that can be read from any open file without waiting.
     pub(crate) fn available(&mut self, machine: &Machine, handle: Handle) -> u64 {
         match self.open.get(&handle).map(|socket| &socket.state) {
-            Some(State::Stream(stream)) => self.network.connection(*stream).unread() as u64,
-            Some(State::Datagram(_)) => self.next_datagram(handle).map_or(0, |(_, length)| length),
+            Some(SocketState::Stream(stream)) => self.network.connection(*stream).unread() as u64,
+            Some(SocketState::Datagram(_)) => {
+                self.next_datagram(handle).map_or(0, |(_, length)| length)
+            }
             _ => machine.available(handle),
         }
     }
@@ -138,8 +142,8 @@ impl Sockets {
         writing: bool,
     ) -> SyscallResult<()> {
         match self.get(handle)?.state {
-            State::UnixStream => Ok(machine.shut_down(handle, reading, writing)?),
-            State::Stream(stream) => {
+            SocketState::UnixStream => Ok(machine.shut_down(handle, reading, writing)?),
+            SocketState::Stream(stream) => {
                 self.peer(handle)?;
                 self.change(handle)?.is_shut_for_reading |= reading;
                 if writing {
@@ -147,11 +151,11 @@ impl Sockets {
                 }
                 Ok(())
             }
-            // Servers do this to wake a thread that waits in `accept`.
-            State::Listener(_) if reading => self.set_state(handle, State::Unconnected),
-            State::Listener(_) => Ok(()),
-            State::Unconnected => fail(libc::ENOTCONN),
-            State::Datagram(_) | State::UnixListener { .. } => {
+            // Servers shut down a listening socket to wake a thread that is blocked in `accept`.
+            SocketState::Listener(_) if reading => self.set_state(handle, SocketState::Unconnected),
+            SocketState::Listener(_) => Ok(()),
+            SocketState::Unconnected => fail(libc::ENOTCONN),
+            SocketState::Datagram(_) | SocketState::UnixListener { .. } => {
                 unsupported("on a UDP socket or a Unix listener")
             }
         }
@@ -160,10 +164,10 @@ impl Sockets {
     /// Fails with the pending error of a socket, and clears it.
     pub(super) fn take_error(&mut self, handle: Handle) -> SyscallResult<()> {
         Ok(match self.change(handle)?.state {
-            State::Stream(stream) => {
+            SocketState::Stream(stream) => {
                 self.network.take_error(stream).map_or(Ok(()), |it| Err(it.into()))
             }
-            State::Datagram(binding) => self.network.take_udp_error(binding),
+            SocketState::Datagram(binding) => self.network.take_udp_error(binding),
             _ => Ok(()),
         }?)
     }

@@ -27,12 +27,12 @@ pub(super) fn spawn_traced() -> io::Result<Pid> {
     command.arg0("sim-guest").env_clear();
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     let prepare = move || {
-        // This covers the time until the tracer has set `PTRACE_O_EXITKILL`.
+        // Kill the child if `sim` dies before it has set `PTRACE_O_EXITKILL`.
         prctl::set_pdeathsig(Signal::SIGKILL)?;
         if getppid() != parent {
             return Err(Errno::ESRCH.into());
         }
-        // Signals from the terminal are meant for `sim`.
+        // Move to a new process group, so that signals from the terminal, such as Ctrl-C, only reach `sim`.
         setpgid(Pid::from_raw(0), Pid::from_raw(0))?;
         Ok(ptrace::traceme()?)
     };
@@ -43,7 +43,7 @@ pub(super) fn spawn_traced() -> io::Result<Pid> {
 }
 
 pub(super) const fn zeroed_registers() -> Registers {
-    // SAFETY: The structure consists of integers.
+    // SAFETY: The struct contains only integers, for which all zeros is a valid value.
     unsafe { std::mem::zeroed() }
 }
 

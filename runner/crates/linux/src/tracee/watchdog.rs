@@ -1,7 +1,7 @@
-//! Ends a guest that computes forever or fills the host's memory.
+//! Kills a guest process that computes forever or uses too much of the host's memory.
 //!
-//! Neither can be counted exactly, so these limits depend on the host. That is why exceeding one
-//! means that the run could not be simulated, and not that the program failed.
+//! CPU time and memory use cannot be measured deterministically, so these limits depend on the host. Exceeding one is
+//! therefore reported as a run that could not be simulated, rather than as a failure of the program.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -60,7 +60,8 @@ impl Watchdog {
     }
 }
 
-/// Returns the limit that the process exceeds, or `None` when there is nothing more to watch.
+/// Polls the process until it exceeds a limit, and returns a description of that limit. Returns `None` if the process
+/// exits or the watchdog is stopped.
 fn watch(pid: Pid, has_stopped: &AtomicBool, end: &Receiver<()>) -> Option<String> {
     let clock = clock_getcpuclockid(pid).ok()?;
     let mut at_last_stop = Duration::ZERO;

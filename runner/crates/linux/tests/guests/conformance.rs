@@ -5,10 +5,10 @@ use std::process::{Command, Stdio};
 
 use sim_linux::Termination;
 
-use crate::{Options, Program};
+use crate::{LaunchOptions, TestProgram};
 
 fn conforms(name: &str, flags: &[&str]) {
-    let program = Program::compile(&format!("conformance/{name}.c"), flags);
+    let program = TestProgram::compile(&format!("conformance/{name}.c"), flags);
     let directory = tempfile::tempdir().expect("a folder can be created");
     let mut command = Command::new(&program.path);
     let real =
@@ -21,7 +21,7 @@ fn conforms(name: &str, flags: &[&str]) {
     let expected: Vec<&str> = output.lines().map(str::trim_end).collect();
     assert!(expected.len() > 20, "it ended early on the real kernel: {expected:#?}");
     for seed in 0..3 {
-        let (lines, end) = program.simulate(Options::default(), seed);
+        let (lines, end) = program.simulate(LaunchOptions::default(), seed);
         let differences = expected.iter().zip(&lines).filter(|(real, ours)| real != ours);
         let report: String =
             differences.map(|(real, ours)| format!("\nLinux: {real}\n  sim: {ours}")).collect();

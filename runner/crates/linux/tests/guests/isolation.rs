@@ -5,14 +5,17 @@ use std::fs;
 
 use sim_linux::{Executable, Termination};
 
-use crate::{Options, Program, start};
+use crate::{LaunchOptions, TestProgram, start};
 
-fn program() -> Program {
-    Program::compile("misbehaves.c", &[])
+fn program() -> TestProgram {
+    TestProgram::compile("misbehaves.c", &[])
 }
 
-fn with(arguments: &[&str]) -> Options {
-    Options { arguments: arguments.iter().map(|it| it.to_string()).collect(), ..Options::default() }
+fn with(arguments: &[&str]) -> LaunchOptions {
+    LaunchOptions {
+        arguments: arguments.iter().map(|it| it.to_string()).collect(),
+        ..LaunchOptions::default()
+    }
 }
 
 #[test]
@@ -54,7 +57,7 @@ fn crashes_and_limits_end_a_guest() {
     let end = |action| program.simulate(with(&[action]), 0).1;
     assert_eq!(end("crash"), Termination::Killed(libc::SIGSEGV));
     assert_eq!(end("abort"), Termination::Killed(libc::SIGABRT));
-    assert_eq!(end("flood"), sim_os::Limit::LogBytes.into());
+    assert_eq!(end("flood"), sim_os::ResourceLimit::LogBytes.into());
     assert_eq!(
         end("yield"),
         Termination::Exited(0),
@@ -75,7 +78,7 @@ fn a_guest_reads_only_its_image_and_writes_no_real_file() {
     let path = secret.to_str().unwrap();
     let run = |action, path, image: &[&str]| {
         let image = image.iter().map(|it| it.to_string()).collect();
-        program.simulate(Options { image, ..with(&[action, path]) }, 0).0
+        program.simulate(LaunchOptions { image, ..with(&[action, path]) }, 0).0
     };
     for (path, declared) in [("/app/beside", "beside"), (path, path)] {
         assert_eq!(run("read", path, &[]), ["No such file or directory"]);

@@ -1,4 +1,5 @@
-//! Small C programs as guests. These tests need `ptrace` and `cc`, so they only run on request:
+//! Runs small C programs on the simulated Linux kernel. These tests need `ptrace` and `cc`, so they are ignored by
+//! default:
 //!
 //! ```sh
 //! cargo test -p sim-linux -- --ignored
@@ -21,19 +22,23 @@ use tempfile::TempDir;
 
 /// Options for starting a test program.
 #[derive(Default)]
-struct Options {
+struct LaunchOptions {
     arguments: Vec<String>,
     image: Vec<String>,
 }
 
 fn start(
     executable: Executable,
-    Options { arguments, image }: Options,
+    LaunchOptions { arguments, image }: LaunchOptions,
     seed: u64,
 ) -> Result<Guest, Termination> {
     let image = executable.image(&image).expect("the paths exist");
-    let mut guest =
-        Guest::boot(image, sim_linux::Options::default(), &[], ChaCha8Rng::seed_from_u64(seed))?;
+    let mut guest = Guest::boot(
+        image,
+        sim_linux::GuestOptions::default(),
+        &[],
+        ChaCha8Rng::seed_from_u64(seed),
+    )?;
     guest.spawn(&sim_linux::Command {
         executable,
         arguments,
@@ -44,12 +49,12 @@ fn start(
 }
 
 /// A program that has been compiled into a folder of its own.
-struct Program {
+struct TestProgram {
     folder: TempDir,
     path: PathBuf,
 }
 
-impl Program {
+impl TestProgram {
     fn compile(source: &str, flags: &[&str]) -> Self {
         let folder = tempfile::tempdir().expect("a folder can be created");
         let path = folder.path().join("program");
@@ -61,14 +66,14 @@ impl Program {
         Self { folder, path }
     }
 
-    fn start(&self, options: Options, seed: u64) -> Guest {
+    fn start(&self, options: LaunchOptions, seed: u64) -> Guest {
         let contents = std::fs::read(&self.path).expect("the executable exists");
         let executable = Executable::new(&self.path, &contents).expect("the executable is valid");
         start(executable, options, seed).expect("the program starts")
     }
 
     /// Runs the program on a disk that never fails, and returns its output and how it terminated.
-    fn simulate(&self, options: Options, seed: u64) -> (Vec<String>, Termination) {
+    fn simulate(&self, options: LaunchOptions, seed: u64) -> (Vec<String>, Termination) {
         let (mut guest, mut lines, mut now) = (self.start(options, seed), Vec::new(), Time::ZERO);
         loop {
             guest.set_clocks(now, now);
@@ -80,7 +85,7 @@ impl Program {
                     Effect::Log(_) | Effect::ServerLog(_) | Effect::Disk(_) => {}
                 }
             }
-            if let Err(end) | Ok(Some(sim_linux::Exit { end, .. })) = result {
+            if let Err(end) | Ok(Some(sim_linux::JobExit { end, .. })) = result {
                 return (lines, end);
             }
             now = guest.deadline().unwrap_or_else(|| panic!("it hangs after {:?}", lines.last()));

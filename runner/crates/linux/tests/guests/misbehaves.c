@@ -1,4 +1,4 @@
-// Does what its argument names.
+// A test program that misbehaves in the way that its first argument selects.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <dirent.h>

@@ -9,11 +9,11 @@ use crate::{Errno, Result};
 
 /// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
 /// the empty path. They never lead through a symbolic link.
-pub trait Image: Send + Sync {
-    /// The entry at a path.
+pub trait ReadOnlyImage: Send + Sync {
+    /// Returns the entry at a path, if there is one.
     fn entry(&self, path: &str) -> Option<ImageEntry>;
 
-    /// The names in a directory.
+    /// Returns the names of the entries in a directory.
     fn list(&self, path: &str) -> Vec<String>;
 
     /// Reads part of a file. The range must be within the length that `entry` reported.
@@ -24,7 +24,7 @@ pub trait Image: Send + Sync {
 #[derive(Clone, Copy, Debug)]
 pub struct EmptyImage;
 
-impl Image for EmptyImage {
+impl ReadOnlyImage for EmptyImage {
     fn entry(&self, _: &str) -> Option<ImageEntry> {
         None
     }
@@ -38,7 +38,7 @@ impl Image for EmptyImage {
     }
 }
 
-/// An entry of an [`Image`].
+/// An entry of a [`ReadOnlyImage`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ImageEntry {
     /// A regular file.
@@ -59,7 +59,7 @@ pub enum ImageEntry {
     Symlink(String),
 }
 
-/// An entry that a front end provides.
+/// A file, directory or device that the simulator provides itself, such as `/dev/null` or `/etc/hosts`.
 #[derive(Clone, Debug)]
 pub enum Builtin {
     /// A read-only file with these contents.
@@ -68,7 +68,7 @@ pub enum Builtin {
     Directory,
     /// A symbolic link, with its target.
     Symlink(String),
-    /// A device.
+    /// A character device, such as `/dev/null`.
     Device(Device),
 }
 
@@ -154,7 +154,7 @@ impl FileSystem {
         let directory = self.directory(parent)?;
         if directory.is_in_image {
             let mut names = self.image.list(directory.key.trim_end_matches('/'));
-            // Inode numbers must not depend on the order of the host's directory.
+            // Sort the names, so that inode numbers do not depend on the order in which the host lists the directory.
             names.sort_unstable();
             for name in names {
                 self.child(parent, &name)?;

@@ -1,4 +1,4 @@
-//! Creating, linking, renaming and removing. Errors are checked in the order that Linux checks them.
+//! Creates, links, renames and removes files and directories. Errors are checked in the same order as on Linux.
 
 use std::collections::BTreeMap;
 
@@ -6,21 +6,21 @@ use sim_core::files::Contents;
 
 use super::paths::ResolvedPath;
 use super::{Directory, FileSystem, Ino, InodeData, Kind, OpenOptions};
-use crate::{Errno, Limit, Result};
+use crate::{Errno, ResourceLimit, Result};
 
 impl FileSystem {
     pub(crate) fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Ino> {
         let is_exclusive = options.create.is_some() && options.exclusive;
-        let place = self.locate(base, path, !options.no_follow && !is_exclusive)?;
-        match (place.ino, options.create) {
-            (_, Some(_)) if place.wants_directory => return Err(Errno::IsDir.into()),
+        let resolved = self.locate(base, path, !options.no_follow && !is_exclusive)?;
+        match (resolved.ino, options.create) {
+            (_, Some(_)) if resolved.wants_directory => return Err(Errno::IsDir.into()),
             (None, Some(permissions)) => {
-                return self.create(&place, InodeData::File(Contents::default()), permissions);
+                return self.create(&resolved, InodeData::File(Contents::default()), permissions);
             }
             (Some(_), _) if is_exclusive => return Err(Errno::Exist.into()),
             _ => {}
         }
-        let ino = self.existing(&place)?;
+        let ino = self.existing(&resolved)?;
         let changes = options.flags.write || options.truncate;
         let metadata = self.metadata(ino);
         match metadata.kind {
@@ -36,37 +36,37 @@ impl FileSystem {
 
     /// Creates a directory.
     pub fn create_directory(&mut self, base: Ino, path: &str, permissions: u32) -> Result<()> {
-        let place = self.locate(base, path, false)?;
-        if place.ino.is_some() {
+        let resolved = self.locate(base, path, false)?;
+        if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
         }
-        let body = self.subdirectory(place.parent, &place.name, true)?;
-        self.create(&place, body, permissions).map(drop)
+        let body = self.subdirectory(resolved.parent, &resolved.name, true)?;
+        self.create(&resolved, body, permissions).map(drop)
     }
 
     /// Creates a Unix socket file.
     pub fn create_socket(&mut self, base: Ino, path: &str, permissions: u32) -> Result<Ino> {
-        let place = self.locate(base, path, false)?;
-        if place.ino.is_some() {
+        let resolved = self.locate(base, path, false)?;
+        if resolved.ino.is_some() {
             return Err(Errno::AddrInUse.into());
         }
-        self.create(&place, InodeData::Socket, permissions)
+        self.create(&resolved, InodeData::Socket, permissions)
     }
 
     /// Creates a hard link.
     pub fn link(&mut self, ino: Ino, base: Ino, path: &str) -> Result<()> {
-        let place = self.locate(base, path, false)?;
-        if place.ino.is_some() {
+        let resolved = self.locate(base, path, false)?;
+        if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
         }
-        self.check_parent(&place)?;
+        self.check_parent(&resolved)?;
         match &self.inodes[&ino] {
-            inode if place.wants_directory || inode.links.is_empty() => Err(Errno::NoEnt.into()),
+            inode if resolved.wants_directory || inode.links.is_empty() => Err(Errno::NoEnt.into()),
             inode if inode.is_fixed => Err(Errno::XDev.into()),
             _ if self.directory(ino).is_ok() => Err(Errno::Perm.into()),
             _ => {
-                self.attach(place.parent, &place.name, ino);
-                self.set_modified(place.parent, None)?;
+                self.attach(resolved.parent, &resolved.name, ino);
+                self.set_modified(resolved.parent, None)?;
                 self.store_names(ino)
             }
         }
@@ -74,28 +74,28 @@ impl FileSystem {
 
     /// Unlinks a file. Its contents remain accessible for as long as it is open.
     pub fn remove_file(&mut self, base: Ino, path: &str) -> Result<()> {
-        let place = self.locate(base, path, false)?;
-        let ino = self.existing(&place)?;
+        let resolved = self.locate(base, path, false)?;
+        let ino = self.existing(&resolved)?;
         if self.directory(ino).is_ok() {
             return Err(Errno::IsDir.into());
         }
-        self.remove(&place, ino)
+        self.remove(&resolved, ino)
     }
 
     /// Removes an empty directory.
     pub fn remove_directory(&mut self, base: Ino, path: &str) -> Result<()> {
-        let place = self.locate(base, path, false)?;
-        let ino = self.existing(&place)?;
-        match place.name.as_str() {
+        let resolved = self.locate(base, path, false)?;
+        let ino = self.existing(&resolved)?;
+        match resolved.name.as_str() {
             "." => Err(Errno::Inval.into()),
-            _ if place.is_dot() || !self.directory(ino)?.entries.is_empty() => {
+            _ if resolved.is_dot() || !self.directory(ino)?.entries.is_empty() => {
                 Err(Errno::NotEmpty.into())
             }
-            _ => self.remove(&place, ino),
+            _ => self.remove(&resolved, ino),
         }
     }
 
-    /// Renames a file or directory. If the new name exists, it is replaced if `replaces` is set.
+    /// Renames a file or directory. If the destination exists, the call fails unless `replaces` is set.
     pub fn rename(&mut self, from: (Ino, &str), to: (Ino, &str), replaces: bool) -> Result<()> {
         let (from, to) = (self.locate(from.0, from.1, false)?, self.locate(to.0, to.1, false)?);
         if from.is_dot() || to.is_dot() {
@@ -131,7 +131,8 @@ impl FileSystem {
         self.set_modified(to.parent, None)?;
         self.store_names(ino)?;
         let Some(old) = to.ino else { return Ok(()) };
-        // On the disk too, the rename has replaced the old file in the same atomic step.
+        // If the on-disk rename has already overwritten the old file, forget that file's on-disk name, so that it is
+        // not removed a second time.
         if self.inodes[&old].stored_as == self.inodes[&ino].stored_as {
             self.inode_mut(old).stored_as = None;
         }
@@ -140,34 +141,39 @@ impl FileSystem {
         Ok(())
     }
 
-    fn create(&mut self, place: &ResolvedPath, body: InodeData, permissions: u32) -> Result<Ino> {
-        self.check_parent(place)?;
-        self.journal.usage.check(Limit::Files, self.quota.entries + 1)?;
+    fn create(
+        &mut self,
+        resolved: &ResolvedPath,
+        body: InodeData,
+        permissions: u32,
+    ) -> Result<Ino> {
+        self.check_parent(resolved)?;
+        self.journal.usage.check(ResourceLimit::Files, self.disk_usage.entries + 1)?;
         let ino = self.add_inode(body, permissions, false);
-        self.attach(place.parent, &place.name, ino);
-        self.set_modified(place.parent, None)?;
+        self.attach(resolved.parent, &resolved.name, ino);
+        self.set_modified(resolved.parent, None)?;
         self.store_names(ino)?;
         Ok(ino)
     }
 
-    fn remove(&mut self, place: &ResolvedPath, ino: Ino) -> Result<()> {
+    fn remove(&mut self, resolved: &ResolvedPath, ino: Ino) -> Result<()> {
         if self.inodes[&ino].is_fixed {
             return Err(Errno::RoFs.into());
         }
-        self.detach(place.parent, &place.name);
+        self.detach(resolved.parent, &resolved.name);
         self.release_key(ino);
-        self.store_if_emptied(place.parent)?;
-        self.set_modified(place.parent, None)?;
+        self.store_if_emptied(resolved.parent)?;
+        self.set_modified(resolved.parent, None)?;
         self.store_names(ino)?;
         self.free_if_unused(ino);
         Ok(())
     }
 
     /// Checks that the parent directory still exists and is writable.
-    fn check_parent(&self, place: &ResolvedPath) -> Result<()> {
-        match self.metadata(place.parent).links {
+    fn check_parent(&self, resolved: &ResolvedPath) -> Result<()> {
+        match self.metadata(resolved.parent).links {
             0 => Err(Errno::NoEnt.into()),
-            _ if !self.is_writable(place.parent) => Err(Errno::RoFs.into()),
+            _ if !self.is_writable(resolved.parent) => Err(Errno::RoFs.into()),
             _ => Ok(()),
         }
     }
@@ -180,7 +186,7 @@ impl FileSystem {
         directory == ancestor
     }
 
-    /// The body of a new, empty directory.
+    /// Returns the inode data for a new, empty directory.
     pub(super) fn subdirectory(
         &self,
         parent: Ino,

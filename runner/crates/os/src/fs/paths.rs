@@ -28,11 +28,11 @@ impl ResolvedPath {
 impl FileSystem {
     /// Resolves a path relative to `base`. `follow` controls whether a symbolic link in the last component is followed.
     pub fn resolve(&mut self, base: Ino, path: &str, follow: bool) -> Result<Ino> {
-        let place = self.locate(base, path, follow || path.ends_with('/'))?;
-        self.existing(&place)
+        let resolved = self.locate(base, path, follow || path.ends_with('/'))?;
+        self.existing(&resolved)
     }
 
-    /// The absolute path of a file or directory, unless it has been removed.
+    /// Returns the absolute path of a file or directory, or `None` if it has been removed.
     #[must_use]
     pub fn path_of(&self, ino: Ino) -> Option<String> {
         let (mut names, mut current) = (Vec::new(), ino);
@@ -82,12 +82,12 @@ impl FileSystem {
         let mut names = path.split('/').filter(|name| !name.is_empty());
         let last = names.next_back().unwrap_or(".");
         for name in names {
-            let place = self.step(parent, name, true, symlinks)?;
-            parent = self.existing(&place)?;
+            let resolved = self.step(parent, name, true, symlinks)?;
+            parent = self.existing(&resolved)?;
         }
-        let mut place = self.step(parent, last, follow, symlinks)?;
-        place.wants_directory |= path.ends_with('/');
-        Ok(place)
+        let mut resolved = self.step(parent, last, follow, symlinks)?;
+        resolved.wants_directory |= path.ends_with('/');
+        Ok(resolved)
     }
 
     fn step(
@@ -114,9 +114,9 @@ impl FileSystem {
         Ok(ResolvedPath { parent, name: name.into(), ino, wants_directory: false })
     }
 
-    pub(super) fn existing(&self, place: &ResolvedPath) -> Result<Ino> {
-        let ino = place.ino.ok_or(Errno::NoEnt)?;
-        if place.wants_directory {
+    pub(super) fn existing(&self, resolved: &ResolvedPath) -> Result<Ino> {
+        let ino = resolved.ino.ok_or(Errno::NoEnt)?;
+        if resolved.wants_directory {
             self.directory(ino)?;
         }
         Ok(ino)

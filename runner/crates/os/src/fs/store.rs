@@ -1,15 +1,15 @@
-//! How the file system is stored on the engine's disk, which decides what a crash loses.
+//! Maps the file system onto the engine's simulated disk, which determines what data is lost in a crash.
 //!
-//! That disk is flat: it maps names to contents, and can rename one file atomically. Directories
-//! and hard links are therefore encoded in the names, such that `link` and the `rename` of a
-//! directory are each one atomic rename there too.
+//! The simulated disk has no directories: it maps names to contents, and can rename one file atomically. Directories
+//! and hard links are therefore encoded in the names, in such a way that creating a link or renaming a directory is a
+//! single atomic rename on the disk.
 //!
-//! - A directory has a *key*, which is its path when it is created: `logs/`. The key cannot change
+//! - Each directory has a *key*, which is the path at which it was created, such as `logs/`. The key cannot change
 //!   while the directory has entries.
-//! - A file is stored under the key of its directory and its name: `logs/1`.
-//! - A file with several names is stored under all of them at once: `logs/1 // latest`.
-//! - A directory is an empty file named after its key. After a rename, its new place precedes the
-//!   key: `archive/ // logs/`. Its files stay where they are.
+//! - A file's on-disk name is its directory's key followed by its file name, such as `logs/1`.
+//! - The on-disk name of a file with several hard links lists all of them, such as `logs/1 // latest`.
+//! - A directory is stored as an empty marker file named after its key. Renaming the directory prepends its new
+//!   location to the marker's name, as in `archive/ // logs/`, and does not rename its files.
 //!
 //! No path contains two slashes in a row, so the encoding is unambiguous.
 
@@ -19,20 +19,21 @@ use sim_core::files::{Call, Contents};
 
 use super::shared::{PAGE, extents};
 use super::{Directory, FileSystem, Ino, Inode, InodeData};
-use crate::{Effect, Limit, Result};
+use crate::{Effect, ResourceLimit, Result};
 
 const SEPARATOR: &str = " // ";
 
-/// The key of the directory whose files are only in memory, if the front end has installed it.
+/// Files in this directory are kept in memory and never written to the disk, provided that it was installed as a
+/// built-in directory.
 const IN_MEMORY: &str = "dev/shm/";
 
 /// The fixed overhead charged for each change, in addition to its data and names.
 const CHANGE_OVERHEAD: u64 = 64;
 
-/// The totals that the limits on a disk apply to.
+/// The current disk usage, which is checked against the resource limits.
 #[derive(Default)]
-pub(super) struct Quota {
-    /// The length of all files, without their holes.
+pub(super) struct DiskUsage {
+    /// The total size of all files in bytes, excluding sparse holes.
     pub(super) bytes: u64,
     /// The number of files and directories.
     pub(super) entries: u64,
@@ -71,21 +72,21 @@ impl FileSystem {
             (Some(file), None) => Call::Remove { file },
             _ => return Ok(()),
         };
-        self.quota.unsynced_names += self.emit(call)?;
+        self.disk_usage.unsynced_names += self.emit(call)?;
         Ok(())
     }
 
-    /// Asks the disk to sync a file or directory, which takes effect at the next barrier.
+    /// Requests a sync of a file or directory. The data is durable once the next [`Effect::Barrier`] completes.
     pub fn sync(&mut self, ino: Ino) -> Result<()> {
         self.write_back(ino)?;
         let is_directory = self.directory(ino).is_ok();
         if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
             self.emit(Call::Sync { file })?;
-            self.quota.unsynced -= std::mem::take(&mut self.inode_mut(ino).unsynced);
+            self.disk_usage.unsynced -= std::mem::take(&mut self.inode_mut(ino).unsynced);
         }
         if is_directory || self.settings.sync_covers_names {
             self.emit(Call::SyncDirectory)?;
-            self.quota.unsynced -= std::mem::take(&mut self.quota.unsynced_names);
+            self.disk_usage.unsynced -= std::mem::take(&mut self.disk_usage.unsynced_names);
         }
         Ok(())
     }
@@ -97,7 +98,7 @@ impl FileSystem {
         let is_file = |inode: &&mut Inode| matches!(inode.body, InodeData::File(_));
         for inode in self.inodes.values_mut().filter(is_file) {
             if let Some(file) = inode.stored_as.clone() {
-                self.quota.unsynced -= std::mem::take(&mut inode.unsynced);
+                self.disk_usage.unsynced -= std::mem::take(&mut inode.unsynced);
                 self.journal.effects.push(Effect::Disk(Call::Sync { file }));
             }
         }
@@ -134,9 +135,9 @@ impl FileSystem {
             Call::Sync { .. } | Call::SyncDirectory => None,
         };
         let cost = size.map_or(0, |size| CHANGE_OVERHEAD + size as u64);
-        self.quota.unsynced += cost;
-        self.journal.usage.add(Limit::WrittenBytes, cost)?;
-        self.journal.usage.check(Limit::UnsyncedBytes, self.quota.unsynced)?;
+        self.disk_usage.unsynced += cost;
+        self.journal.usage.add(ResourceLimit::WrittenBytes, cost)?;
+        self.journal.usage.check(ResourceLimit::UnsyncedBytes, self.disk_usage.unsynced)?;
         self.journal.effects.push(Effect::Disk(call));
         Ok(cost)
     }
@@ -144,29 +145,29 @@ impl FileSystem {
     /// The name that an inode should have on the disk.
     fn encode(&self, ino: Ino) -> Option<String> {
         let inode = self.inodes.get(&ino).filter(|it| !it.is_fixed && !it.links.is_empty())?;
-        let places = inode.links.iter().map(|(parent, name)| {
+        let locations = inode.links.iter().map(|(parent, name)| {
             format!("{}{name}", self.directory(*parent).expect("a parent is a directory").key)
         });
-        let places = places.collect::<Vec<_>>().join(SEPARATOR);
+        let locations = locations.collect::<Vec<_>>().join(SEPARATOR);
         let is_built_in = |it: &Inode| {
             it.is_fixed && matches!(&it.body, InodeData::Directory(it) if it.key == IN_MEMORY)
         };
         match &inode.body {
-            _ if places.starts_with(IN_MEMORY) && self.inodes.values().any(is_built_in) => None,
+            _ if locations.starts_with(IN_MEMORY) && self.inodes.values().any(is_built_in) => None,
             InodeData::Directory(Directory { key, .. })
-                if key.strip_suffix('/') == Some(&places) =>
+                if key.strip_suffix('/') == Some(&locations) =>
             {
                 self.settings.stores_directories.then(|| key.clone())
             }
             InodeData::Directory(Directory { key, .. }) => {
-                Some(format!("{places}/{SEPARATOR}{key}"))
+                Some(format!("{locations}/{SEPARATOR}{key}"))
             }
-            _ => Some(places),
+            _ => Some(locations),
         }
     }
 
-    /// Stores a directory if its last entry was just removed. A crash can lose a directory's marker but keep its files,
-    /// in which case only those files recorded its existence.
+    /// Writes a directory's marker file to the disk if the directory has just become empty. An earlier crash may have
+    /// lost the marker but kept the files, and the directory must not disappear along with its last file.
     pub(super) fn store_if_emptied(&mut self, directory: Ino) -> Result<()> {
         if self.directory(directory)?.entries.is_empty() {
             self.store_names(directory)
@@ -193,8 +194,8 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Returns a key for a new directory. If a renamed directory still uses the natural key, appends a NUL, which no
-    /// name can contain, and a number.
+    /// Returns an unused on-disk name prefix for a new directory. This is normally its path. If a renamed directory
+    /// still uses that prefix, a NUL (which no file name can contain) and a number are appended.
     pub(super) fn unused_key(&self, parent: &str, name: &str) -> String {
         let numbered = (1_u64..).map(|number| format!("{parent}{name}\0{number}/"));
         let mut keys = std::iter::once(format!("{parent}{name}/")).chain(numbered);
@@ -202,9 +203,9 @@ impl FileSystem {
     }
 }
 
-/// The directories of a disk that is being mounted, by key.
+/// The directories found so far while mounting a disk, indexed by their on-disk name prefix.
 #[derive(Default)]
-struct Directories<'a> {
+struct RecoveredDirectories<'a> {
     /// The new location of each renamed directory.
     moved: BTreeMap<&'a str, &'a str>,
     /// The inode of each visited directory, or `None` if it is unreachable.
@@ -221,8 +222,8 @@ impl FileSystem {
         let (markers, regular): (Vec<_>, Vec<_>) =
             files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
         let moves = markers.iter().filter_map(|(name, _)| name.split_once(SEPARATOR));
-        let moved = moves.map(|(place, key)| (key, place)).collect();
-        let mut directories = Directories { moved, ..Directories::default() };
+        let moved = moves.map(|(location, key)| (key, location)).collect();
+        let mut directories = RecoveredDirectories { moved, ..RecoveredDirectories::default() };
         let mut orphans = Vec::new();
         for (name, _) in markers {
             let key = name.split_once(SEPARATOR).map_or(name, |(_, key)| key);
@@ -235,7 +236,7 @@ impl FileSystem {
         }
         let mut recovered = Vec::new();
         for (name, contents) in regular {
-            self.quota.bytes += contents.allocated() as u64;
+            self.disk_usage.bytes += contents.allocated() as u64;
             let ino =
                 self.add_inode(InodeData::File(contents), self.recovered_permissions(0o644), false);
             self.inode_mut(ino).stored_as = Some(name.into());
@@ -249,7 +250,7 @@ impl FileSystem {
             recovered.push(ino);
         }
         for file in orphans {
-            self.quota.unsynced_names += self.emit(Call::Remove { file: file.into() })?;
+            self.disk_usage.unsynced_names += self.emit(Call::Remove { file: file.into() })?;
         }
         // Remove unreachable files first, because another file may be about to take their name.
         recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
@@ -267,14 +268,19 @@ impl FileSystem {
         if self.journal.usage.is_server { usual & 0o700 } else { usual }
     }
 
-    fn recover_directory<'a>(&mut self, key: &'a str, all: &mut Directories<'a>) -> Option<Ino> {
+    fn recover_directory<'a>(
+        &mut self,
+        key: &'a str,
+        all: &mut RecoveredDirectories<'a>,
+    ) -> Option<Ino> {
         if key.is_empty() {
             return Some(Ino::ROOT);
         }
         if let Some(found) = all.found.get(key) {
             return *found;
         }
-        // Surviving renames can form a cycle. This placeholder breaks it.
+        // The renames that survive a crash can form a cycle. Mark the directory as unreachable for now, so that the
+        // recursion terminates.
         all.found.insert(key, None);
         let (parent, name) = split(all.moved.get(key).unwrap_or(&key).strip_suffix('/')?);
         let name = name.split('\0').next()?;
@@ -312,6 +318,6 @@ fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
 }
 
 /// Splits a stored path into its directory's key and its file name.
-fn split(place: &str) -> (&str, &str) {
-    place.split_at(place.rfind('/').map_or(0, |slash| slash + 1))
+fn split(location: &str) -> (&str, &str) {
+    location.split_at(location.rfind('/').map_or(0, |slash| slash + 1))
 }

@@ -43,7 +43,7 @@ fn described(fs: &mut FileSystem) -> Vec<String> {
     calls(fs).iter().map(|call| format!("{call:?}")).collect()
 }
 
-/// Every path, with the contents and the number of links of each file.
+/// Lists a directory recursively, with the contents and link count of each file.
 fn tree(fs: &mut FileSystem, directory: Ino) -> Vec<String> {
     let mut lines = Vec::new();
     for DirEntry { name, kind, number } in fs.list(directory).unwrap().split_off(2) {
@@ -101,7 +101,7 @@ fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
     assert_eq!(calls(&mut fs), []);
     assert_eq!(tree(&mut fs, Ino::ROOT), ["log=new x1"]);
     fs.release(old);
-    assert_eq!((fs.quota.bytes, fs.quota.entries), (3, 1));
+    assert_eq!((fs.disk_usage.bytes, fs.disk_usage.entries), (3, 1));
 }
 
 #[test]
@@ -114,10 +114,10 @@ fn a_hole_takes_no_space_before_or_after_a_restart() {
     restarted.mount(&calls(&mut fs)).unwrap();
     for mut fs in [fs, restarted] {
         let file = fs.resolve(Ino::ROOT, "a", true).unwrap();
-        assert_eq!((fs.metadata(file).length, fs.quota.bytes), (1 << 30, 2 * 4_096));
+        assert_eq!((fs.metadata(file).length, fs.disk_usage.bytes), (1 << 30, 2 * 4_096));
         assert_eq!(fs.read(file, (1 << 29) - 1, 3).unwrap(), b"\x002\0");
         assert_eq!(fs.truncate(file, 1 << 44), Err(Errno::FBig.into()));
-        assert_eq!(fs.read(file, 0, usize::MAX), Err(Limit::ReadBytes.into()));
+        assert_eq!(fs.read(file, 0, usize::MAX), Err(ResourceLimit::ReadBytes.into()));
     }
 }
 
@@ -132,7 +132,7 @@ fn a_directory_that_a_crash_lost_is_stored_when_its_last_file_goes() {
     assert_eq!(described(&mut fs), ["d/ at 0: 0 bytes", "remove d/a", "rename d/ to e/"]);
 }
 
-/// Applies a random operation, which may well fail.
+/// Applies a random file system operation, ignoring ordinary errors.
 fn operate(fs: &mut FileSystem, key: Key) {
     let mut draw = key.draw();
     let mut path = || {

@@ -44,7 +44,7 @@ impl Network {
         self.nodes
     }
 
-    /// The host names of the nodes, in their order.
+    /// Returns the host names of all nodes, indexed by node ID.
     #[must_use]
     pub fn hosts(&self) -> &[String] {
         &self.hosts
@@ -80,10 +80,11 @@ impl Network {
     /// The address from which this node sends to a peer.
     #[must_use]
     pub fn source_address(&self, to: Peer, port: u16) -> SocketAddr {
-        Peer { node: if to.node == LOOPBACK { LOOPBACK } else { self.wire.me }, port }.address()
+        Peer { node: if to.node == LOOPBACK { LOOPBACK } else { self.interface.me }, port }
+            .address()
     }
 
-    /// The Unix socket that listens at a path.
+    /// Looks up the Unix socket that is listening at `path`.
     pub fn route_to_path(&self, path: &str) -> Result<Peer> {
         Ok(Peer { node: PATHS, port: *self.paths.get(path).ok_or(Errno::NoEnt)? })
     }
@@ -91,7 +92,7 @@ impl Network {
     /// Checks that an address belongs to this node.
     pub fn check_local(&self, at: SocketAddr) -> Result<()> {
         match self.route(at) {
-            Ok(Peer { node, .. }) if node == self.wire.me || node == LOOPBACK => Ok(()),
+            Ok(Peer { node, .. }) if node == self.interface.me || node == LOOPBACK => Ok(()),
             _ => Err(Errno::AddrNotAvail.into()),
         }
     }

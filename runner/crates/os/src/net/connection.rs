@@ -12,9 +12,9 @@ use sim_core::rng::Key;
 use sim_core::{Duration, NodeId, Time};
 
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};
-pub use self::timers::{Keepalive, Timeouts};
+pub use self::timers::{KeepaliveSettings, TcpTimeouts};
 use super::packet::{Packet, PacketType, Payload};
-use super::{Binding, Event, Interface, Socket, Stream};
+use super::{Binding, Event, NetworkInterface, Socket, Stream};
 use crate::{Errno, Result};
 
 /// The maximum segment size. It is large, as on a network card with segmentation offload.
@@ -22,12 +22,12 @@ const SEGMENT: usize = 16 << 10;
 /// The size of the send buffer and of the receive buffer.
 const BUFFER: usize = 64 << 10;
 
-/// One in this many reads is a short read.
+/// On average, one in this many reads returns only part of the available data.
 const SHORT_READ_ODDS: u64 = 8;
 
 /// Identifies a connection by the peer node and the two ports.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Route {
+pub(super) struct ConnectionKey {
     pub(super) peer: NodeId,
     pub(super) local: u16,
     pub(super) remote: u16,
@@ -36,7 +36,7 @@ pub(super) struct Route {
 /// One end of a connection.
 pub struct Connection {
     stream: Stream,
-    pub(super) route: Route,
+    pub(super) route: ConnectionKey,
     pub(super) number: u32,
     /// Whether the handshake has completed.
     pub(super) is_open: bool,
@@ -49,7 +49,7 @@ pub struct Connection {
     /// Whether the program has closed the socket. Buffered data is still sent.
     is_closed: bool,
     pub(super) resets_on_close: bool,
-    timeouts: Timeouts,
+    timeouts: TcpTimeouts,
     /// The time of the next keepalive probe, and the number of unanswered ones.
     next_probe: Option<(Time, u32)>,
     outgoing: SendState,
@@ -59,7 +59,7 @@ pub struct Connection {
 /// A TCP segment. Each data byte consumes one sequence number, as do SYN and FIN.
 struct Segment {
     at: u64,
-    form: PacketType,
+    packet_type: PacketType,
     bytes: Payload,
 }
 
@@ -119,7 +119,7 @@ impl ReceiveState {
 }
 
 impl Connection {
-    fn new(stream: Stream, route: Route, number: u32) -> Self {
+    fn new(stream: Stream, route: ConnectionKey, number: u32) -> Self {
         let outgoing = SendState { timeout: INITIAL_TIMEOUT, ..SendState::default() };
         Self {
             stream,
@@ -131,57 +131,64 @@ impl Connection {
             error: None,
             is_closed: false,
             resets_on_close: false,
-            timeouts: Timeouts::default(),
+            timeouts: TcpTimeouts::default(),
             next_probe: None,
             outgoing,
             incoming: ReceiveState::default(),
         }
     }
 
-    pub(super) fn connect(wire: &mut Interface, stream: Stream, route: Route, number: u32) -> Self {
+    pub(super) fn connect(
+        interface: &mut NetworkInterface,
+        stream: Stream,
+        route: ConnectionKey,
+        number: u32,
+    ) -> Self {
         let mut this = Self::new(stream, route, number);
-        this.queue_segment(wire, PacketType::Syn, None);
+        this.queue_segment(interface, PacketType::Syn, None);
         this
     }
 
-    /// Answers a `Syn`.
+    /// Creates the server side of a connection for an incoming SYN, and replies with a SYN-ACK.
     pub(super) fn accept(
-        wire: &mut Interface,
+        interface: &mut NetworkInterface,
         stream: Stream,
-        route: Route,
+        route: ConnectionKey,
         at: Binding,
         syn: &Packet,
     ) -> Self {
         let mut this = Self::new(stream, route, syn.connection);
         this.accepted_at = Some(at);
         this.incoming.next = 1;
-        this.outgoing.limit = syn.expects + u64::from(syn.window);
-        this.queue_segment(wire, PacketType::SynAck, None);
+        this.outgoing.limit = syn.ack_number + u64::from(syn.window);
+        this.queue_segment(interface, PacketType::SynAck, None);
         this
     }
 
     /// Returns whether the connection is closed and has nothing left to send.
-    pub(super) fn is_over(&self) -> bool {
+    pub(super) fn is_finished(&self) -> bool {
         let is_sent = self.outgoing.sent.is_empty() && self.outgoing.unsent.is_empty();
         self.is_closed && (self.is_broken || is_sent)
     }
 
-    /// Breaks the connection. As on Linux, a reset after the peer's `Fin` is a broken pipe.
-    pub(super) fn fail(&mut self, wire: &mut Interface, error: Errno) {
+    /// Marks the connection as failed with `error`. As on Linux, a reset that arrives after the peer's FIN is reported
+    /// as `EPIPE`.
+    pub(super) fn fail(&mut self, interface: &mut NetworkInterface, error: Errno) {
         self.is_broken = true;
         self.error = Some(match error {
             Errno::ConnReset if self.incoming.has_ended => Errno::Pipe,
             error => error,
         });
-        // The program has no socket for this connection yet, so it will never close it.
+        // A connection that has not been accepted yet is closed here, because the program has no socket with which to
+        // close it.
         self.is_closed |= self.accepted_at.is_some();
         let has_ended = self.outgoing.has_ended;
         self.outgoing = SendState { has_ended, ..SendState::default() };
         self.incoming.out_of_order.clear();
         self.next_probe = None;
         self.incoming.acknowledge_at = None;
-        wire.report(Event::Readable(Socket::Stream(self.stream)));
-        wire.report(Event::Writable(Socket::Stream(self.stream)));
+        interface.report(Event::Readable(Socket::Stream(self.stream)));
+        interface.report(Event::Writable(Socket::Stream(self.stream)));
     }
 }
 
@@ -189,17 +196,17 @@ impl Connection {
 impl Connection {
     pub(super) fn read(
         &mut self,
-        wire: &mut Interface,
-        most: usize,
+        interface: &mut NetworkInterface,
+        max_len: usize,
         mut sink: impl FnMut(&[u8]),
     ) -> Result<()> {
-        if most == 0 {
+        if max_len == 0 {
             return Ok(());
         }
         if self.incoming.unread == 0 {
             return self.read_nothing();
         }
-        let mut left = self.read_length(self.incoming.unread).min(most);
+        let mut left = self.read_length(self.incoming.unread).min(max_len);
         while left > 0
             && let Some(first) = self.incoming.ready.front()
         {
@@ -218,17 +225,18 @@ impl Connection {
         // The peer may be blocked on a small window. Send a window update once enough space is free.
         let known = self.incoming.advertised.saturating_sub(self.incoming.next);
         if !self.is_broken && known < SEGMENT as u64 && self.incoming.room() >= BUFFER / 2 {
-            self.acknowledge(wire);
+            self.acknowledge(interface);
         }
         Ok(())
     }
 
     /// Chooses how many of the available bytes a read returns, since TCP does not preserve write boundaries (RFC 9293,
-    /// 3.9.1). The choice depends on the stream position, so it is stable under shrinking.
+    /// 3.9.1). The choice is derived from the stream position, so it stays the same when a failing scenario is
+    /// minimised.
     fn read_length(&self, arrived: usize) -> usize {
-        let place = self.incoming.next - arrived as u64;
+        let sequence = self.incoming.next - arrived as u64;
         let end = u64::from(self.number) << 16 | u64::from(self.route.local);
-        let mut draw = Key::new(end).about(place).draw();
+        let mut draw = Key::new(end).about(sequence).draw();
         if draw.below(SHORT_READ_ODDS) == 0 {
             1 + draw.below(arrived as u64) as usize
         } else {
@@ -236,20 +244,20 @@ impl Connection {
         }
     }
 
-    pub(super) fn peek(&mut self, mut most: usize, mut sink: impl FnMut(&[u8])) -> Result<()> {
+    pub(super) fn peek(&mut self, mut max_len: usize, mut sink: impl FnMut(&[u8])) -> Result<()> {
         if self.incoming.unread == 0 {
             return self.read_nothing();
         }
         let mut skip = self.incoming.read;
         for bytes in self.incoming.ready.iter().flatten() {
-            let length = most.min(bytes.len() - skip);
+            let length = max_len.min(bytes.len() - skip);
             sink(&bytes[skip..][..length]);
-            (most, skip) = (most - length, 0);
+            (max_len, skip) = (max_len - length, 0);
         }
         Ok(())
     }
 
-    /// The result of a read that finds no bytes.
+    /// Returns the result of a read when no data is buffered: `Again`, EOF or the pending error.
     fn read_nothing(&mut self) -> Result<()> {
         if !self.is_read_closed() {
             return Err(Errno::Again.into());
@@ -305,7 +313,11 @@ impl Connection {
         self.resets_on_close
     }
 
-    pub(super) fn write(&mut self, wire: &mut Interface, bytes: &[u8]) -> Result<usize> {
+    pub(super) fn write(
+        &mut self,
+        interface: &mut NetworkInterface,
+        bytes: &[u8],
+    ) -> Result<usize> {
         if !self.can_write() {
             return Err(Errno::Again.into());
         }
@@ -315,52 +327,55 @@ impl Connection {
         let length = bytes.len().min(SEGMENT);
         if length > 0 {
             self.outgoing.buffered += length;
-            self.queue_segment(wire, PacketType::Data, Some(bytes[..length].into()));
+            self.queue_segment(interface, PacketType::Data, Some(bytes[..length].into()));
         }
         Ok(length)
     }
 
-    pub(super) fn end(&mut self, wire: &mut Interface) {
+    pub(super) fn end(&mut self, interface: &mut NetworkInterface) {
         if !self.is_write_closed() {
             self.outgoing.has_ended = true;
-            self.queue_segment(wire, PacketType::Fin, None);
+            self.queue_segment(interface, PacketType::Fin, None);
         }
     }
 
-    pub(super) fn close(&mut self, wire: &mut Interface) {
+    pub(super) fn close(&mut self, interface: &mut NetworkInterface) {
         self.is_closed = true;
         if self.is_open && self.incoming.unread == 0 && !self.resets_on_close {
-            self.end(wire);
+            self.end(interface);
         } else if !self.is_broken {
-            self.reset(wire);
+            self.reset(interface);
         }
     }
 }
 
 /// Sending and receiving segments.
 impl Connection {
-    pub(super) fn on_packet(&mut self, wire: &mut Interface, packet: Packet) {
-        self.restart_keepalive(wire.now);
-        match packet.form {
+    pub(super) fn on_packet(&mut self, interface: &mut NetworkInterface, packet: Packet) {
+        self.restart_keepalive(interface.now);
+        match packet.packet_type {
             PacketType::Reset if self.outgoing.has_ended && self.incoming.has_ended => {
                 // Both sides have sent FIN, and the peer has already discarded the connection.
                 self.outgoing.sent.clear();
                 self.outgoing.unsent.clear();
                 self.outgoing.retransmit_at = None;
             }
-            PacketType::Reset if self.is_open => self.fail(wire, Errno::ConnReset),
-            PacketType::Reset => self.fail(wire, Errno::ConnRefused),
-            PacketType::Syn => self.retransmit(wire),
+            PacketType::Reset if self.is_open => self.fail(interface, Errno::ConnReset),
+            PacketType::Reset => self.fail(interface, Errno::ConnRefused),
+            PacketType::Syn => self.retransmit(interface),
             PacketType::Data if self.is_closed && packet.at >= self.incoming.next => {
-                self.reset(wire)
+                self.reset(interface)
             }
             _ => {
-                self.on_acknowledgement(wire, &packet);
-                match packet.form {
-                    PacketType::Probe => self.acknowledge(wire),
+                self.on_acknowledgement(interface, &packet);
+                match packet.packet_type {
+                    PacketType::Probe => self.acknowledge(interface),
                     PacketType::Ack => {}
-                    form => {
-                        self.on_segment(wire, Segment { at: packet.at, form, bytes: packet.bytes });
+                    packet_type => {
+                        self.on_segment(
+                            interface,
+                            Segment { at: packet.at, packet_type, bytes: packet.bytes },
+                        );
                     }
                 }
             }
@@ -368,31 +383,31 @@ impl Connection {
     }
 
     /// Retransmits the oldest unacknowledged segment, or sends a window probe.
-    fn retransmit(&mut self, wire: &mut Interface) {
-        let (at, form, bytes) = match self.outgoing.sent.front() {
-            Some(segment) => (segment.at, segment.form, segment.bytes.clone()),
+    fn retransmit(&mut self, interface: &mut NetworkInterface) {
+        let (at, packet_type, bytes) = match self.outgoing.sent.front() {
+            Some(segment) => (segment.at, segment.packet_type, segment.bytes.clone()),
             None => (self.outgoing.next, PacketType::Probe, None),
         };
-        self.send(wire, form, at, bytes);
+        self.send(interface, packet_type, at, bytes);
     }
 
-    fn on_acknowledgement(&mut self, wire: &mut Interface, packet: &Packet) {
+    fn on_acknowledgement(&mut self, interface: &mut NetworkInterface, packet: &Packet) {
         let outgoing = &mut self.outgoing;
-        let limit = packet.expects + u64::from(packet.window);
+        let limit = packet.ack_number + u64::from(packet.window);
         outgoing.limit = outgoing.limit.max(limit);
         let mut has_progressed = false;
-        while outgoing.sent.front().is_some_and(|segment| segment.end() <= packet.expects) {
+        while outgoing.sent.front().is_some_and(|segment| segment.end() <= packet.ack_number) {
             let segment = outgoing.sent.pop_front();
             outgoing.buffered -=
                 segment.and_then(|segment| segment.bytes).map_or(0, |bytes| bytes.len());
             has_progressed = true;
         }
-        let resends = wire.recovers_fast && has_progressed && outgoing.attempts > 0;
+        let resends = interface.recovers_fast && has_progressed && outgoing.attempts > 0;
         if has_progressed {
-            let now = wire.now;
+            let now = interface.now;
             self.is_open = true;
             if let Some((_, sent)) =
-                outgoing.measured.take_if(|(place, _)| *place <= packet.expects)
+                outgoing.measured.take_if(|(sequence, _)| *sequence <= packet.ack_number)
             {
                 outgoing.measure(now.since(sent).as_nanos());
             }
@@ -402,7 +417,7 @@ impl Connection {
             outgoing.retransmit_at =
                 (!outgoing.sent.is_empty()).then(|| now + Duration::from_nanos(outgoing.timeout));
             if outgoing.buffered < BUFFER {
-                wire.report(Event::Writable(Socket::Stream(self.stream)));
+                interface.report(Event::Writable(Socket::Stream(self.stream)));
             }
         } else if outgoing.sent.is_empty() {
             // The peer is alive, but its window is closed.
@@ -413,38 +428,38 @@ impl Connection {
             outgoing.measured = None;
             let sent = std::mem::take(&mut outgoing.sent);
             sent.iter().for_each(|segment| {
-                self.send(wire, segment.form, segment.at, segment.bytes.clone())
+                self.send(interface, segment.packet_type, segment.at, segment.bytes.clone())
             });
             self.outgoing.sent = sent;
         }
-        self.transmit(wire);
+        self.transmit(interface);
     }
 
-    fn on_segment(&mut self, wire: &mut Interface, segment: Segment) {
+    fn on_segment(&mut self, interface: &mut NetworkInterface, segment: Segment) {
         if segment.at > self.incoming.next {
             self.incoming.out_of_order.insert(segment.at, segment);
             return;
         }
         if segment.at < self.incoming.next {
-            // A retransmission, so the acknowledgement was lost.
-            return self.acknowledge(wire);
+            // This segment is a duplicate, so our acknowledgement was probably lost. Send it again.
+            return self.acknowledge(interface);
         }
-        let is_data = segment.form == PacketType::Data;
+        let is_data = segment.packet_type == PacketType::Data;
         self.take(segment);
         while let Some(next) = self.incoming.out_of_order.remove(&self.incoming.next) {
             self.take(next);
         }
-        wire.report(Event::Readable(Socket::Stream(self.stream)));
+        interface.report(Event::Readable(Socket::Stream(self.stream)));
         if !is_data || self.incoming.unacknowledged >= 2 {
-            self.acknowledge(wire);
+            self.acknowledge(interface);
         } else if self.incoming.acknowledge_at.is_none() {
-            self.incoming.acknowledge_at = Some(wire.now + DELAYED_ACK);
+            self.incoming.acknowledge_at = Some(interface.now + DELAYED_ACK);
         }
     }
 
     fn take(&mut self, segment: Segment) {
         self.incoming.next = segment.end();
-        match segment.form {
+        match segment.packet_type {
             PacketType::Fin => self.incoming.has_ended = true,
             PacketType::Data => {
                 self.incoming.unacknowledged += 1;
@@ -455,13 +470,18 @@ impl Connection {
         }
     }
 
-    fn queue_segment(&mut self, wire: &mut Interface, form: PacketType, bytes: Payload) {
-        self.outgoing.unsent.push_back(Segment { at: 0, form, bytes });
-        self.transmit(wire);
+    fn queue_segment(
+        &mut self,
+        interface: &mut NetworkInterface,
+        packet_type: PacketType,
+        bytes: Payload,
+    ) {
+        self.outgoing.unsent.push_back(Segment { at: 0, packet_type, bytes });
+        self.transmit(interface);
     }
 
     /// Sends queued segments while the peer's window is open. The last segment may extend beyond the window.
-    fn transmit(&mut self, wire: &mut Interface) {
+    fn transmit(&mut self, interface: &mut NetworkInterface) {
         while let Some(mut segment) = self.outgoing.unsent.pop_front() {
             let outgoing = &mut self.outgoing;
             if segment.bytes.is_some() && outgoing.next >= outgoing.limit {
@@ -471,52 +491,58 @@ impl Connection {
             segment.at = outgoing.next;
             outgoing.next = segment.end();
             if outgoing.measured.is_none() {
-                outgoing.measured = Some((outgoing.next, wire.now));
+                outgoing.measured = Some((outgoing.next, interface.now));
             }
-            let (at, form, bytes) = (segment.at, segment.form, segment.bytes.clone());
-            outgoing.waits_since.get_or_insert(wire.now);
+            let (at, packet_type, bytes) = (segment.at, segment.packet_type, segment.bytes.clone());
+            outgoing.waits_since.get_or_insert(interface.now);
             outgoing.sent.push_back(segment);
-            self.send(wire, form, at, bytes);
+            self.send(interface, packet_type, at, bytes);
         }
         let outgoing = &mut self.outgoing;
         let waits = !outgoing.sent.is_empty() || !outgoing.unsent.is_empty();
         if waits && outgoing.retransmit_at.is_none() {
-            outgoing.retransmit_at = Some(wire.now + Duration::from_nanos(outgoing.timeout));
+            outgoing.retransmit_at = Some(interface.now + Duration::from_nanos(outgoing.timeout));
         }
     }
 
-    fn acknowledge(&mut self, wire: &mut Interface) {
-        self.send(wire, PacketType::Ack, self.outgoing.next, None);
+    fn acknowledge(&mut self, interface: &mut NetworkInterface) {
+        self.send(interface, PacketType::Ack, self.outgoing.next, None);
     }
 
     /// Closes the connection with a reset.
-    pub(super) fn abandon(&mut self, wire: &mut Interface) {
+    pub(super) fn abandon(&mut self, interface: &mut NetworkInterface) {
         self.resets_on_close = true;
-        self.close(wire);
+        self.close(interface);
     }
 
-    fn reset(&mut self, wire: &mut Interface) {
-        self.send(wire, PacketType::Reset, self.outgoing.next, None);
-        self.fail(wire, Errno::ConnReset);
+    fn reset(&mut self, interface: &mut NetworkInterface) {
+        self.send(interface, PacketType::Reset, self.outgoing.next, None);
+        self.fail(interface, Errno::ConnReset);
     }
 
     /// Sends a packet, which also acknowledges everything that has arrived.
-    fn send(&mut self, wire: &mut Interface, form: PacketType, at: u64, bytes: Payload) {
+    fn send(
+        &mut self,
+        interface: &mut NetworkInterface,
+        packet_type: PacketType,
+        at: u64,
+        bytes: Payload,
+    ) {
         let incoming = &mut self.incoming;
         let room = incoming.room();
         incoming.advertised = incoming.next + room as u64;
         incoming.unacknowledged = 0;
         incoming.acknowledge_at = None;
         let packet = Packet {
-            form,
+            packet_type,
             from: self.route.local,
             to: self.route.remote,
             connection: self.number,
             at,
-            expects: incoming.next,
+            ack_number: incoming.next,
             window: room as u32,
             bytes,
         };
-        wire.send(self.route.peer, packet);
+        interface.send(self.route.peer, packet);
     }
 }

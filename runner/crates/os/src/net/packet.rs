@@ -9,7 +9,7 @@ use sim_core::protocol::Kind;
 /// A message between two nodes: a TCP segment or a UDP datagram.
 #[derive(Clone)]
 pub struct Packet {
-    pub(super) form: PacketType,
+    pub(super) packet_type: PacketType,
     /// The port of the sender.
     pub(super) from: u16,
     /// The port of the receiver.
@@ -19,7 +19,7 @@ pub struct Packet {
     /// The sequence number of the first byte.
     pub(super) at: u64,
     /// The sequence number that the sender expects next.
-    pub(super) expects: u64,
+    pub(super) ack_number: u64,
     /// The sender's receive window in bytes.
     pub(super) window: u32,
     pub(super) bytes: Payload,
@@ -45,14 +45,14 @@ pub(super) enum PacketType {
 }
 
 impl Packet {
-    /// The names of the kinds, for [`Subject::MESSAGES`](sim_core::subject::Subject::MESSAGES).
+    /// The names of the packet types, for use as [`Subject::MESSAGES`](sim_core::subject::Subject::MESSAGES).
     pub const KINDS: &'static [&'static str] =
         &["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];
 
-    /// The kind: an index into [`KINDS`](Self::KINDS).
+    /// Returns the packet's type as an index into [`KINDS`](Self::KINDS).
     #[must_use]
     pub const fn kind(&self) -> Kind {
-        Kind(self.form as u8)
+        Kind(self.packet_type as u8)
     }
 
     /// Returns the payload.
@@ -72,9 +72,9 @@ impl Hash for Packet {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let ports = u64::from(self.from) | u64::from(self.to) << 16;
         state.write_u64(ports | u64::from(self.connection) << 32);
-        state.write_u64(u64::from(self.form as u8) | u64::from(self.window) << 8);
+        state.write_u64(u64::from(self.packet_type as u8) | u64::from(self.window) << 8);
         state.write_u64(self.at);
-        state.write_u64(self.expects);
+        state.write_u64(self.ack_number);
         if let Some(bytes) = &self.bytes {
             state.write(bytes);
         }
@@ -85,10 +85,10 @@ impl Hash for Packet {
 /// whole payload.
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, ":{} > :{} {:?}", self.from, self.to, self.form)?;
-        match self.form {
+        write!(f, ":{} > :{} {:?}", self.from, self.to, self.packet_type)?;
+        match self.packet_type {
             PacketType::Syn | PacketType::Reset | PacketType::Unreachable => return Ok(()),
-            PacketType::Ack | PacketType::SynAck => return write!(f, " {}", self.expects),
+            PacketType::Ack | PacketType::SynAck => return write!(f, " {}", self.ack_number),
             PacketType::Data | PacketType::Probe | PacketType::Fin => write!(f, " {}", self.at)?,
             PacketType::Datagram => {}
         }

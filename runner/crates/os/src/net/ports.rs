@@ -1,4 +1,4 @@
-//! The ports of a node, each bound to one of its addresses or to all of them.
+//! Tracks which local ports and addresses a node's sockets are bound to.
 
 use std::net::SocketAddr;
 
@@ -55,16 +55,17 @@ impl Binding {
     }
 }
 
-/// The bound sockets of one protocol, sorted by binding. A node has few of them, and every packet needs a lookup.
-pub(super) struct Ports<T>(Vec<(Binding, T)>);
+/// The bound sockets of one protocol. A sorted vector is used because a node has few sockets, and every packet needs a
+/// fast lookup.
+pub(super) struct PortTable<T>(Vec<(Binding, T)>);
 
-impl<T> Default for Ports<T> {
+impl<T> Default for PortTable<T> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<T> Ports<T> {
+impl<T> PortTable<T> {
     pub(super) fn open(&mut self, binding: Binding, socket: T) {
         let index = self.search(binding).expect_err("the port is free");
         self.0.insert(index, (binding, socket));
@@ -102,7 +103,7 @@ impl<T> Ports<T> {
         self.at_port(port).next().is_some()
     }
 
-    /// The binding that receives a packet from this sender to this port.
+    /// Finds the bound socket that should receive a packet sent by `from` to `port`.
     pub(super) fn receiving(&self, from: NodeId, port: u16) -> Option<Binding> {
         let addressed = match from {
             PATHS => AddressScope::Paths,

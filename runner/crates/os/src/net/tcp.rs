@@ -6,10 +6,11 @@ use std::net::SocketAddr;
 use sim_core::NodeId;
 use sim_core::hash::content;
 
-use super::connection::Route;
+use super::connection::ConnectionKey;
 use super::packet::PacketType;
 use super::{
-    Binding, Connection, Event, Interface, Network, Packet, Peer, Socket, Stream, Timeouts,
+    Binding, Connection, Event, Network, NetworkInterface, Packet, Peer, Socket, Stream,
+    TcpTimeouts,
 };
 use crate::{Errno, Result};
 
@@ -22,7 +23,7 @@ pub(super) struct Listener {
     ready: VecDeque<Stream>,
 }
 
-/// Listeners.
+/// Operations on listening sockets.
 impl Network {
     /// Listens at a [local](Self::check_local) address. If its port is 0, a free one is chosen.
     pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<Binding> {
@@ -60,24 +61,24 @@ impl Network {
     pub fn close_listener(&mut self, listener: Binding) {
         self.paths.retain(|_, port| Binding::of_path(*port) != listener);
         for stream in self.listeners.close(listener).into_iter().flat_map(|it| it.ready) {
-            self.act(stream, Connection::abandon);
+            self.with_connection(stream, Connection::abandon);
         }
-        self.wire.report(Event::Gone(Socket::Listener(listener)));
+        self.interface.report(Event::Gone(Socket::Listener(listener)));
     }
 }
 
-/// Streams.
+/// Operations on connected sockets.
 impl Network {
     /// Starts connecting from the port `local`, or from an ephemeral port if it is 0. The stream becomes writable when
     /// the handshake has succeeded or [failed](Self::take_error).
     pub fn connect(&mut self, local: u16, to: Peer) -> Result<Stream> {
         self.opened += 1;
         let number = content(&(self.salt, self.opened)) as u32;
-        let route = |local| Route { peer: to.node, local, remote: to.port };
+        let route = |local| ConnectionKey { peer: to.node, local, remote: to.port };
         let is_taken =
             |local| self.listeners.has_port(local) || self.routes.contains_key(&route(local));
         let route = route(self.free_port(local, is_taken)?);
-        Ok(self.add(|stream, wire| Connection::connect(wire, stream, route, number)))
+        Ok(self.add(|stream, interface| Connection::connect(interface, stream, route, number)))
     }
 
     /// The state of a stream.
@@ -89,30 +90,32 @@ impl Network {
     /// The address of this end of a TCP stream.
     #[must_use]
     pub fn local_address(&self, stream: Stream) -> SocketAddr {
-        let Route { peer, local, remote } = self.connection(stream).route;
+        let ConnectionKey { peer, local, remote } = self.connection(stream).route;
         self.source_address(Peer { node: peer, port: remote }, local)
     }
 
     /// The address of the other end of a TCP stream.
     #[must_use]
     pub fn peer_address(&self, stream: Stream) -> SocketAddr {
-        let Route { peer, remote, .. } = self.connection(stream).route;
+        let ConnectionKey { peer, remote, .. } = self.connection(stream).route;
         Peer { node: peer, port: remote }.address()
     }
 
-    /// Reads up to `most` bytes, passing them to `sink` in chunks. At EOF, `sink` is not called.
-    pub fn read(&mut self, stream: Stream, most: usize, sink: impl FnMut(&[u8])) -> Result<()> {
-        self.act(stream, |connection, wire| connection.read(wire, most, sink))
+    /// Reads up to `max_len` bytes, passing them to `sink` in chunks. At EOF, `sink` is not called.
+    pub fn read(&mut self, stream: Stream, max_len: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+        self.with_connection(stream, |connection, interface| {
+            connection.read(interface, max_len, sink)
+        })
     }
 
     /// Like [`read`](Self::read), but leaves the bytes in the stream.
-    pub fn peek(&mut self, stream: Stream, most: usize, sink: impl FnMut(&[u8])) -> Result<()> {
-        self.connections[stream.0].peek(most, sink)
+    pub fn peek(&mut self, stream: Stream, max_len: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+        self.connections[stream.0].peek(max_len, sink)
     }
 
     /// Writes a prefix of `bytes`, and returns its length.
     pub fn write(&mut self, stream: Stream, bytes: &[u8]) -> Result<usize> {
-        self.act(stream, |connection, wire| connection.write(wire, bytes))
+        self.with_connection(stream, |connection, interface| connection.write(interface, bytes))
     }
 
     /// Takes the error that broke a connection, unless the program has already seen it.
@@ -127,64 +130,72 @@ impl Network {
     }
 
     /// Sets the timeouts for detecting an unresponsive peer.
-    pub fn set_timeouts(&mut self, stream: Stream, timeouts: Timeouts) {
-        self.act(stream, |connection, wire| connection.set_timeouts(wire, timeouts));
+    pub fn set_timeouts(&mut self, stream: Stream, timeouts: TcpTimeouts) {
+        self.with_connection(stream, |connection, interface| {
+            connection.set_timeouts(interface, timeouts)
+        });
     }
 
     /// Shuts down writing. The peer reads all earlier data and then EOF.
     pub fn shut_down(&mut self, stream: Stream) {
-        self.act(stream, Connection::end);
+        self.with_connection(stream, Connection::end);
     }
 
     /// Closes a stream. As on Linux, it is reset if it has unread bytes.
     pub fn close(&mut self, stream: Stream) {
-        self.act(stream, Connection::close);
+        self.with_connection(stream, Connection::close);
     }
 }
 
-/// Packets.
+/// Handling of incoming segments.
 impl Network {
     pub(super) fn on_segment(&mut self, from: NodeId, packet: Packet) {
-        let route = Route { peer: from, local: packet.to, remote: packet.from };
+        let route = ConnectionKey { peer: from, local: packet.to, remote: packet.from };
         let known = self.routes.get(&route).copied();
         if let Some(stream) = known.filter(|it| self.connection(*it).number == packet.connection) {
-            self.act(stream, |connection, wire| connection.on_packet(wire, packet));
+            self.with_connection(stream, |connection, interface| {
+                connection.on_packet(interface, packet)
+            });
             self.pending_acks.push(stream);
             return self.queue_if_open(stream);
         }
-        match (packet.form, self.listeners.receiving(from, packet.to)) {
+        match (packet.packet_type, self.listeners.receiving(from, packet.to)) {
             (PacketType::Reset, _) => {}
             (PacketType::Syn, Some(binding)) => {
                 let listener = self.listeners.get(binding);
                 if listener.ready.len() >= listener.backlog {
-                    // The peer will retransmit.
+                    // The backlog is full, so drop the SYN. The peer will retransmit it.
                     return;
                 }
                 if let Some(old) = known {
                     // The peer has restarted, and has chosen the same port again.
-                    self.act(old, |old, wire| old.fail(wire, Errno::ConnReset));
+                    self.with_connection(old, |old, interface| {
+                        old.fail(interface, Errno::ConnReset)
+                    });
                 }
-                self.add(|stream, wire| Connection::accept(wire, stream, route, binding, &packet));
+                self.add(|stream, interface| {
+                    Connection::accept(interface, stream, route, binding, &packet)
+                });
             }
-            _ => self.wire.refuse(from, packet, PacketType::Reset),
+            _ => self.interface.refuse(from, packet, PacketType::Reset),
         }
     }
 
-    /// Gives a connection to its listener if its handshake has just completed.
+    /// Adds a connection to its listener's accept queue if its handshake has just completed.
     fn queue_if_open(&mut self, stream: Stream) {
         let connection = self.connections.get_mut(stream.0).filter(|it| it.is_open);
         let Some(binding) = connection.and_then(|it| it.accepted_at.take()) else { return };
         if self.listeners.is_open(binding) {
             self.listeners.get_mut(binding).ready.push_back(stream);
-            self.wire.report(Event::Readable(Socket::Listener(binding)));
+            self.interface.report(Event::Readable(Socket::Listener(binding)));
         } else {
-            self.act(stream, Connection::abandon);
+            self.with_connection(stream, Connection::abandon);
         }
     }
 
-    fn add(&mut self, create: impl FnOnce(Stream, &mut Interface) -> Connection) -> Stream {
+    fn add(&mut self, create: impl FnOnce(Stream, &mut NetworkInterface) -> Connection) -> Stream {
         let stream = Stream(self.connections.vacant_key());
-        let connection = create(stream, &mut self.wire);
+        let connection = create(stream, &mut self.interface);
         self.routes.insert(connection.route, stream);
         self.advance_timer(connection.next_timeout());
         self.connections.insert(connection);
@@ -192,23 +203,23 @@ impl Network {
     }
 
     /// Applies an operation to a connection, and then updates the routes and the timer.
-    pub(super) fn act<T>(
+    pub(super) fn with_connection<T>(
         &mut self,
         stream: Stream,
-        operation: impl FnOnce(&mut Connection, &mut Interface) -> T,
+        operation: impl FnOnce(&mut Connection, &mut NetworkInterface) -> T,
     ) -> T {
         let connection = &mut self.connections[stream.0];
-        let result = operation(connection, &mut self.wire);
+        let result = operation(connection, &mut self.interface);
         let (route, next_timeout) = (connection.route, connection.next_timeout());
-        // Another connection may have taken over the route.
-        if (connection.is_broken || connection.is_over())
+        // Remove a finished connection's route, unless a newer connection is already using the same ports.
+        if (connection.is_broken || connection.is_finished())
             && self.routes.get(&route) == Some(&stream)
         {
             self.routes.remove(&route);
         }
-        if connection.is_over() {
+        if connection.is_finished() {
             self.connections.remove(stream.0);
-            self.wire.report(Event::Gone(Socket::Stream(stream)));
+            self.interface.report(Event::Gone(Socket::Stream(stream)));
         }
         self.advance_timer(next_timeout);
         result

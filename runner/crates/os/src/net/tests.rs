@@ -1,5 +1,5 @@
-//! The interface that front ends rely on. The behaviour of the sockets is compared with the real
-//! kernel by the conformance tests of `sim-tokio`.
+//! Tests the events and timers of the network stack. Socket behaviour is compared with the real kernel separately, in
+//! the conformance tests of `sim-tokio`.
 
 use sim_core::Duration;
 
@@ -93,8 +93,8 @@ fn fast_recovery_resends_all_lost_segments_after_one_timeout() {
     }
 }
 
-const KEEPALIVE: Timeouts = Timeouts {
-    keepalive: Some(Keepalive {
+const KEEPALIVE: TcpTimeouts = TcpTimeouts {
+    keepalive: Some(KeepaliveSettings {
         idle: Duration::from_secs(10),
         interval: Duration::from_secs(2),
         probes: 3,
@@ -121,7 +121,7 @@ fn keepalive_probes_spare_a_live_peer_and_notice_a_restart() {
 
 #[test]
 fn a_connection_to_a_silent_peer_ends_at_its_timeout() {
-    let impatient = Timeouts { unacknowledged: Some(Duration::from_secs(2)), ..KEEPALIVE };
+    let impatient = TcpTimeouts { unacknowledged: Some(Duration::from_secs(2)), ..KEEPALIVE };
     for (timeouts, bytes, end) in [(KEEPALIVE, "", 16_000), (impatient, "x", 2_000)] {
         let mut nodes = pair();
         let [_, client] = connect(&mut nodes);

@@ -1,4 +1,4 @@
-//! UDP. A datagram is a message of the simulation, so it can be lost, duplicated and reordered.
+//! UDP sockets. Each datagram is one message on the simulated network, so it can be lost, duplicated or reordered.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -78,16 +78,16 @@ impl Network {
         }
         self.take_udp_error(socket)?;
         let packet = Packet {
-            form: PacketType::Datagram,
+            packet_type: PacketType::Datagram,
             from: socket.port(),
             to: to.port,
             connection: 0,
             at: 0,
-            expects: 0,
+            ack_number: 0,
             window: 0,
             bytes: Some(bytes.into()),
         };
-        self.wire.send(to.node, packet);
+        self.interface.send(to.node, packet);
         Ok(())
     }
 
@@ -108,7 +108,7 @@ impl Network {
     /// Closes a UDP socket.
     pub fn close_udp(&mut self, socket: Binding) {
         self.udp_sockets.close(socket);
-        self.wire.report(Event::Gone(Socket::Datagram(socket)));
+        self.interface.report(Event::Gone(Socket::Datagram(socket)));
     }
 
     pub(super) fn on_datagram(&mut self, from: NodeId, packet: Packet) {
@@ -119,21 +119,21 @@ impl Network {
             .map(|socket| (socket, self.udp_sockets.get_mut(socket)));
         let receiver = receiver.filter(|(_, state)| state.peer.is_none_or(|peer| peer == sender));
         let Some((socket, UdpSocket { arrived, .. })) = receiver else {
-            return self.wire.refuse(from, packet, PacketType::Unreachable);
+            return self.interface.refuse(from, packet, PacketType::Unreachable);
         };
         if arrived.len() < CAPACITY {
             arrived.push_back((sender, packet.bytes.unwrap_or_default()));
-            self.wire.report(Event::Readable(Socket::Datagram(socket)));
+            self.interface.report(Event::Readable(Socket::Datagram(socket)));
         }
     }
 
-    /// As on Linux, only a connected socket gets the error.
+    /// Handles an ICMP "port unreachable" packet. As on Linux, the error is only reported to a connected socket.
     pub(super) fn on_unreachable(&mut self, from: NodeId, packet: &Packet) {
         let Some(socket) = self.udp_sockets.receiving(from, packet.to) else { return };
         let mailbox = self.udp_sockets.get_mut(socket);
         if mailbox.peer == Some(Peer { node: from, port: packet.from }) {
             mailbox.is_refused = true;
-            self.wire.report(Event::Readable(Socket::Datagram(socket)));
+            self.interface.report(Event::Readable(Socket::Datagram(socket)));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The history of a run in Jepsen's format, for the checkers of `sim check`.
+//! Converts the history of a run to Jepsen's format, so that it can be passed to the checkers behind `sim check`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -9,12 +9,13 @@ use sim_core::history::Outcome;
 use sim_histories::Explanation;
 
 use super::finals::FinalReadFilter;
-use super::{HistoryEntry, described, result};
-use crate::answer::Answer;
+use super::{HistoryEntry, describe, result};
+use crate::answer::OperationResult;
 use crate::operation::{Access, Operation};
 use crate::wide;
 
-/// The result of reading a key that does not exist. `nil` would match any value, as in Knossos.
+/// The placeholder result for a read of a key that does not exist. We cannot use `nil`, because the checker, like
+/// Knossos, lets `nil` match any value.
 pub(super) const NOTHING: &str = "nothing";
 
 /// A history in Jepsen's format with one event per line, and a map from lines back to operations.
@@ -44,29 +45,30 @@ impl JepsenHistory {
             });
             let kind = match (&operation.outcome, is_return) {
                 (_, false) => "invoke",
-                (Outcome::Ok(Answer::Value(_)), true) => "ok",
+                (Outcome::Ok(OperationResult::Value(_)), true) => "ok",
                 (Outcome::Refused, true) => "fail",
-                (Outcome::Unknown | Outcome::Ok(Answer::Malformed(_)), true) => {
+                (Outcome::Unknown | Outcome::Ok(OperationResult::Malformed(_)), true) => {
                     processes.remove(&operation.id.client.0);
                     "info"
                 }
             };
             let result = result(operation).filter(|_| is_return);
-            let (function, value) = words(&operation.asked, result);
+            let (function, value) = function_and_value(&operation.asked, result);
             let last = if is_final(operation) { ", :final? true" } else { "" };
             writeln!(
                 events.text,
                 "{{:process {process}, :type :{kind}, :f :{function}, :value {value}{last}}}"
             )
             .expect("writing to a string cannot fail");
-            events.lines.push((operation.id, described(operation)));
+            events.lines.push((operation.id, describe(operation)));
         }
         events
     }
 
     /// Formats a violation, followed by the operations involved.
-    pub(super) fn explained(&self, why: &Explanation) -> String {
-        let reasons: Vec<String> = why.because.iter().map(|reason| self.named(reason)).collect();
+    pub(super) fn format_violation(&self, why: &Explanation) -> String {
+        let reasons: Vec<String> =
+            why.because.iter().map(|reason| self.with_request_ids(reason)).collect();
         let mut text = format!("{}: {}", why.anomaly, reasons.join("\n"));
         for operation in &why.operations {
             let evidence =
@@ -82,7 +84,7 @@ impl JepsenHistory {
     }
 
     /// Replaces references such as `line 3` in a message with request IDs.
-    pub(super) fn named(&self, reason: &str) -> String {
+    pub(super) fn with_request_ids(&self, reason: &str) -> String {
         let mut parts = reason.split("line ");
         let mut text = parts.next().unwrap_or_default().to_owned();
         for part in parts {
@@ -98,7 +100,7 @@ impl JepsenHistory {
 }
 
 /// Returns an event's `:f` and `:value` in EDN.
-fn words(operation: &Operation, result: Option<&Value>) -> (&'static str, String) {
+fn function_and_value(operation: &Operation, result: Option<&Value>) -> (&'static str, String) {
     let result_or_nil = || result.map_or_else(|| "nil".into(), edn);
     let keyed = |key: u32, value: String| format!("[{key} {value}]");
     match operation {
@@ -133,7 +135,9 @@ fn words(operation: &Operation, result: Option<&Value>) -> (&'static str, String
         },
         Operation::Write(key, value) => ("write", keyed(*key, value.to_string())),
         Operation::Cas(key, from, to) => ("cas", keyed(*key, format!("[{from} {to}]"))),
-        Operation::Txn(accesses) => ("txn", result.map_or_else(|| transaction(accesses), accessed)),
+        Operation::Txn(accesses) => {
+            ("txn", result.map_or_else(|| transaction(accesses), transaction_result))
+        }
         Operation::Commit
         | Operation::Acquire
         | Operation::Release
@@ -155,7 +159,7 @@ fn transaction(accesses: &[Access]) -> String {
 }
 
 /// Converts the transaction in a reply to EDN.
-fn accessed(result: &Value) -> String {
+fn transaction_result(result: &Value) -> String {
     let accesses = result.as_array().map(Vec::as_slice).unwrap_or_default();
     let access = |access: &Value| {
         let name = access[0].as_str().unwrap_or("unknown");

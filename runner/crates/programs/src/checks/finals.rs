@@ -1,7 +1,7 @@
 //! Decides which reads are final, for properties of the state at the end of a run.
 //!
-//! A correct program may lag behind, so a read is only evidence against it if it began after all writes and faults had
-//! ended and the nodes had time to converge.
+//! An eventually consistent program may return stale data. A stale read is therefore only a violation if it began after
+//! all writes and faults had ended, and after the nodes had time to converge.
 
 use sim_core::check::Judgement;
 use sim_core::history::Outcome;
@@ -10,11 +10,12 @@ use sim_core::{Duration, Time};
 use super::{HistoryEntry, result};
 use crate::operation::{Operation, ReadPhase};
 
-/// The minimum time that nodes get to converge. This matches the exercises; Maelstrom allows 10 s.
+/// The minimum time that nodes get to converge before a read counts as final. The `sim learn` exercises wait this long,
+/// whereas Maelstrom waits 10 s.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// When the last fault ended; `None` if a fault lasted until the end of the run.
-pub(super) type FaultsEnded = Option<Time>;
+pub(super) type LastFaultEnd = Option<Time>;
 
 /// A predicate for whether a read counts as final.
 pub(super) type FinalReadFilter<'a> = &'a dyn Fn(&HistoryEntry) -> bool;
@@ -32,11 +33,12 @@ pub(super) const fn is_declared(operation: &Operation) -> bool {
 
 /// Checks a property of the final state.
 ///
-/// `check` gets the reads to treat as final. If there are none, it must only report violations that need no final read.
-/// `example` is a final read of this workload, for the suggested fix.
+/// `check` receives a predicate that selects the final reads. If it selects none, `check` must only report violations
+/// that do not depend on a final read. `example` is a sample final read for this workload, which is shown in error
+/// messages.
 pub(super) fn check(
     operations: &[&HistoryEntry],
-    faults_ended: FaultsEnded,
+    faults_ended: LastFaultEnd,
     example: &str,
     check: impl Fn(FinalReadFilter<'_>) -> Judgement,
 ) -> Judgement {
@@ -75,7 +77,8 @@ pub(super) fn check(
     if reads().any(is_settled) && declared.iter().all(|read| is_settled(read)) {
         return settled;
     }
-    // Any read after the last write can show that the nodes have converged, but not that they never will.
+    // The reads did not leave enough time to converge, so fall back to reads after the last write. If those are up to
+    // date, the check passes. If they are stale, it is inconclusive, because the nodes might have converged later.
     let is_late = |read: &HistoryEntry| {
         is_read(read)
             && (declared.is_empty() || is_declared(&read.asked))

@@ -13,13 +13,13 @@ use crate::operation::{LEASE, Operation};
 /// The extra time that a server may add to a lease to allow for clock drift.
 const MARGIN: Duration = Duration::from_millis(100);
 
-/// A request for the lock that was not refused, and the release that its client sent next.
-struct Claim<'a> {
+/// An `acquire` request that may have succeeded, together with the same client's next `release`.
+struct LockAttempt<'a> {
     acquire: &'a HistoryEntry,
     release: Option<&'a HistoryEntry>,
 }
 
-impl Claim<'_> {
+impl LockAttempt<'_> {
     /// Returns the token and the time of the reply, if the lock was granted.
     fn grant(&self) -> Option<(u64, Moment)> {
         result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
@@ -41,14 +41,14 @@ impl Claim<'_> {
     }
 }
 
-/// The claims of each client, in order.
-fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
-    let mut claims: BTreeMap<ClientId, Vec<Claim<'_>>> = BTreeMap::new();
+/// Groups the possibly successful `acquire` requests by client, in the order in which they were sent.
+fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<LockAttempt<'_>>> {
+    let mut claims: BTreeMap<ClientId, Vec<LockAttempt<'_>>> = BTreeMap::new();
     for entry in history {
         let own = claims.entry(entry.id.client).or_default();
         match (&entry.asked, &entry.outcome) {
             (Operation::Acquire, Outcome::Ok(_) | Outcome::Unknown) => {
-                own.push(Claim { acquire: entry, release: None });
+                own.push(LockAttempt { acquire: entry, release: None });
             }
             (Operation::Release, _) => {
                 let open = own.iter_mut().rev().take_while(|claim| claim.release.is_none());
@@ -60,8 +60,8 @@ fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
     claims
 }
 
-/// The granted claims with their tokens, in the order of the replies.
-fn grants(history: &[HistoryEntry]) -> Vec<(Claim<'_>, u64, Moment)> {
+/// Returns the successful `acquire` requests with their tokens and reply times, sorted by reply time.
+fn grants(history: &[HistoryEntry]) -> Vec<(LockAttempt<'_>, u64, Moment)> {
     let claims = claims(history).into_values().flatten();
     let mut grants: Vec<_> =
         claims.filter_map(|it| it.grant().map(|(token, arrived)| (it, token, arrived))).collect();
@@ -71,10 +71,10 @@ fn grants(history: &[HistoryEntry]) -> Vec<(Claim<'_>, u64, Moment)> {
 
 /// Checks that no two clients can rely on the lock at the same time.
 pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
-    let mut holder: Option<Claim<'_>> = None;
+    let mut holder: Option<LockAttempt<'_>> = None;
     for (claim, _, arrived) in grants(history) {
-        let until = holder.as_ref().map_or(Time::ZERO, Claim::safe_until);
-        // A reply that took longer than the lease grants nothing.
+        let until = holder.as_ref().map_or(Time::ZERO, LockAttempt::safe_until);
+        // Skip a grant whose lease had already expired when the reply arrived, because the client never held the lock.
         if claim.safe_until() <= arrived.time {
             continue;
         }
@@ -127,9 +127,9 @@ pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), Strin
         else {
             continue;
         };
-        let may_hold = |own: &Vec<Claim<'_>>| {
+        let may_hold = |own: &Vec<LockAttempt<'_>>| {
             let sent = own.partition_point(|claim| claim.acquire.invoked.order < ended.order);
-            // The last request may have been sent too late to count, so the one before it counts too.
+            // Check the client's last two requests, because the server may not have received the most recent one yet.
             own[..sent].iter().rev().take(2).any(|it| it.may_last_until(refused.invoked.time))
         };
         if !claims.iter().any(|(client, own)| *client != refused.id.client && may_hold(own)) {

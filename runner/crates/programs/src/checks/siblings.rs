@@ -8,12 +8,12 @@ use sim_core::check::Judgement;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
 
-use super::finals::{self, FaultsEnded, FinalReadFilter};
-use super::{HistoryEntry, evidence, judgement, result};
+use super::finals::{self, FinalReadFilter, LastFaultEnd};
+use super::{HistoryEntry, evidence, result, to_check_result};
 use crate::operation::Operation;
 
 /// The puts in a history, indexed by key and value, each with the values that its client had read.
-struct Puts<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
+struct PutIndex<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
 
 /// Returns the key and the values of a successful get.
 fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
@@ -22,20 +22,20 @@ fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
 }
 
 /// Checks a rule that depends on which gets are final.
-fn in_the_end(
+fn check_final_state(
     history: &[HistoryEntry],
-    faults_ended: FaultsEnded,
+    faults_ended: LastFaultEnd,
     rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), String>,
 ) -> Judgement {
     let is_relevant =
         |entry: &&HistoryEntry| matches!(entry.asked, Operation::Get(..) | Operation::Put(..));
     let operations: Vec<&HistoryEntry> = history.iter().filter(is_relevant).collect();
     finals::check(&operations, faults_ended, "get 0 finally", |is_final| {
-        judgement(rule(history, is_final))
+        to_check_result(rule(history, is_final))
     })
 }
 
-impl<'a> Puts<'a> {
+impl<'a> PutIndex<'a> {
     fn of(history: &'a [HistoryEntry]) -> Self {
         let (mut puts, mut last_read) = (BTreeMap::new(), BTreeMap::new());
         for entry in history.iter().filter(|entry| !matches!(entry.outcome, Outcome::Refused)) {
@@ -66,16 +66,16 @@ impl<'a> Puts<'a> {
 
 /// Checks that a get returns each acknowledged put of its own client, or a value that supersedes it. A final get must
 /// do so for the puts of all clients.
-pub(super) fn no_lost_write(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+pub(super) fn no_lost_write(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
     if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
-        in_the_end(history, faults_ended, returns_puts)
+        check_final_state(history, faults_ended, returns_puts)
     } else {
-        judgement(returns_puts(history, &|_| false))
+        to_check_result(returns_puts(history, &|_| false))
     }
 }
 
 fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
-    let puts = Puts::of(history);
+    let puts = PutIndex::of(history);
     // `all` holds the acknowledged puts of each key. `own` holds each client's puts since its last get of the key.
     let mut all: BTreeMap<u32, Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
     let mut own: BTreeMap<(ClientId, u32), Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
@@ -104,7 +104,7 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
 /// Checks that a get returns only values that were written, without duplicates, and that none of them supersedes
 /// another.
 pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
-    let puts = Puts::of(history);
+    let puts = PutIndex::of(history);
     for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {
         let mut siblings = BTreeMap::new();
         for &value in &values {
@@ -132,8 +132,8 @@ pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
 }
 
 /// Checks that all final gets of a key return the same values.
-pub(super) fn same_siblings(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
-    in_the_end(history, faults_ended, gets_agree)
+pub(super) fn same_siblings(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+    check_final_state(history, faults_ended, gets_agree)
 }
 
 fn gets_agree(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
@@ -167,7 +167,8 @@ mod tests {
         }
     }
 
-    /// 8 supersedes 7, and 9 supersedes 8; 5 is concurrent to all of them.
+    /// Builds a history of four puts followed by `get`. The value 8 supersedes 7, 9 supersedes 8, and 5 is concurrent
+    /// with all of them.
     fn after_four_puts(get: &str) -> Vec<HistoryEntry> {
         history(&format!(
             "1 0 1 put 0 7 => null; 1 2 3 get 0 => [7]; 1 4 5 put 0 8 => null; 2 6 7 get 0 => [8]; \

@@ -1,4 +1,5 @@
-//! The safety of consensus on one value per slot (Lamport 2001, §2.1).
+//! Checks the safety properties of consensus: each slot has at most one chosen value, and that value was proposed
+//! (Lamport 2001, §2.1).
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,5 @@
-//! Finds kinds of requests that never succeed. Such a run says nothing about them, and Jepsen's `stats` checker makes
-//! Maelstrom reject it.
+//! Detects request types that never succeed in a run. Such a run has not tested those requests, so it must not pass.
+//! Maelstrom applies the same rule through Jepsen's `stats` checker.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,11 @@ use serde_json::Value;
 use super::{HistoryEntry, result};
 use crate::operation::Operation;
 
-/// Fewer failures than this prove nothing: a script may send a request into a partition on purpose.
+/// The number of failed attempts needed before a request type is reported. Fewer are tolerated, because a test may
+/// deliberately send a request during a partition.
 const ATTEMPTS: usize = 3;
 
-/// Names a kind of request that was tried several times and never succeeded.
+/// Returns an error message if some request type was tried several times and never succeeded.
 pub(super) fn missing(operations: &[&HistoryEntry]) -> Option<String> {
     // For each type of request, the number that failed or are still waiting; `None` after a success.
     let mut kinds: BTreeMap<String, Option<usize>> = BTreeMap::new();

@@ -8,52 +8,56 @@ use sim_histories::{
 };
 
 use super::events::{JepsenHistory, NOTHING};
-use super::finals::{self, FaultsEnded, FinalReadFilter};
+use super::finals::{self, FinalReadFilter, LastFaultEnd};
 use super::{HistoryEntry, result, successes};
-use crate::answer::Answer;
+use crate::answer::OperationResult;
 use crate::operation::{Access, Operation};
 
-/// The anomalies that only a final read can prove.
-const AT_THE_END: [&str; 4] =
+/// The anomalies that are only reported if the history has a final read, made after the nodes had time to converge.
+const FINAL_STATE_ANOMALIES: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
 pub(super) fn echoes(history: &[HistoryEntry]) -> Judgement {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Echo(_) | Operation::EchoText(_));
-    checked(history, is_relevant, |operations| always(operations, workload("echo")))
+    check_requiring_success(history, is_relevant, |operations| {
+        check_safety(operations, workload("echo"))
+    })
 }
 
 pub(super) fn unique_ids(history: &[HistoryEntry]) -> Judgement {
     let is_relevant = |operation: &Operation| matches!(operation, Operation::Generate);
-    checked(history, is_relevant, |operations| always(operations, workload("unique-ids")))
+    check_requiring_success(history, is_relevant, |operations| {
+        check_safety(operations, workload("unique-ids"))
+    })
 }
 
-pub(super) fn all_delivered(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+pub(super) fn all_delivered(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
     let is_relevant = |operation: &Operation| {
         matches!(operation, Operation::Broadcast(_) | Operation::Messages(_))
     };
-    checked(history, is_relevant, |operations| {
-        in_the_end(operations, faults_ended, "broadcast", "messages finally")
+    check_requiring_success(history, is_relevant, |operations| {
+        check_final_state(operations, faults_ended, "broadcast", "messages finally")
     })
 }
 
-pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
-    checked(history, is_relevant, |operations| {
-        in_the_end(operations, faults_ended, "g-set", "elements finally")
+    check_requiring_success(history, is_relevant, |operations| {
+        check_final_state(operations, faults_ended, "g-set", "elements finally")
     })
 }
 
-pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Add(_) | Operation::Count(_));
-    checked(history, is_relevant, |operations| {
-        in_the_end(operations, faults_ended, "pn-counter", "count finally")
+    check_requiring_success(history, is_relevant, |operations| {
+        check_final_state(operations, faults_ended, "pn-counter", "count finally")
     })
 }
 
-pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
     let is_relevant = |operation: &Operation| {
         matches!(
             operation,
@@ -64,20 +68,28 @@ pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: FaultsEnde
                 | Operation::Commit
         )
     };
-    checked(history, is_relevant, |operations| {
-        // A commit has to succeed, but its effect only shows in later polls.
+    check_requiring_success(history, is_relevant, |operations| {
+        // Leave commits out of the checked history, because their effect is only visible in later polls.
         let others: Vec<&HistoryEntry> =
             operations.iter().copied().filter(|entry| entry.asked != Operation::Commit).collect();
         let keys = others.iter().filter_map(|entry| match entry.asked {
             Operation::Send(key, _) => Some(u64::from(key) + 1),
             _ => None,
         });
-        in_the_end(&others, faults_ended, "kafka", &format!("drain {}", keys.max().unwrap_or(1)))
+        check_final_state(
+            &others,
+            faults_ended,
+            "kafka",
+            &format!("drain {}", keys.max().unwrap_or(1)),
+        )
     })
 }
 
-/// Checks linearizability. A run without `cas` is assumed to come from the exercises, whose registers start at 0 and
-/// whose scripts send writes that are never meant to be acknowledged.
+/// Checks that the register operations are linearizable.
+///
+/// A run without `cas` is assumed to be a `sim learn` exercise, and gets two concessions: its registers may start at 0,
+/// and not every request type has to succeed, because the exercises send writes that are never meant to be
+/// acknowledged.
 pub(super) fn linearizable(history: &[HistoryEntry]) -> Judgement {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
@@ -97,21 +109,21 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> Judgement {
         "nil"
     };
     let spec =
-        Specification { model: Model::CasRegister, consistency: None, initial: Some(initial) };
-    let check = |operations: &[&HistoryEntry]| always(operations, spec);
+        CheckOptions { model: Model::CasRegister, consistency: None, initial: Some(initial) };
+    let check = |operations: &[&HistoryEntry]| check_safety(operations, spec);
     if has_cas {
-        checked(history, is_relevant, check)
+        check_requiring_success(history, is_relevant, check)
     } else {
-        selected(history, is_relevant, check)
+        check_relevant(history, is_relevant, check)
     }
 }
 
 pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Judgement {
     // Choose the model from the requests, because an incorrect reply could contain any kind of access.
-    let has = |is_it: fn(&Access) -> bool| {
+    let has = |predicate: fn(&Access) -> bool| {
         history
             .iter()
-            .any(|entry| matches!(&entry.asked, Operation::Txn(all) if all.iter().any(is_it)))
+            .any(|entry| matches!(&entry.asked, Operation::Txn(all) if all.iter().any(predicate)))
     };
     let was_read = |value: &dyn Fn(&Value) -> bool| {
         let replies = history.iter().filter(|entry| matches!(entry.asked, Operation::Txn(_)));
@@ -120,17 +132,17 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Ju
     };
     let has_registers = !has(|it| matches!(it, Access::Append(..)))
         && (has(|it| matches!(it, Access::Write(..))) || was_read(&Value::is_number));
-    let spec = Specification {
+    let spec = CheckOptions {
         model: if has_registers { Model::RwRegister } else { Model::ListAppend },
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
     };
-    match checked(
+    match check_requiring_success(
         history,
         |operation| matches!(operation, Operation::Txn(_)),
-        |operations| always(operations, spec),
+        |operations| check_safety(operations, spec),
     ) {
-        // A common mistake, because a map in Go returns 0 for a missing key.
+        // Add a hint for reads of 0. This is a common mistake, because a Go map returns 0 for a missing key.
         Judgement::Violated(why) if why.starts_with("garbage read") && was_read(&|it| *it == 0) => {
             Judgement::Violated(format!(
                 "{why}\nA read of a key that has no value must return null, not 0."
@@ -142,7 +154,7 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Ju
 
 /// The specification that a history is checked against.
 #[derive(Clone, Copy)]
-struct Specification {
+struct CheckOptions {
     model: Model,
     /// `None` selects the model's default.
     consistency: Option<Consistency>,
@@ -150,25 +162,25 @@ struct Specification {
     initial: Option<&'static str>,
 }
 
-fn workload(name: &str) -> Specification {
+fn workload(name: &str) -> CheckOptions {
     let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
-    Specification { model, consistency: None, initial: None }
+    CheckOptions { model, consistency: None, initial: None }
 }
 
-/// Like [`selected`], but every kind of request must have succeeded as well.
-fn checked(
+/// Like [`check_relevant`], but the result is inconclusive if some request type never succeeded.
+fn check_requiring_success(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
     check: impl Fn(&[&HistoryEntry]) -> Judgement,
 ) -> Judgement {
-    selected(history, is_relevant, |operations| match check(operations) {
+    check_relevant(history, is_relevant, |operations| match check(operations) {
         violated @ Judgement::Violated(_) => violated,
         other => successes::missing(operations).map_or(other, Judgement::Unknown),
     })
 }
 
 /// Checks the operations that belong to a workload.
-fn selected(
+fn check_relevant(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
     check: impl Fn(&[&HistoryEntry]) -> Judgement,
@@ -181,8 +193,9 @@ fn selected(
     if operations.is_empty() {
         return Judgement::Unknown("no client sent a request that belongs to this workload".into());
     }
-    let malformed =
-        operations.iter().find(|entry| matches!(entry.outcome, Outcome::Ok(Answer::Malformed(_))));
+    let malformed = operations
+        .iter()
+        .find(|entry| matches!(entry.outcome, Outcome::Ok(OperationResult::Malformed(_))));
     match (check(&operations), malformed) {
         (Judgement::Holds | Judgement::Unknown(_), Some(entry)) => Judgement::Unknown(format!(
             "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
@@ -192,22 +205,23 @@ fn selected(
     }
 }
 
-/// Checks a guarantee that needs no final reads.
-fn always(operations: &[&HistoryEntry], spec: Specification) -> Judgement {
+/// Checks a guarantee that applies throughout the run, rather than only to the final state.
+fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> Judgement {
     run(operations, spec, &|_| false, &|_| true)
 }
 
-/// Checks a workload that has final reads. `example` is shown in the suggested fix if they are missing.
-fn in_the_end(
+/// Checks the named workload's guarantee about the final state. `example` is a sample final read, which is suggested to
+/// the user if the run has none.
+fn check_final_state(
     operations: &[&HistoryEntry],
-    faults_ended: FaultsEnded,
+    faults_ended: LastFaultEnd,
     name: &str,
     example: &str,
 ) -> Judgement {
     finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|entry| is_final(entry));
         let is_proven =
-            |why: &Explanation| has_final || !AT_THE_END.contains(&why.anomaly.as_str());
+            |why: &Explanation| has_final || !FINAL_STATE_ANOMALIES.contains(&why.anomaly.as_str());
         run(operations, workload(name), is_final, &is_proven)
     })
 }
@@ -215,7 +229,7 @@ fn in_the_end(
 /// Runs the checker, and reports the first anomaly that `is_proven` accepts.
 fn run(
     operations: &[&HistoryEntry],
-    spec: Specification,
+    spec: CheckOptions,
     is_final: FinalReadFilter<'_>,
     is_proven: &dyn Fn(&Explanation) -> bool,
 ) -> Judgement {
@@ -225,17 +239,17 @@ fn run(
     let events = JepsenHistory::of(operations, is_final);
     let check = || -> Result<_, HistoryError> {
         let mut history = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen))?;
-        let mut question = CheckRequest::of(&history, spec.model);
-        question.consistency = spec.consistency.unwrap_or(question.consistency);
-        question.initial = spec.initial.map(String::from);
-        let mut settings = Settings::from(question);
+        let mut request = CheckRequest::of(&history, spec.model);
+        request.consistency = spec.consistency.unwrap_or(request.consistency);
+        request.initial = spec.initial.map(String::from);
+        let mut settings = Settings::from(request);
         settings.lists_anomalies = spec.model.is_eventual();
         history.check(&settings, &|| true)
     };
     let checked = match check() {
         Ok(checked) => checked,
         Err(HistoryError::Text { what, .. } | HistoryError::Whole { what, .. }) => {
-            let what = events.named(&what);
+            let what = events.with_request_ids(&what);
             return Judgement::Violated(format!("the replies do not fit the workload: {what}"));
         }
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
@@ -244,14 +258,14 @@ fn run(
         Verdict::Holds => Judgement::Holds,
         Verdict::Violated(first) => {
             match [&first].into_iter().chain(&checked.anomalies).find(|why| is_proven(why)) {
-                Some(why) => Judgement::Violated(events.explained(why)),
+                Some(why) => Judgement::Violated(events.format_violation(why)),
                 None => Judgement::Unknown("no final read succeeded".into()),
             }
         }
         Verdict::Exhausted => {
             Judgement::Unknown("the search for a valid order of operations took too long".into())
         }
-        Verdict::Unknown(why) => Judgement::Unknown(events.named(&why)),
+        Verdict::Unknown(why) => Judgement::Unknown(events.with_request_ids(&why)),
     }
 }
 
@@ -421,7 +435,7 @@ mod tests {
         let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
         assert_eq!(unique_ids(&history), Judgement::Holds);
         for entry in &mut history[1..] {
-            entry.outcome = Outcome::Ok(Answer::Malformed(String::new()));
+            entry.outcome = Outcome::Ok(OperationResult::Malformed(String::new()));
         }
         assert!(matches!(unique_ids(&history), Judgement::Unknown(why) if why.contains("c2#2")));
     }

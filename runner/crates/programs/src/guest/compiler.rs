@@ -13,15 +13,15 @@ use wasmtime::{
     Val, ValType,
 };
 
-use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedSystem, Trap};
+use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedWasiState, Trap};
 use crate::limits::MemoryUsage;
 use crate::wasi::{self, FUNCTIONS, Termination};
 
 /// The linker and engine that all programs share, or an error if Wasmtime does not support this machine.
-static LINKER: LazyLock<Result<Linker<Host>, Error>> = LazyLock::new(|| {
+static LINKER: LazyLock<Result<Linker<HostState>, Error>> = LazyLock::new(|| {
     let mut config = Config::new();
     config.async_support(true).consume_fuel(true);
-    // As in the interpreter, the bits of a NaN are the same on every machine.
+    // Canonicalise NaNs, so that their bits are the same on every machine and match the interpreter.
     config.cranelift_nan_canonicalization(true);
     // Leave extra room for the WASI functions, which run on the same stack.
     config.max_wasm_stack(MAX_STACK).async_stack_size(MAX_STACK + (1 << 20));
@@ -41,14 +41,14 @@ static LINKER: LazyLock<Result<Linker<Host>, Error>> = LazyLock::new(|| {
 });
 
 /// A module that is compiled lazily when a node first runs it, so that validating a scenario stays fast.
-pub(crate) struct Code {
+pub(crate) struct CompiledModule {
     bytes: Box<[u8]>,
-    compiled: OnceLock<Result<InstancePre<Host>, String>>,
+    compiled: OnceLock<Result<InstancePre<HostState>, String>>,
 }
 
 /// The host state of an instance.
-struct Host {
-    system: SharedSystem,
+struct HostState {
+    system: SharedWasiState,
     allocated: MemoryUsage,
     memory: Option<Memory>,
 }
@@ -76,12 +76,12 @@ impl ResourceLimiter for MemoryUsage {
 /// A future that runs the program from start to exit.
 struct CompiledInstance(Pin<Box<dyn Future<Output = Termination>>>);
 
-impl Code {
+impl CompiledModule {
     pub(crate) fn new(bytes: &[u8]) -> Self {
         Self { bytes: bytes.into(), compiled: OnceLock::new() }
     }
 
-    pub(super) fn instance(&self, system: SharedSystem) -> Box<dyn Instance> {
+    pub(super) fn instance(&self, system: SharedWasiState) -> Box<dyn Instance> {
         let compiled = self.compiled.get_or_init(|| self.compile()).clone();
         Box::new(CompiledInstance(Box::pin(async move {
             match compiled {
@@ -93,7 +93,7 @@ impl Code {
         })))
     }
 
-    fn compile(&self) -> Result<InstancePre<Host>, String> {
+    fn compile(&self) -> Result<InstancePre<HostState>, String> {
         let refused = |error: &Error| {
             format!("it cannot be compiled here ({error:#}); set `config.runtime=interpreter`")
         };
@@ -113,8 +113,8 @@ impl Instance for CompiledInstance {
     }
 }
 
-async fn run(program: InstancePre<Host>, system: SharedSystem) -> Result<(), Error> {
-    let host = Host { system, allocated: MemoryUsage::default(), memory: None };
+async fn run(program: InstancePre<HostState>, system: SharedWasiState) -> Result<(), Error> {
+    let host = HostState { system, allocated: MemoryUsage::default(), memory: None };
     let mut store = Store::new(program.module().engine(), host);
     store.limiter(|host| &mut host.allocated);
     store.set_fuel(MAX_INSTRUCTIONS)?;
@@ -124,8 +124,8 @@ async fn run(program: InstancePre<Host>, system: SharedSystem) -> Result<(), Err
 }
 
 async fn call(
-    function: wasi::Function,
-    mut caller: Caller<'_, Host>,
+    function: wasi::WasiFunction,
+    mut caller: Caller<'_, HostState>,
     given: &[Val],
     result: &mut [Val],
 ) -> Result<(), Error> {
@@ -140,7 +140,7 @@ async fn call(
             let answer = poll_fn(|_| {
                 host.system
                     .lock()
-                    .answer(&mut memory)
+                    .retry_blocked_call(&mut memory)
                     .transpose()
                     .map_or(Poll::Pending, Poll::Ready)
             });
@@ -162,15 +162,17 @@ fn unsigned(value: &Val) -> u64 {
 }
 
 fn ended(error: Error) -> Termination {
-    use wasmtime::Trap as Code;
-    Termination::from(match error.downcast_ref::<Code>() {
-        Some(Code::UnreachableCodeReached) => Trap::Unreachable,
-        Some(Code::MemoryOutOfBounds) => Trap::Memory,
-        Some(Code::TableOutOfBounds | Code::IndirectCallToNull | Code::BadSignature) => Trap::Call,
-        Some(Code::IntegerDivisionByZero) => Trap::DivisionByZero,
-        Some(Code::IntegerOverflow | Code::BadConversionToInteger) => Trap::Overflow,
-        Some(Code::StackOverflow) => Trap::Stack,
-        Some(Code::OutOfFuel) => Trap::Fuel,
+    use wasmtime::Trap as TrapCode;
+    Termination::from(match error.downcast_ref::<TrapCode>() {
+        Some(TrapCode::UnreachableCodeReached) => Trap::Unreachable,
+        Some(TrapCode::MemoryOutOfBounds) => Trap::Memory,
+        Some(
+            TrapCode::TableOutOfBounds | TrapCode::IndirectCallToNull | TrapCode::BadSignature,
+        ) => Trap::Call,
+        Some(TrapCode::IntegerDivisionByZero) => Trap::DivisionByZero,
+        Some(TrapCode::IntegerOverflow | TrapCode::BadConversionToInteger) => Trap::Overflow,
+        Some(TrapCode::StackOverflow) => Trap::Stack,
+        Some(TrapCode::OutOfFuel) => Trap::Fuel,
         _ => {
             return error
                 .downcast()

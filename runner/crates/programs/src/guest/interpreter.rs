@@ -10,7 +10,7 @@ use wasmi::{
     ResourceLimiter, ResumableCall, ResumableCallHostTrap, Store, TrapCode, Val, ValType,
 };
 
-use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedSystem, Trap};
+use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedWasiState, Trap};
 use crate::limits::MemoryUsage;
 use crate::wasi::{self, FUNCTIONS, Termination};
 
@@ -19,21 +19,25 @@ static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     let mut config = Config::default();
     // Fuel metering stops an infinite loop at the same instruction in every run.
     config.consume_fuel(true).operator_cost(costs());
-    // A function is translated by the first run that calls it. If that took fuel, runs would depend on each other.
+    // Charge no fuel for translating functions. Translation is lazy and shared between runs, so charging for it would
+    // make one run's behaviour depend on earlier runs.
     config.fuel_cost(CustomFuelCosts {
         bytes_copied_per_fuel: 64,
         fuel_per_bytes_translated: 0,
         fuel_per_bytes_validated: 0,
     });
-    // A WebAssembly start function would run before `_start`, where it cannot be suspended.
+    // Reject modules with a WebAssembly start function, which would run during instantiation and could not be
+    // suspended.
     config.allow_start_fn(false);
-    // The default depth of 1,000 is too low for CPython and Go. A compiled stack frame takes at least 16 bytes.
+    // Raise the recursion limit, because the default of 1,000 is too low for CPython and Go. This allows at least the
+    // depth of compiled code, whose frames take 16 bytes or more.
     config.set_max_recursion_depth(MAX_STACK / 16).set_max_stack_height(8 * MAX_STACK);
     Engine::new(&config)
 });
 
-/// The fuel for one step. One unit is a call, an `if` branch or a loop iteration, which corresponds to about 25
-/// instructions in CPython and Go. Starting CPython and importing asyncio uses a seventh of this amount.
+/// The fuel that a program may use before it blocks. One unit pays for a call, an `if` branch or a loop iteration,
+/// which corresponds to about 25 instructions in CPython and Go. Starting CPython and importing asyncio uses a seventh
+/// of this amount.
 const FUEL: u64 = MAX_INSTRUCTIONS / 25;
 
 /// Makes the common instructions free. wasmi charges each loop iteration for the whole body, including skipped `switch`
@@ -54,10 +58,10 @@ fn costs() -> OperatorCost {
 }
 
 /// The functions that programs may import.
-static LINKER: LazyLock<Linker<Host>> = LazyLock::new(|| {
+static LINKER: LazyLock<Linker<HostState>> = LazyLock::new(|| {
     let mut linker = Linker::new(&ENGINE);
     for (name, arguments, function) in FUNCTIONS {
-        let call = |caller: Caller<'_, Host>, given: &[Val], result: &mut [Val]| {
+        let call = |caller: Caller<'_, HostState>, given: &[Val], result: &mut [Val]| {
             call(*function, caller, given, result)
         };
         linker
@@ -68,25 +72,25 @@ static LINKER: LazyLock<Linker<Host>> = LazyLock::new(|| {
 });
 
 /// A validated module.
-pub(crate) struct Code(pub(crate) Module);
+pub(crate) struct InterpretedModule(pub(crate) Module);
 
 /// The host state of an instance.
-struct Host {
-    system: SharedSystem,
+struct HostState {
+    system: SharedWasiState,
     allocated: MemoryUsage,
     memory: Option<Memory>,
     /// Set if the last system call or allocation terminated the program.
     end: Option<Termination>,
 }
 
-impl Host {
+impl HostState {
     fn deny(&mut self, end: Termination) -> LimiterError {
         self.end = Some(end);
         LimiterError::ResourceLimiterDeniedAllocation
     }
 }
 
-impl ResourceLimiter for Host {
+impl ResourceLimiter for HostState {
     fn memory_growing(
         &mut self,
         current: usize,
@@ -133,35 +137,35 @@ impl ResourceLimiter for Host {
 
 struct InterpretedInstance {
     module: Module,
-    store: Store<Host>,
+    store: Store<HostState>,
     /// The blocked system call, or `None` if the program has not started.
-    waits: Option<ResumableCallHostTrap>,
+    blocked_call: Option<ResumableCallHostTrap>,
 }
 
-impl Code {
+impl InterpretedModule {
     pub(crate) fn new(bytes: &[u8]) -> Result<Self, Error> {
         Module::new(&ENGINE, bytes).map(Self)
     }
 
-    pub(super) fn instance(&self, system: SharedSystem) -> Box<dyn Instance> {
-        let host = Host { system, allocated: MemoryUsage::default(), memory: None, end: None };
+    pub(super) fn instance(&self, system: SharedWasiState) -> Box<dyn Instance> {
+        let host = HostState { system, allocated: MemoryUsage::default(), memory: None, end: None };
         let mut store = Store::new(&ENGINE, host);
         store.limiter(|host| host);
-        Box::new(InterpretedInstance { module: self.0.clone(), store, waits: None })
+        Box::new(InterpretedInstance { module: self.0.clone(), store, blocked_call: None })
     }
 }
 
 impl Instance for InterpretedInstance {
     fn resume(&mut self) -> Result<(), Termination> {
-        let call = match self.waits.take() {
+        let call = match self.blocked_call.take() {
             None => self.begin(),
             Some(call) => {
                 let memory =
                     self.store.data().memory.expect("a blocked program has been instantiated");
                 let (bytes, host) = memory.data_and_store_mut(&mut self.store);
-                let answer = host.system.lock().answer(&mut wasi::Memory(bytes))?;
+                let answer = host.system.lock().retry_blocked_call(&mut wasi::Memory(bytes))?;
                 let Some(answer) = answer else {
-                    self.waits = Some(call);
+                    self.blocked_call = Some(call);
                     return Ok(());
                 };
                 let fuel = self.store.set_fuel(FUEL);
@@ -173,7 +177,7 @@ impl Instance for InterpretedInstance {
         match (call, self.store.data_mut().end.take()) {
             (_, Some(end)) => Err(end),
             (Ok(ResumableCall::HostTrap(call)), None) => {
-                self.waits = Some(call);
+                self.blocked_call = Some(call);
                 Ok(())
             }
             (Ok(ResumableCall::Finished), None) => Err(Termination::Exited(0)),
@@ -204,8 +208,8 @@ pub(crate) fn signature(name: &str, arguments: &str) -> FuncType {
 }
 
 fn call(
-    function: wasi::Function,
-    mut caller: Caller<'_, Host>,
+    function: wasi::WasiFunction,
+    mut caller: Caller<'_, HostState>,
     given: &[Val],
     result: &mut [Val],
 ) -> Result<(), Error> {

@@ -108,7 +108,8 @@ fn the_instruction_count_resets_after_each_wait() {
 #[test]
 fn calls_and_yields_are_limited_between_two_waits() {
     let writes_nothing = "(call $write (i32.const 1) (i32.const 0) (i32.const 0) (i32.const 20))";
-    for (limit, call) in [(Limit::Calls, writes_nothing), (Limit::Yields, "(call $yield)")] {
+    for (limit, call) in [(WasmLimit::Calls, writes_nothing), (WasmLimit::Yields, "(call $yield)")]
+    {
         let calls = |times: u64| {
             format!(
                 "(i64.store (i32.const 900) (i64.const {times}))
@@ -117,10 +118,10 @@ fn calls_and_yields_are_limited_between_two_waits() {
                     (br_if 0 (i64.ne (i64.load (i32.const 900)) (i64.const 0))))"
             )
         };
-        for (_, end) in started(&calls(limit.most() + 1)) {
+        for (_, end) in started(&calls(limit.maximum() + 1)) {
             assert_eq!(end, Some(limit.into()));
         }
-        let twice = format!("{} {READS} {}", calls(limit.most() - 1), calls(limit.most()));
+        let twice = format!("{} {READS} {}", calls(limit.maximum() - 1), calls(limit.maximum()));
         for (mut guest, end) in started(&twice) {
             assert_eq!(end, None);
             guest.set_clocks(Time::ZERO, Time::ZERO);
@@ -197,11 +198,11 @@ fn a_program_waits_for_its_disk() {
             Effect::Disk(Call::Write { file: file.clone(), at: 0, bytes: text }),
             Effect::Disk(Call::Sync { file }),
             Effect::Disk(Call::SyncDirectory),
-            Effect::Barrier(Ticket(1)),
+            Effect::Barrier(SyncTicket(1)),
         ];
         assert_eq!(guest.take_effects(), calls);
         assert_eq!(guest.run(), None, "the disk has not answered");
-        guest.complete_sync(Ticket(1), false);
+        guest.complete_sync(SyncTicket(1), false);
         assert_eq!(guest.run(), Some(Termination::Exited(29)), "the disk failed: EIO");
     }
 }
@@ -210,7 +211,7 @@ fn a_program_waits_for_its_disk() {
 fn a_synchronous_write_returns_when_it_is_durable() {
     let (dsync, sync) = (2, 16);
     for flag in [dsync, sync] {
-        // Go clears and sets other flags after it has opened a file.
+        // Changing the flags after opening the file, as Go does, must not turn off synchronous writes.
         let main = format!(
             "(drop (call $open (i32.const 3) (i32.const 0) (i32.const 100) (i32.const 5) (i32.const 1) (i64.const 0)
                 (i64.const 0) (i32.const {flag}) (i32.const 20)))
@@ -223,16 +224,16 @@ fn a_synchronous_write_returns_when_it_is_durable() {
             calls
                 .map(Effect::Disk)
                 .into_iter()
-                .chain([Effect::Barrier(Ticket(ticket))])
+                .chain([Effect::Barrier(SyncTicket(ticket))])
                 .collect::<Vec<_>>()
         };
         for (mut guest, end) in started(&main) {
             assert_eq!(end, None);
             assert_eq!(guest.take_effects()[1..], durable(0, 1));
-            guest.complete_sync(Ticket(1), true);
+            guest.complete_sync(SyncTicket(1), true);
             assert_eq!(guest.run(), None);
             assert_eq!(guest.take_effects(), durable(6, 2));
-            guest.complete_sync(Ticket(2), false);
+            guest.complete_sync(SyncTicket(2), false);
             assert_eq!(guest.run(), Some(Termination::Exited(29)), "the disk failed: EIO");
         }
     }
@@ -248,7 +249,7 @@ fn standard_input_can_be_made_non_blocking() {
     for (guest, end) in started(&format!("{} {} (call $exit {read})", sets(4), sets(0))) {
         assert_eq!((end, guest.deadline()), (None, None), "it blocks again");
     }
-    // A loop that never sleeps still lets time pass.
+    // Simulated time must advance even if the program retries the read in a loop without sleeping.
     for (mut guest, end) in started(&format!("{} (loop (br_if 0 {read})) {SAYS_HELLO}", sets(4))) {
         let after = |millis| Time::ZERO + Duration::from_millis(millis);
         assert_eq!((end, guest.deadline()), (None, Some(after(1))));

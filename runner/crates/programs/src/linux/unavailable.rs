@@ -1,9 +1,9 @@
-//! Takes the place of `linux.rs` on platforms that cannot run Linux programs.
+//! A stub that replaces `linux.rs` on platforms that cannot run Linux programs.
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::Call;
 
-use crate::config::Options;
+use crate::config::ProgramOptions;
 use crate::running::{RunningProgram, Termination};
 
 /// Uninhabited, because this platform cannot run Linux programs.
@@ -27,7 +27,7 @@ impl Executable {
         &self,
         _: &str,
         _: &[String],
-        _: &Options,
+        _: &ProgramOptions,
         _: &[Call],
         _: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {

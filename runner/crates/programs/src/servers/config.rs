@@ -1,10 +1,10 @@
-//! The settings of a node that runs a server, as a scenario writes them.
+//! The scenario settings for a node that runs a real server.
 
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use crate::config::Fsync;
+use crate::config::FsyncSemantics;
 
 /// The settings of a node. `command`, `setup`, `ready` and the values of `files`, `env`, `roles` and
 /// `points` are Jinja templates.
@@ -37,7 +37,7 @@ pub(crate) struct Config {
     pub(super) package: Option<String>,
     /// Additional host files and directories that the node can read.
     pub(super) image: Vec<String>,
-    pub(super) fsync: Fsync,
+    pub(super) fsync: FsyncSemantics,
     /// Whether to add system calls to the trace.
     pub(super) strace: bool,
 }

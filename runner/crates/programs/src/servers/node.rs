@@ -13,17 +13,17 @@ use sim_core::hash;
 use sim_core::protocol::{DiskDone, Kind, Medium, Recovered, Tag};
 use sim_core::subject::{Finding, Review};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
-use sim_os::Ticket;
+use sim_os::SyncTicket;
 use sim_os::net::Packet;
 
-use self::host::{Event, Host, Input};
+use self::host::{Host, HostInput, HostOutput};
 use self::installation::{Installation, TIME_LIMIT};
-use self::plan::Plan;
+use self::plan::LaunchPlan;
 use super::{Config, EXITED};
 use crate::node::{Request, Wake};
 use crate::published::ROLES;
 
-/// Why a node cannot run with its settings.
+/// An error that prevents a node from running, with the config key that caused it and a suggested fix.
 #[derive(Clone)]
 struct ConfigError {
     node: NodeId,
@@ -40,7 +40,7 @@ impl ConfigError {
     }
 }
 
-/// Installs the cluster, and refuses the scenario if that fails.
+/// Validates a scenario by installing its cluster, and reports an error if the installation fails.
 pub(super) fn review(review: &mut Review<'_, Config>) {
     let installation = Installation::of(review.cluster());
     if let Ok(installation) = &installation {
@@ -65,15 +65,15 @@ pub(super) fn review(review: &mut Review<'_, Config>) {
     }
 }
 
-/// A node's state between a start and the next crash.
+/// A simulated node that runs a real server. Its state lasts until the node crashes.
 pub(crate) struct Server {
-    plan: Arc<Plan>,
-    /// The contents of the disk, until the machine has booted from them.
+    plan: Arc<LaunchPlan>,
+    /// The disk contents to boot from. This is emptied when the machine boots.
     disk: Vec<Call>,
     host: Option<Host>,
     role: &'static str,
     /// The time for which the timer is set.
-    wakes: Option<Time>,
+    wake_time: Option<Time>,
     has_disk_error: bool,
     unexpected_exit: Option<String>,
 }
@@ -93,7 +93,7 @@ impl Protocol for Server {
             disk: Vec::new(),
             host: None,
             role: ROLES[0],
-            wakes: None,
+            wake_time: None,
             has_disk_error: false,
             unexpected_exit: None,
         }
@@ -110,21 +110,21 @@ impl Protocol for Server {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         let host = Host::boot(self.plan.clone(), &std::mem::take(&mut self.disk), cx.entropy());
         self.host = Some(host.unwrap_or_else(|it| it.end_run()));
-        self.step(cx, Input::Start);
+        self.step(cx, HostInput::Start);
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
-        self.step(cx, Input::Packet(from, packet));
+        self.step(cx, HostInput::Packet(from, packet));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, _: Wake) {
-        self.wakes = None;
-        self.step(cx, Input::Timer);
+        self.wake_time = None;
+        self.step(cx, HostInput::Timer);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         if self.plan.client.is_some() {
-            self.step(cx, Input::Request(id, request));
+            self.step(cx, HostInput::Request(id, request));
         } else {
             cx.redirect(id, None);
         }
@@ -134,7 +134,7 @@ impl Protocol for Server {
         let (DiskDone::Synced(Tag(ticket)) | DiskDone::Failed(Tag(ticket))) = done;
         let is_durable = matches!(done, DiskDone::Synced(_));
         self.has_disk_error |= !is_durable;
-        self.step(cx, Input::Synced { ticket: Ticket(ticket), is_durable });
+        self.step(cx, HostInput::Synced { ticket: SyncTicket(ticket), is_durable });
     }
 
     fn kind(packet: &Packet) -> Kind {
@@ -152,27 +152,27 @@ impl Server {
         self.unexpected_exit.as_deref()
     }
 
-    fn step(&mut self, cx: &mut Context<Self>, input: Input) {
+    fn step(&mut self, cx: &mut Context<Self>, input: HostInput) {
         let host = self.host.as_mut().expect("a node starts before it gets other input");
         // Start the wall clock after the installation, so that timestamps on the disk are not in the future.
         let events =
             host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
         let deadline = host.deadline();
         events.into_iter().for_each(|event| self.apply(cx, event));
-        Wake::reschedule(cx, &mut self.wakes, deadline);
+        Wake::reschedule(cx, &mut self.wake_time, deadline);
     }
 
-    fn apply(&mut self, cx: &mut Context<Self>, event: Event) {
+    fn apply(&mut self, cx: &mut Context<Self>, event: HostOutput) {
         match event {
-            Event::Send(to, packet) => cx.send(to, packet),
-            Event::Write(call) => cx.write(call),
-            Event::Sync(Ticket(ticket)) => cx.sync(Tag(ticket)),
-            Event::Reply(id, reply) => cx.reply(id, reply),
-            Event::Reached(point) => cx.reached(point),
-            Event::Role(role) => self.role = role,
-            Event::ServerLog(line) => tracing::info!(target: "server", "{line}"),
-            Event::ClientLog(line) => tracing::info!(target: "client", "{line}"),
-            Event::Exited(report) => {
+            HostOutput::Send(to, packet) => cx.send(to, packet),
+            HostOutput::Write(call) => cx.write(call),
+            HostOutput::Sync(SyncTicket(ticket)) => cx.sync(Tag(ticket)),
+            HostOutput::Reply(id, reply) => cx.reply(id, reply),
+            HostOutput::Reached(point) => cx.reached(point),
+            HostOutput::Role(role) => self.role = role,
+            HostOutput::ServerLog(line) => tracing::info!(target: "server", "{line}"),
+            HostOutput::ClientLog(line) => tracing::info!(target: "client", "{line}"),
+            HostOutput::Exited(report) => {
                 cx.reached(EXITED);
                 self.role = ROLES[0];
                 if !self.has_disk_error {

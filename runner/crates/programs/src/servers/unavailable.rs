@@ -1,4 +1,4 @@
-//! Takes the place of `node.rs` on platforms that cannot run Linux programs.
+//! A stub that replaces `node.rs` on platforms that cannot run Linux programs.
 
 use sim_core::protocol::Never;
 use sim_core::subject::{Finding, Review};

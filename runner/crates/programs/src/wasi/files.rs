@@ -1,10 +1,10 @@
 //! The WASI functions for file descriptors and paths.
 
-use sim_os::{Flags, Handle, Ino, Kind, Limit, Metadata, OpenOptions, Seek};
+use sim_os::{Flags, Handle, Ino, Kind, Metadata, OpenOptions, ResourceLimit, Seek};
 
 use super::errno::{BADF, INVAL, NOTDIR, OK};
 use super::memory::Memory;
-use super::{BlockedCall, CallResult, StopReason, System};
+use super::{BlockedCall, CallResult, StopReason, WasiState};
 
 /// The first descriptor after the standard streams: the root directory, which is open from the start.
 const ROOT: u64 = 3;
@@ -25,7 +25,7 @@ const TRUNCATE: u64 = 8;
 const READ: u64 = 1 << 1;
 const WRITE: u64 = 1 << 6;
 
-impl System {
+impl WasiState {
     /// The open file behind a descriptor.
     pub(super) fn handle(&self, descriptor: u64) -> Result<Handle, StopReason> {
         Ok(self.descriptors.get(u32::try_from(descriptor).unwrap_or(u32::MAX))?)
@@ -60,7 +60,8 @@ impl System {
             no_follow: false,
         };
         let handle = self.machine.open(base, &path, options)?;
-        // Rights are optional in practice, and programs without a C library often leave them out.
+        // If neither right was requested, allow both reading and writing. Programs without a C library often omit the
+        // rights.
         if rights & (READ | WRITE) == 0 {
             *self.machine.flags_mut(handle) = Flags { read: true, write: true, ..options.flags };
         }
@@ -68,7 +69,7 @@ impl System {
         Ok(OK)
     }
 
-    /// The standard streams stay open, because the simulation needs them.
+    /// Closes a descriptor. Closing a standard stream does nothing, because the simulation needs them to stay open.
     pub(super) fn fd_close(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
         if args[0] >= ROOT {
             self.descriptors
@@ -134,13 +135,14 @@ impl System {
     ) -> CallResult {
         let handle = self.handle(descriptor)?;
         let limit = match descriptor {
-            1 => Limit::MessageBytes,
-            2 => Limit::LogBytes,
-            _ => Limit::DiskBytes,
+            1 => ResourceLimit::MessageBytes,
+            2 => ResourceLimit::LogBytes,
+            _ => ResourceLimit::DiskBytes,
         };
         let mut bytes = Vec::new();
         for (at, size) in memory.buffers(list, count)? {
-            // Buffers may overlap, so their total is not bounded by the program's memory.
+            // Check the size before copying. Buffers may overlap, so their total can be much larger than the program's
+            // memory.
             limit.check(bytes.len() as u64 + size)?;
             bytes.extend(memory.bytes(at, size)?);
         }
@@ -189,7 +191,8 @@ impl System {
         Ok(OK)
     }
 
-    /// As with `F_SETFL` on Linux, only opening a file decides whether its writes are synchronous.
+    /// Sets a descriptor's flags. As with `F_SETFL` on Linux, the sync flags cannot be changed after the file is
+    /// opened.
     pub(super) fn fd_fdstat_set_flags(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
         match args[0] {
             0 => self.input.set_blocking(args[1] & NON_BLOCKING == 0),
@@ -256,7 +259,7 @@ impl System {
         }
         // If the last entry is truncated, the program reads it again.
         written.truncate(room);
-        self.machine.charge(Limit::ReadBytes, written.len() as u64)?;
+        self.machine.charge(ResourceLimit::ReadBytes, written.len() as u64)?;
         memory.put(buffer, &written)?;
         memory.put_u32(used, u32::try_from(written.len()).unwrap_or(u32::MAX))?;
         Ok(OK)

@@ -5,17 +5,17 @@ use sim_core::Time;
 use super::errno::{AGAIN, Errno};
 use super::memory::Memory;
 use super::polling::{BUSY_POLL_NS, MAX_EMPTY_POLLS};
-use super::{BlockedCall, CallResult, StopReason, System};
+use super::{BlockedCall, CallResult, StopReason, WasiState};
 
 /// How a process reads its standard input.
-pub(super) struct Input {
-    mode: Mode,
+pub(super) struct StdinState {
+    mode: StdinMode,
     /// The number of non-blocking reads that found nothing since the program last slept or received input.
     pub(super) empty_reads: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Mode {
+enum StdinMode {
     /// A read blocks until input arrives.
     Blocking,
     /// A read without input fails with `EAGAIN`, because the program set the non-blocking flag.
@@ -25,23 +25,26 @@ enum Mode {
     Polled,
 }
 
-impl Input {
+impl StdinState {
     pub(super) const fn new(is_blocking: bool) -> Self {
-        Self { mode: if is_blocking { Mode::Blocking } else { Mode::Polled }, empty_reads: 0 }
+        Self {
+            mode: if is_blocking { StdinMode::Blocking } else { StdinMode::Polled },
+            empty_reads: 0,
+        }
     }
 
     pub(super) fn is_blocking(&self) -> bool {
-        self.mode == Mode::Blocking
+        self.mode == StdinMode::Blocking
     }
 
     pub(super) fn set_blocking(&mut self, is_blocking: bool) {
-        if self.mode != Mode::Polled {
-            self.mode = if is_blocking { Mode::Blocking } else { Mode::NonBlocking };
+        if self.mode != StdinMode::Polled {
+            self.mode = if is_blocking { StdinMode::Blocking } else { StdinMode::NonBlocking };
         }
     }
 }
 
-impl System {
+impl WasiState {
     pub(super) fn input_length(&self) -> u64 {
         self.handle(0).map_or(0, |input| self.machine.available(input))
     }
@@ -68,17 +71,18 @@ impl System {
             return Ok(done);
         }
         match self.input.mode {
-            Mode::Blocking => Err(StopReason::Blocked(BlockedCall::Input(buffers))),
-            // As with a busy loop around `poll_oneoff`, time must pass for input to arrive.
-            Mode::NonBlocking if self.input.empty_reads == MAX_EMPTY_POLLS => {
+            StdinMode::Blocking => Err(StopReason::Blocked(BlockedCall::Input(buffers))),
+            // The program is busy-waiting, so block it briefly. Otherwise simulated time would never advance, and no
+            // input could arrive.
+            StdinMode::NonBlocking if self.input.empty_reads == MAX_EMPTY_POLLS => {
                 let at = Time::from_nanos(self.monotonic.saturating_add(BUSY_POLL_NS));
                 Err(StopReason::Blocked(BlockedCall::Retry(at)))
             }
-            Mode::NonBlocking => {
+            StdinMode::NonBlocking => {
                 self.input.empty_reads += 1;
                 Ok(AGAIN)
             }
-            Mode::Polled => Ok(AGAIN),
+            StdinMode::Polled => Ok(AGAIN),
         }
     }
 }

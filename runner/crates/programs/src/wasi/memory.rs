@@ -56,8 +56,8 @@ impl Memory<'_> {
 
     /// Reads an array of `iovec`s as `(address, length)` pairs.
     pub(crate) fn buffers(&self, list: u64, count: u64) -> Result<Vec<(u64, u64)>, StopReason> {
-        let buffer = |place: u64| {
-            let at = list + 8 * place;
+        let buffer = |index: u64| {
+            let at = list + 8 * index;
             Ok((u64::from(self.u32(at)?), u64::from(self.u32(at + 4)?)))
         };
         (0..count).map(buffer).collect()
@@ -66,10 +66,10 @@ impl Memory<'_> {
 
 fn range(at: u64, length: u64) -> std::ops::Range<usize> {
     let end = at.saturating_add(length);
-    let [at, end] = [at, end].map(|place| usize::try_from(place).unwrap_or(usize::MAX));
+    let [at, end] = [at, end].map(|offset| usize::try_from(offset).unwrap_or(usize::MAX));
     at..end
 }
 
 fn outside() -> StopReason {
-    StopReason::Fails("it passed an address outside its memory to a system call".into())
+    StopReason::Failed("it passed an address outside its memory to a system call".into())
 }

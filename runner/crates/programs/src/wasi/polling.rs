@@ -5,18 +5,18 @@ use sim_os::START_DATE;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
-use super::{BlockedCall, CallResult, StopReason, System};
+use super::{BlockedCall, CallResult, StopReason, WasiState};
 
 /// The number of consecutive empty, zero-timeout polls after which a program counts as busy-waiting.
 pub(super) const MAX_EMPTY_POLLS: u32 = 64;
 
-/// The time that each further poll takes, unless input arrives. Computation takes no simulated time, so a busy loop
-/// would otherwise stall the simulation.
+/// How long each poll of a busy-waiting program blocks, unless input arrives. Computation takes no simulated time, so a
+/// busy loop would otherwise stall the simulation.
 pub(super) const BUSY_POLL_NS: u64 = 1_000_000;
 
 /// A blocked `poll_oneoff` call.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Poll {
+pub(crate) struct PendingPoll {
     subscriptions: Vec<Subscription>,
     /// The addresses at which to write the events and their count.
     events: u64,
@@ -26,11 +26,11 @@ pub(crate) struct Poll {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Subscription {
     user: u64,
-    to: Event,
+    to: SubscriptionKind,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Event {
+enum SubscriptionKind {
     /// A deadline on the monotonic clock.
     Clock {
         at: u64,
@@ -41,37 +41,37 @@ enum Event {
     },
     Write,
     /// An invalid subscription.
-    Wrong(Errno),
+    Invalid(Errno),
 }
 
-impl Event {
+impl SubscriptionKind {
     /// Returns the WASI `eventtype`.
     const fn kind(self) -> u8 {
         match self {
-            Self::Clock { .. } | Self::Wrong(_) => 0,
+            Self::Clock { .. } | Self::Invalid(_) => 0,
             Self::Read { .. } => 1,
             Self::Write => 2,
         }
     }
 }
 
-impl Poll {
+impl PendingPoll {
     /// Returns whether any subscription is for standard input.
     pub(super) fn is_for_input(&self) -> bool {
-        self.subscriptions.iter().any(|it| it.to == Event::Read { file: 0 })
+        self.subscriptions.iter().any(|it| it.to == SubscriptionKind::Read { file: 0 })
     }
 
     /// Returns the earliest deadline among the subscriptions.
     pub(super) fn deadline(&self) -> Option<Time> {
         let times = self.subscriptions.iter().filter_map(|subscription| match subscription.to {
-            Event::Clock { at } => Some(Time::from_nanos(at)),
+            SubscriptionKind::Clock { at } => Some(Time::from_nanos(at)),
             _ => None,
         });
         times.min()
     }
 }
 
-impl System {
+impl WasiState {
     pub(super) fn poll_oneoff(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [list, events, number, count] = args else { return Ok(INVAL) };
         if *number == 0 {
@@ -79,9 +79,9 @@ impl System {
         }
         const SIZE: u64 = 48;
         let subscriptions =
-            (0..*number).map(|place| self.subscription(memory, list + SIZE * place));
+            (0..*number).map(|index| self.subscription(memory, list + SIZE * index));
         let subscriptions = subscriptions.collect::<Result<_, _>>()?;
-        let mut poll = Poll { subscriptions, events: *events, count: *count };
+        let mut poll = PendingPoll { subscriptions, events: *events, count: *count };
         self.slow_down_busy_waiting(&mut poll);
         match self.ready(memory, &poll)? {
             Some(done) => Ok(done),
@@ -89,14 +89,14 @@ impl System {
         }
     }
 
-    fn slow_down_busy_waiting(&mut self, poll: &mut Poll) {
+    fn slow_down_busy_waiting(&mut self, poll: &mut PendingPoll) {
         let is_empty = poll.is_for_input()
             && !self.has_input()
             && poll.deadline().is_some_and(|due| due.as_nanos() <= self.monotonic);
         self.empty_polls = if is_empty { self.empty_polls.saturating_add(1) } else { 0 };
         if self.empty_polls > MAX_EMPTY_POLLS {
             for subscription in &mut poll.subscriptions {
-                if let Event::Clock { at } = &mut subscription.to {
+                if let SubscriptionKind::Clock { at } = &mut subscription.to {
                     *at = self.monotonic.saturating_add(BUSY_POLL_NS).max(*at);
                 }
             }
@@ -109,42 +109,44 @@ impl System {
                 let (clock, timeout) = (memory.u32(at + 16)?, memory.u64(at + 24)?);
                 let is_absolute = memory.u16(at + 40)? & 1 == 1;
                 match (clock, is_absolute) {
-                    (_, false) => Event::Clock { at: self.monotonic.saturating_add(timeout) },
+                    (_, false) => {
+                        SubscriptionKind::Clock { at: self.monotonic.saturating_add(timeout) }
+                    }
                     // Convert an absolute wall-clock deadline to the monotonic clock.
                     (0, true) => {
                         let ahead = timeout.saturating_sub(START_DATE + self.wall);
-                        Event::Clock { at: self.monotonic.saturating_add(ahead) }
+                        SubscriptionKind::Clock { at: self.monotonic.saturating_add(ahead) }
                     }
-                    (1, true) => Event::Clock { at: timeout },
-                    _ => Event::Wrong(INVAL),
+                    (1, true) => SubscriptionKind::Clock { at: timeout },
+                    _ => SubscriptionKind::Invalid(INVAL),
                 }
             }
-            1 => Event::Read { file: u64::from(memory.u32(at + 16)?) },
-            2 => Event::Write,
-            _ => Event::Wrong(INVAL),
+            1 => SubscriptionKind::Read { file: u64::from(memory.u32(at + 16)?) },
+            2 => SubscriptionKind::Write,
+            _ => SubscriptionKind::Invalid(INVAL),
         };
         Ok(Subscription { user: memory.u64(at)?, to })
     }
 
-    /// Writes the events that have happened; `None` if there are none.
+    /// Writes the events that are ready to the program's memory. Returns `None` if there are none.
     pub(super) fn ready(
         &mut self,
         memory: &mut Memory<'_>,
-        poll: &Poll,
+        poll: &PendingPoll,
     ) -> Result<Option<Errno>, StopReason> {
         const SIZE: u64 = 32;
         let mut count = 0;
         for Subscription { user, to } in &poll.subscriptions {
             let (error, bytes) = match to {
-                Event::Clock { at } if *at <= self.monotonic => (OK, 0),
-                Event::Clock { .. } => continue,
-                Event::Read { file: 0 } if self.has_input() => (OK, self.input_length()),
-                Event::Read { file: 0 } => continue,
+                SubscriptionKind::Clock { at } if *at <= self.monotonic => (OK, 0),
+                SubscriptionKind::Clock { .. } => continue,
+                SubscriptionKind::Read { file: 0 } if self.has_input() => (OK, self.input_length()),
+                SubscriptionKind::Read { file: 0 } => continue,
                 // A file is always ready.
-                Event::Read { file } if self.handle(*file).is_ok() => (OK, 1),
-                Event::Read { .. } => (BADF, 0),
-                Event::Write => (OK, 1),
-                Event::Wrong(error) => (*error, 0),
+                SubscriptionKind::Read { file } if self.handle(*file).is_ok() => (OK, 1),
+                SubscriptionKind::Read { .. } => (BADF, 0),
+                SubscriptionKind::Write => (OK, 1),
+                SubscriptionKind::Invalid(error) => (*error, 0),
             };
             let at = poll.events + SIZE * u64::from(count);
             memory.put(at, &[0; SIZE as usize])?;

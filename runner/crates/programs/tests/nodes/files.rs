@@ -2,7 +2,8 @@
 
 use crate::{sweep, try_sweep};
 
-/// Appends a byte to the file `a` without syncing it, and exits if the file then has two.
+/// A program that appends a byte to the file `a` without syncing it. It exits if the file already contained a byte from
+/// before a restart.
 const APPENDS: &str = r#"(module
     (import "wasi_snapshot_preview1" "path_open"
         (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))

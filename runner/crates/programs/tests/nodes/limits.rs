@@ -1,4 +1,4 @@
-//! Each limit fails a program that exceeds it, and lets one pass that stays just below it.
+//! Tests that a program fails if it exceeds a resource limit, and passes if it stays just within it.
 //!
 //! The limits on instructions, system calls and yields are tested in `src/guest/tests.rs`, with lower values.
 
@@ -116,7 +116,7 @@ fn allows(most: u64, body: &str, limit: &str) {
 #[test]
 fn messages_are_limited_in_each_second() {
     let message = write(1, 400, MESSAGE.len() as u64 + 1);
-    // The message that `program` adds is in the next second.
+    // The test program's final message is sent a second later, so it does not count towards this limit.
     passes(&repeat(100_000, &message));
     let in_two_steps =
         format!("{message} (call $sleep (i64.const 1000)) {}", repeat(100_000, &message));
@@ -159,7 +159,7 @@ fn reads_are_limited() {
 
 #[test]
 fn writes_are_limited() {
-    // Each change counts for a few bytes more than its data.
+    // Only 63 writes of 1 MiB fit, because each write is also charged a small overhead.
     allows(63, "(call $rewrite)", "64 MiB of disk writes per simulated second");
 }
 

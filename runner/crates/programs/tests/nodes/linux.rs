@@ -1,4 +1,4 @@
-//! Linux programs as nodes.
+//! Tests nodes that run Linux programs.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 

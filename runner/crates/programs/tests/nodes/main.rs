@@ -19,7 +19,7 @@ use sim_runner_lib::summary::Summary;
 /// A one-second scenario with no clients or faults.
 const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";
 
-/// Sweeps a scenario with one node per program, or returns the scenario's errors.
+/// Runs all seeds of a scenario with one node per program. Returns an error if the scenario is invalid.
 fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
     let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut text = format!("protocol: maelstrom\n{scenario}\nnodes:\n");
@@ -64,15 +64,15 @@ fn faults(summary: &Summary) -> u64 {
 fn scripted_program(groups: &[Vec<Value>]) -> String {
     let (mut data, mut main, mut at) = (String::new(), String::new(), 8192);
     for group in groups {
-        main += "(call $hear)";
+        main += "(call $receive)";
         let lines: String = group.iter().map(|message| format!("{message}\n")).collect();
         for (place, part) in lines.split("\"$\"").enumerate() {
             if place > 0 {
-                main += "(call $say (i32.const 1024) (i32.sub (i32.load (i32.const 16)) (i32.const 1)))";
+                main += "(call $send (i32.const 1024) (i32.sub (i32.load (i32.const 16)) (i32.const 1)))";
             }
             let bytes: String = part.bytes().map(|byte| format!("\\{byte:02x}")).collect();
             data += &format!("(data (i32.const {at}) \"{bytes}\")");
-            main += &format!("(call $say (i32.const {at}) (i32.const {}))", part.len());
+            main += &format!("(call $send (i32.const {at}) (i32.const {}))", part.len());
             at += part.len();
         }
     }
@@ -83,11 +83,11 @@ fn scripted_program(groups: &[Vec<Value>]) -> String {
             (memory (export "memory") 1)
             (data (i32.const 0) "\00\04\00\00\00\10\00\00")
             {data}
-            (func $hear (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 16))))
-            (func $say (param i32 i32)
+            (func $receive (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 16))))
+            (func $send (param i32 i32)
                 (i32.store (i32.const 8) (local.get 0)) (i32.store (i32.const 12) (local.get 1))
                 (drop (call $write (i32.const 1) (i32.const 8) (i32.const 1) (i32.const 20))))
-            (func (export "_start") {main} (loop (call $hear) (br 0))))"#
+            (func (export "_start") {main} (loop (call $receive) (br 0))))"#
     )
 }
 

@@ -1,4 +1,4 @@
-//! Maelstrom's rules for messages.
+//! Tests that the start-up handshake and message forwarding work as in Maelstrom.
 
 use serde_json::json;
 

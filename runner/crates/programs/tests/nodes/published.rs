@@ -16,7 +16,7 @@ fn publishes(states: &[Value]) -> String {
     reports(states.iter().map(|state| json!({ "type": "state", "state": state })))
 }
 
-/// Each of two nodes gets one request.
+/// A scenario fragment that sends one request to each of two nodes.
 const REQUESTS: &str = "
 script: [{ at: 10ms, through: n0, do: generate }, { at: 20ms, through: n1, do: generate }]
 run: { for: 1s, seeds: 0..1 }

@@ -1,4 +1,4 @@
-//! The protocol `linux`, with the server of `counter.c` on one node and its client on another.
+//! Tests the `linux` protocol by running the server in `counter.c` on one node and its client on another.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 

@@ -38,7 +38,7 @@ fn patched(program: &str, from: &str, to: &str) -> String {
     program.replace(&escaped(from), &escaped(to))
 }
 
-/// The violation, or why the result is undecided, or `held`.
+/// Describes the outcome as a string: the first violation, the reason why it is undecided, or `held` for a pass.
 fn verdict(summary: &Summary) -> String {
     match (violation(summary), summary.undecided.values().next()) {
         (violation, _) if !violation.is_empty() => violation,
@@ -181,7 +181,7 @@ fn nodes_start_with_different_clocks() {
     let start = r#"(func (export "_start") (local $at i32) (local $time i32)
         (drop (call $clock (i32.const 0) (i64.const 1) (i32.const 32)))
         (local.set $time (i32.load (i32.const 32)))
-        (call $hear)
+        (call $receive)
         (local.set $at (i32.const 8192))
         (loop
             (if (i32.eq (i32.load8_u (local.get $at)) (i32.const 64)) (then
@@ -193,7 +193,7 @@ fn nodes_start_with_different_clocks() {
             (br_if 0 (i32.lt_u (local.get $at) (i32.const 8500))))"#;
     let program = scripted_program(&[vec![init_ok()], vec![to("c#", generated)]])
         .replace("(memory", clock)
-        .replace(r#"(func (export "_start") (call $hear)"#, start);
+        .replace(r#"(func (export "_start") (call $receive)"#, start);
     assert_verdict(&shipped("calm/unique-ids", Some(&program), &[]), "held");
     let same = shipped("calm/unique-ids", Some(&program), &["nodes=[n0, n1, n2]"]);
     assert_verdict(&same, "unique_ids: duplicate");

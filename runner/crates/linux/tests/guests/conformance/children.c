@@ -47,7 +47,7 @@ int main(void) {
     READ(fread(buffer, 1, 16, pipeline));
     SHOW(pclose(pipeline));
 
-    // The pipe only ends if the grandchild dies with its parent.
+    // The pipe only reaches EOF if the grandchild dies with its parent.
     pipe(ends);
     child = CHILD(CHILD(prctl(PR_SET_PDEATHSIG, SIGKILL); write(ends[1], "up", 2); sleep(10); write(ends[1], "alive", 5)); pause());
     close(ends[1]);

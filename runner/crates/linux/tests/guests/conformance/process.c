@@ -30,7 +30,7 @@ static void clocks(void) {
     SHOW(now(CLOCK_REALTIME) >= end);
     CALL(nanosleep, &(struct timespec){-1, 0}, NULL);
     SHOW((syscall(SYS_gettimeofday, &day, NULL), labs(day.tv_sec - syscall(SYS_time, NULL)) < 100));
-    // A loop that waits by reading the clock ends.
+    // A loop that busy-waits on the clock must terminate.
     while (now(CLOCK_MONOTONIC) < start + 20000000) {}
     // The C library reads the same clock through the vDSO.
     int steps_back = 0;

@@ -38,7 +38,7 @@ static inline void print_buffer(void) {
     putchar('\n');
 }
 
-// Runs statements in a child process, and has the id of that process as its value.
+// Runs statements in a child process, and evaluates to the child's PID.
 #define CHILD(...) ({ fflush(stdout); pid_t id_ = fork(); if (!id_) { __VA_ARGS__; exit(0); } id_; })
 
 // Waits for a child, and returns its status.
@@ -47,7 +47,7 @@ static inline int status_of(pid_t child) {
     return waitpid(child, &status, 0) == child ? status : -1;
 }
 
-// The conditions of a descriptor, once it has one of those that are awaited. With 0, it does not wait.
+// Waits for one of the given poll events, unless that is 0, and returns the descriptor's current events.
 static inline int conditions(int fd, short awaited) {
     if (awaited) poll(&(struct pollfd){fd, awaited, 0}, 1, 10000);
     struct pollfd entry = {fd, POLLIN | POLLOUT | POLLRDHUP, 0};

@@ -11,7 +11,7 @@
 static struct sockaddr_in at, seen;
 #define ROOM (&(socklen_t){sizeof seen})
 
-// A new socket at a free port, which `at` receives.
+// Creates a socket bound to a free port, and stores its address in `at`.
 static int bound(int type) {
     int fd = socket(AF_INET, type, 0);
     bind(fd, &(struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}}, sizeof at);

@@ -1,4 +1,4 @@
-// Pipes, pairs of sockets and counters, and waiting for them.
+// Tests reading, writing and polling pipes, socket pairs and eventfds.
 #include "show.h"
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -124,11 +124,11 @@ static void polling(void) {
     }
     SHOW(watch(epoll, EPOLL_CTL_DEL, p[0], 0));
 
-    // Runtimes wake themselves with a counter that they never read.
+    // Runtimes wake themselves with an eventfd that they never read.
     watch(epoll, EPOLL_CTL_ADD, counter, EPOLLIN | EPOLLET);
     for (int i = 0; i < 2; i++) SHOW((eventfd_write(counter, 1), next(epoll))), SHOW(next(epoll));
 
-    // A file stays in the set until its last descriptor is closed.
+    // A file stays in the epoll set until its last descriptor is closed.
     int copy = dup(p[0]);
     SHOW((watch(epoll, EPOLL_CTL_ADD, copy, EPOLLIN), close(copy), next(epoll)));
 

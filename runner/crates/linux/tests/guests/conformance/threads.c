@@ -1,4 +1,4 @@
-// Threads, futexes, and the registers that each thread has for itself.
+// Threads, futexes, and per-thread registers.
 #include "show.h"
 #include <fenv.h>
 #include <linux/futex.h>
@@ -29,7 +29,7 @@ static void *wait_for_bit(void *bit) {
     return (void *)syscall(SYS_futex, &futex, FUTEX_WAIT_BITSET, 0, NULL, NULL, (int)(long)bit);
 }
 
-// Outlives the first thread.
+// This thread keeps running after the main thread exits.
 static void *finish(void *first) {
     SHOW(pthread_join((pthread_t)first, NULL));
     exit(3);
@@ -54,7 +54,7 @@ int main(void) {
     CALL(futex, &futex, FUTEX_WAKE, 1);
     CALL(futex, &futex, FUTEX_CMP_REQUEUE, 1, 1L, &other, 5);
 
-    // Moving the waiter succeeds once it waits.
+    // Retry the requeue until the other thread has started waiting.
     pthread_create(&threads[0], NULL, wait_for_bit, (void *)2);
     while (syscall(SYS_futex, &futex, FUTEX_CMP_REQUEUE, 0, 1L, &other, 0) == 0) sched_yield();
     CALL(futex, &futex, FUTEX_WAKE, 1);

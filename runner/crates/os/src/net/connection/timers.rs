@@ -2,7 +2,7 @@
 
 use sim_core::{Duration, Time};
 
-use super::{Connection, Interface, PacketType, SendState};
+use super::{Connection, NetworkInterface, PacketType, SendState};
 use crate::Errno;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -16,21 +16,21 @@ const ATTEMPTS: u32 = 15;
 
 /// Settings for detecting an unresponsive peer; see tcp(7).
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Timeouts {
+pub struct TcpTimeouts {
     /// The keepalive probes to send while the connection is idle.
-    pub keepalive: Option<Keepalive>,
+    pub keepalive: Option<KeepaliveSettings>,
     /// The longest time for which sent bytes may stay unacknowledged: `TCP_USER_TIMEOUT`.
     pub unacknowledged: Option<Duration>,
 }
 
 /// The settings of keepalive probes.
 #[derive(Clone, Copy, Debug)]
-pub struct Keepalive {
+pub struct KeepaliveSettings {
     /// The idle time before the first probe.
     pub idle: Duration,
     /// The time between probes.
     pub interval: Duration,
-    /// The number of unanswered probes that break the connection.
+    /// The number of unanswered probes after which the connection times out.
     pub probes: u32,
 }
 
@@ -47,9 +47,13 @@ impl Connection {
         Some(self.outgoing.waits_since? + self.timeouts.unacknowledged?)
     }
 
-    pub(in crate::net) fn set_timeouts(&mut self, wire: &Interface, timeouts: Timeouts) {
+    pub(in crate::net) fn set_timeouts(
+        &mut self,
+        interface: &NetworkInterface,
+        timeouts: TcpTimeouts,
+    ) {
         self.timeouts = timeouts;
-        self.restart_keepalive(wire.now);
+        self.restart_keepalive(interface.now);
     }
 
     pub(super) fn restart_keepalive(&mut self, now: Time) {
@@ -57,40 +61,40 @@ impl Connection {
         self.next_probe = keepalive.map(|keepalive| (now + keepalive.idle, 0));
     }
 
-    /// The time of the delayed acknowledgement.
-    pub(in crate::net) fn acknowledges_at(&self) -> Option<Time> {
+    /// Returns when the pending delayed acknowledgement is due, if there is one.
+    pub(in crate::net) fn ack_deadline(&self) -> Option<Time> {
         self.incoming.acknowledge_at
     }
 
-    pub(in crate::net) fn on_timer(&mut self, wire: &mut Interface, now: Time) {
+    pub(in crate::net) fn on_timer(&mut self, interface: &mut NetworkInterface, now: Time) {
         if self.incoming.acknowledge_at.is_some_and(|at| at <= now) {
-            self.acknowledge(wire);
+            self.acknowledge(interface);
         }
         if self.next_timeout().is_none_or(|at| at > now) {
             return;
         }
         if self.outgoing.retransmit_at.is_none() {
-            return self.probe(wire, now);
+            return self.probe(interface, now);
         }
         self.outgoing.attempts += 1;
-        let most = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
-        if self.outgoing.attempts > most || self.gives_up_at().is_some_and(|at| at <= now) {
-            return self.fail(wire, Errno::TimedOut);
+        let max_attempts = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
+        if self.outgoing.attempts > max_attempts || self.gives_up_at().is_some_and(|at| at <= now) {
+            return self.fail(interface, Errno::TimedOut);
         }
         self.outgoing.timeout = (2 * self.outgoing.timeout).min(MAX_TIMEOUT);
         self.outgoing.measured = None;
-        self.retransmit(wire);
+        self.retransmit(interface);
         self.outgoing.retransmit_at = Some(now + Duration::from_nanos(self.outgoing.timeout));
     }
 
     /// Sends a keepalive probe. A peer that has restarted answers it with a reset.
-    fn probe(&mut self, wire: &mut Interface, now: Time) {
+    fn probe(&mut self, interface: &mut NetworkInterface, now: Time) {
         match self.timeouts.keepalive.zip(self.next_probe) {
             Some((keepalive, (_, sent))) if sent < keepalive.probes => {
                 self.next_probe = Some((now + keepalive.interval, sent + 1));
-                self.send(wire, PacketType::Probe, self.outgoing.next, None);
+                self.send(interface, PacketType::Probe, self.outgoing.next, None);
             }
-            _ => self.fail(wire, Errno::TimedOut),
+            _ => self.fail(interface, Errno::TimedOut),
         }
     }
 }
@@ -100,16 +104,16 @@ impl SendState {
     pub(super) fn measure(&mut self, sample: u64) {
         self.round_trip = Some(match self.round_trip {
             None => (sample, sample / 2),
-            Some((smooth, varies)) => {
-                let varies = (3 * varies + smooth.abs_diff(sample)) / 4;
-                ((7 * smooth + sample) / 8, varies)
+            Some((smoothed, variation)) => {
+                let variation = (3 * variation + smoothed.abs_diff(sample)) / 4;
+                ((7 * smoothed + sample) / 8, variation)
             }
         });
     }
 
     pub(super) fn estimate(&self) -> u64 {
-        self.round_trip.map_or(INITIAL_TIMEOUT, |(smooth, varies)| {
-            (smooth + 4 * varies).clamp(MIN_TIMEOUT, MAX_TIMEOUT)
+        self.round_trip.map_or(INITIAL_TIMEOUT, |(smoothed, variation)| {
+            (smoothed + 4 * variation).clamp(MIN_TIMEOUT, MAX_TIMEOUT)
         })
     }
 }

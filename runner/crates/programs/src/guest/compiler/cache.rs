@@ -12,17 +12,18 @@ use sha2::{Digest as _, Sha256};
 use sim_core::hash::content;
 use wasmtime::{Engine, Error, Module};
 
-/// Smaller modules compile quickly, and would only evict more valuable entries.
+/// The size of the smallest module that is cached. Smaller ones compile quickly, and would only evict more valuable
+/// entries.
 const MIN_MODULE_BYTES: usize = 64 << 10;
 
-/// Every edit of a program adds an entry, so the oldest entries are deleted.
+/// The maximum number of cached modules. Every rebuild of a program adds one, so the oldest are deleted.
 const MAX_ENTRIES: usize = 16;
 
 const SUFFIX: &str = ".sim-module";
 
 /// Loads a module from the user's cache, or else compiles it and adds it to the cache.
 pub(super) fn load_or_compile(engine: &Engine, wasm: &[u8]) -> Result<Module, Error> {
-    match directory().filter(|_| wasm.len() >= MIN_MODULE_BYTES).and_then(Cache::open) {
+    match directory().filter(|_| wasm.len() >= MIN_MODULE_BYTES).and_then(ModuleCache::open) {
         Some(cache) => cache.load_or_compile(engine, wasm),
         None => Module::from_binary(engine, wasm),
     }
@@ -38,11 +39,11 @@ fn directory() -> Option<PathBuf> {
     Some(base.or_else(|| Some(absolute("HOME")?.join(".cache")))?.join("sim"))
 }
 
-struct Cache {
+struct ModuleCache {
     directory: PathBuf,
 }
 
-impl Cache {
+impl ModuleCache {
     /// Opens or creates a cache. A directory that other users can write to is not used, because entries are executed.
     fn open(directory: PathBuf) -> Option<Self> {
         let mut builder = DirBuilder::new();
@@ -99,7 +100,7 @@ impl Cache {
             .collect();
         entries.sort();
         for (_, path) in entries.iter().rev().skip(MAX_ENTRIES - 1) {
-            // Another command may have deleted the entry already.
+            // Ignore errors, because another `sim` process may already have deleted the entry.
             let _ = fs::remove_file(path);
         }
         Ok(())
@@ -123,9 +124,9 @@ mod tests {
 
     use super::*;
 
-    fn empty_cache() -> (TempDir, Cache, Engine) {
+    fn empty_cache() -> (TempDir, ModuleCache, Engine) {
         let parent = TempDir::new().unwrap();
-        let cache = Cache::open(parent.path().join("cache")).unwrap();
+        let cache = ModuleCache::open(parent.path().join("cache")).unwrap();
         (parent, cache, Engine::default())
     }
 
@@ -135,7 +136,7 @@ mod tests {
             .unwrap()
     }
 
-    fn run(cache: &Cache, engine: &Engine, value: i32) -> i32 {
+    fn run(cache: &ModuleCache, engine: &Engine, value: i32) -> i32 {
         let (module, mut store) =
             (cache.load_or_compile(engine, &wasm(value)).unwrap(), Store::new(engine, ()));
         let instance = Instance::new(&mut store, &module, &[]).unwrap();
@@ -156,7 +157,8 @@ mod tests {
         let path = |value| cache.directory.join(entry_name(&engine, &wasm(value)));
         assert_eq!([1, 2].map(|value| run(&cache, &engine, value)), [1, 2]);
         let [intact, other] = [1, 2].map(|value| fs::read(path(value)).unwrap());
-        // Wasmtime would accept this entry, and return 2.
+        // Combine module 1's digest with module 2's code. Without the digest check, Wasmtime would load this and return
+        // 2.
         let wrong_code = [&intact[..32], &other[32..]].concat();
         for entry in [&[][..], &intact[..intact.len() / 2], &wrong_code, &other] {
             fs::write(path(1), entry).unwrap();
@@ -180,7 +182,7 @@ mod tests {
         fs::remove_dir(&cache.directory).unwrap();
         fs::write(&cache.directory, "not a directory").unwrap();
         assert_eq!(run(&cache, &engine, 1), 1);
-        assert!(Cache::open(cache.directory).is_none());
+        assert!(ModuleCache::open(cache.directory).is_none());
     }
 
     #[cfg(unix)]
@@ -189,7 +191,7 @@ mod tests {
         let (_parent, cache, _) = empty_cache();
         fs::set_permissions(&cache.directory, std::os::unix::fs::PermissionsExt::from_mode(0o777))
             .unwrap();
-        assert!(Cache::open(cache.directory).is_none());
+        assert!(ModuleCache::open(cache.directory).is_none());
     }
 
     #[test]

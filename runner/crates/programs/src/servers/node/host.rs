@@ -1,21 +1,21 @@
-//! The programs on one machine. Like a service manager, a host starts them, reads their logs, and
-//! restarts a server that has ended.
+//! Supervises the programs on one simulated machine. Like a service manager, it starts them, reads their logs, and
+//! restarts the server if it exits.
 
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::Call;
 use sim_core::{Duration, NodeId, RequestId, Time};
-use sim_linux::{Command, Exit, Guest, Job, Termination};
+use sim_linux::{Command, Guest, JobExit, JobId, Termination};
 use sim_os::net::Packet;
-use sim_os::{Effect, Ticket};
+use sim_os::{Effect, SyncTicket};
 
-use super::{ConfigError, Plan};
-use crate::envelope::{Line, client, envelope};
-use crate::log::{Log, clipped};
+use super::{ConfigError, LaunchPlan};
+use crate::envelope::{Envelope, client, envelope};
+use crate::handshake::{self, Handshake};
+use crate::log::{LogExcerpt, clipped};
 use crate::node::Request;
 use crate::servers::READY;
-use crate::setup::{self, Setup};
 
 /// The time after which a server that has ended is started again.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
@@ -23,8 +23,8 @@ const RESTART_DELAY: Duration = Duration::from_secs(1);
 /// The number of lines of a server's log that an error quotes.
 const QUOTED_LINES: usize = 5;
 
-/// The input that triggers a step.
-pub(super) enum Input {
+/// A command or external event for the host to handle.
+pub(super) enum HostInput {
     /// Run the set-up script, and then start the server.
     SetUp,
     Start,
@@ -34,16 +34,16 @@ pub(super) enum Input {
     Packet(NodeId, Packet),
     Request(RequestId, Request),
     Synced {
-        ticket: Ticket,
+        ticket: SyncTicket,
         is_durable: bool,
     },
 }
 
-/// Something that happened during a step.
-pub(super) enum Event {
+/// An output of the host, such as a packet, a disk write or a log line, which the caller passes on to the simulation.
+pub(super) enum HostOutput {
     Send(NodeId, Packet),
     Write(Call),
-    Sync(Ticket),
+    Sync(SyncTicket),
     Reply(RequestId, Request),
     ServerLog(String),
     ClientLog(String),
@@ -53,46 +53,47 @@ pub(super) enum Event {
     Exited(String),
 }
 
-/// The state of the server.
+/// The stage that the server has reached in its life cycle.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Phase {
+pub(super) enum ServerPhase {
     SettingUp,
-    Starting(Job),
-    /// There is no job if the node only has a client.
-    Ready(Option<Job>),
+    Starting(JobId),
+    /// The node accepts requests. Holds the server's job, or `None` if the node only runs a client.
+    Ready(Option<JobId>),
     RestartsAt(Time),
     Stopping,
     Stopped,
 }
 
+/// A simulated machine that runs a real server, its client program, or both.
 pub(super) struct Host {
-    pub(super) plan: Arc<Plan>,
-    pub(super) phase: Phase,
+    pub(super) plan: Arc<LaunchPlan>,
+    pub(super) phase: ServerPhase,
     guest: Guest,
-    server_log: Log,
-    /// The client is started on the first request, because starting it is expensive.
-    client: Option<Job>,
-    client_log: Log,
+    server_log: LogExcerpt,
+    /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
+    client: Option<JobId>,
+    client_log: LogExcerpt,
     /// The `init` message, and the requests that wait for its reply.
-    handshake: Setup,
+    handshake: Handshake,
     has_requests: bool,
-    events: Vec<Event>,
+    events: Vec<HostOutput>,
 }
 
 impl Host {
     pub(super) fn boot(
-        plan: Arc<Plan>,
+        plan: Arc<LaunchPlan>,
         disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
         let guest = Guest::boot(plan.image.clone(), plan.machine.clone(), disk, random);
         Ok(Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
-            phase: Phase::Stopped,
-            server_log: Log::quoting(QUOTED_LINES),
+            phase: ServerPhase::Stopped,
+            server_log: LogExcerpt::quoting(QUOTED_LINES),
             client: None,
-            client_log: Log::default(),
-            handshake: Setup::new(
+            client_log: LogExcerpt::default(),
+            handshake: Handshake::new(
                 plan.host(),
                 &plan.machine.hosts.iter().collect::<Vec<_>>(),
                 None,
@@ -108,8 +109,8 @@ impl Host {
         &mut self,
         now: Time,
         wall: Time,
-        input: Input,
-    ) -> Result<Vec<Event>, ConfigError> {
+        input: HostInput,
+    ) -> Result<Vec<HostOutput>, ConfigError> {
         self.guest.set_clocks(now, wall);
         self.accept(now, input)?;
         let exit = self.guest.run().map_err(|end| not_simulated(&self.plan, &end))?;
@@ -122,7 +123,7 @@ impl Host {
             .into_iter()
             .try_for_each(|effect| self.on_effect(effect))?;
         self.events.extend(
-            self.guest.take_packets().into_iter().map(|(to, packet)| Event::Send(to, packet)),
+            self.guest.take_packets().into_iter().map(|(to, packet)| HostOutput::Send(to, packet)),
         );
         if let Some(exit) = exit {
             self.on_exit(now, exit)?;
@@ -133,16 +134,16 @@ impl Host {
 
     /// Returns the time of the host's next step if no input arrives.
     pub(super) fn deadline(&self) -> Option<Time> {
-        let restart = if let Phase::RestartsAt(at) = self.phase { Some(at) } else { None };
+        let restart = if let ServerPhase::RestartsAt(at) = self.phase { Some(at) } else { None };
         self.guest.deadline().into_iter().chain(restart).min()
     }
 
     pub(super) const fn is_ready(&self) -> bool {
-        matches!(self.phase, Phase::Ready(_))
+        matches!(self.phase, ServerPhase::Ready(_))
     }
 
     /// The lines of the server's log to append to an error.
-    pub(super) const fn server_log(&self) -> &Log {
+    pub(super) const fn server_log(&self) -> &LogExcerpt {
         &self.server_log
     }
 
@@ -151,26 +152,26 @@ impl Host {
         self.guest.machine().fs().snapshot()
     }
 
-    fn accept(&mut self, now: Time, input: Input) -> Result<(), ConfigError> {
+    fn accept(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
         match input {
-            Input::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
-                Some(_) => self.phase = Phase::SettingUp,
+            HostInput::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
+                Some(_) => self.phase = ServerPhase::SettingUp,
                 None => self.start_server()?,
             },
-            Input::Start => self.start_server()?,
-            Input::Stop => self.stop(),
-            Input::Timer if matches!(self.phase, Phase::RestartsAt(at) if at <= now) => {
+            HostInput::Start => self.start_server()?,
+            HostInput::Stop => self.stop(),
+            HostInput::Timer if matches!(self.phase, ServerPhase::RestartsAt(at) if at <= now) => {
                 self.start_server()?
             }
-            Input::Timer => {}
-            Input::Packet(from, packet) => self.guest.on_packet(from, packet),
-            Input::Request(id, request) => {
+            HostInput::Timer => {}
+            HostInput::Packet(from, packet) => self.guest.on_packet(from, packet),
+            HostInput::Request(id, request) => {
                 let (from, body) = request.sent_as(id);
                 let admitted = self.handshake.admit(from, body);
                 self.send_to_client(admitted);
                 self.has_requests = true;
             }
-            Input::Synced { ticket, is_durable } => {
+            HostInput::Synced { ticket, is_durable } => {
                 self.guest.machine().complete_sync(ticket, is_durable)
             }
         }
@@ -178,23 +179,26 @@ impl Host {
     }
 
     /// Starts one of the plan's commands, if it is configured.
-    fn spawn(&mut self, which: fn(&Plan) -> Option<&Command>) -> Result<Option<Job>, ConfigError> {
+    fn spawn(
+        &mut self,
+        which: fn(&LaunchPlan) -> Option<&Command>,
+    ) -> Result<Option<JobId>, ConfigError> {
         let job = which(&self.plan).map(|command| self.guest.spawn(command));
         job.transpose().map_err(|end| not_simulated(&self.plan, &end))
     }
 
     fn start_server(&mut self) -> Result<(), ConfigError> {
-        self.server_log = Log::quoting(QUOTED_LINES);
+        self.server_log = LogExcerpt::quoting(QUOTED_LINES);
         match self.spawn(|plan| plan.server.as_ref())? {
-            Some(job) if self.plan.ready.is_some() => self.phase = Phase::Starting(job),
+            Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),
             job => self.become_ready(job),
         }
         Ok(())
     }
 
-    fn become_ready(&mut self, server: Option<Job>) {
-        self.phase = Phase::Ready(server);
-        self.events.extend(server.map(|_| Event::Reached(READY)));
+    fn become_ready(&mut self, server: Option<JobId>) {
+        self.phase = ServerPhase::Ready(server);
+        self.events.extend(server.map(|_| HostOutput::Reached(READY)));
     }
 
     fn stop(&mut self) {
@@ -202,25 +206,25 @@ impl Host {
             self.guest.kill_job(client);
         }
         self.phase = match self.phase {
-            Phase::Ready(Some(server)) => {
+            ServerPhase::Ready(Some(server)) => {
                 self.guest.terminate(server);
-                Phase::Stopping
+                ServerPhase::Stopping
             }
-            _ => Phase::Stopped,
+            _ => ServerPhase::Stopped,
         };
     }
 
     fn on_effect(&mut self, effect: Effect) -> Result<(), ConfigError> {
         match effect {
-            Effect::Disk(call) => self.events.push(Event::Write(call)),
-            Effect::Barrier(ticket) => self.events.push(Event::Sync(ticket)),
+            Effect::Disk(call) => self.events.push(HostOutput::Write(call)),
+            Effect::Barrier(ticket) => self.events.push(HostOutput::Sync(ticket)),
             Effect::ServerLog(line) => self.on_server_log(&line),
             Effect::Log(line) => {
                 self.client_log.add(&line);
-                self.events.push(Event::ClientLog(line));
+                self.events.push(HostOutput::ClientLog(line));
             }
             Effect::Output(line) => {
-                self.on_client_output(&line).map_err(|what| self.client_problem(&what))?
+                self.on_client_output(&line).map_err(|what| self.client_error(&what))?
             }
         }
         Ok(())
@@ -228,8 +232,8 @@ impl Host {
 
     fn on_server_log(&mut self, line: &str) {
         self.server_log.add(line);
-        self.events.push(Event::ServerLog(line.into()));
-        if let Phase::Starting(job) = self.phase
+        self.events.push(HostOutput::ServerLog(line.into()));
+        if let ServerPhase::Starting(job) = self.phase
             && self.plan.ready.as_ref().is_some_and(|it| it.is_match(line))
         {
             self.become_ready(Some(job));
@@ -237,42 +241,45 @@ impl Host {
         let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
             patterns.iter().filter(|(_, pattern)| pattern.is_match(line)).map(|(name, _)| *name)
         });
-        self.events.extend(roles.map(Event::Role).chain(points.map(Event::Reached)));
+        self.events.extend(roles.map(HostOutput::Role).chain(points.map(HostOutput::Reached)));
     }
 
     fn on_client_output(&mut self, text: &str) -> Result<(), String> {
         let invalid =
             || format!("wrote a line to standard output that is not a reply: {}", clipped(text));
-        let line: Line<'_> = serde_json::from_str(text).map_err(|_| invalid())?;
-        self.client_log.survived();
-        if line.dest == setup::CLIENT {
-            return self.handshake.replied(line.body.get());
+        let line: Envelope<'_> = serde_json::from_str(text).map_err(|_| invalid())?;
+        self.client_log.clear_error();
+        if line.dest == handshake::CLIENT {
+            return self.handshake.on_reply(line.body.get());
         }
         let (client, number) = client(&line.dest).zip(line.in_reply_to()).ok_or_else(invalid)?;
-        self.events
-            .push(Event::Reply(RequestId { client, number }, Request::from_text(line.body.get())));
+        self.events.push(HostOutput::Reply(
+            RequestId { client, number },
+            Request::from_text(line.body.get()),
+        ));
         Ok(())
     }
 
-    fn on_exit(&mut self, now: Time, Exit { job, end }: Exit) -> Result<(), ConfigError> {
+    fn on_exit(&mut self, now: Time, JobExit { job, end }: JobExit) -> Result<(), ConfigError> {
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
             _ if self.client == Some(job) => {
-                return Err(self.client_problem(&format!("ended: {end}")));
+                return Err(self.client_error(&format!("ended: {end}")));
             }
-            Phase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
-            Phase::SettingUp => {
+            ServerPhase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
+            ServerPhase::SettingUp => {
                 let what = format!("the set-up script on {host} failed: {end}{log}");
-                return Err(self.plan.problem(
+                return Err(self.plan.error(
                     "setup",
                     what,
                     "correct the script, which `sh -e` runs in /data",
                 ));
             }
-            Phase::Stopping => self.phase = Phase::Stopped,
+            ServerPhase::Stopping => self.phase = ServerPhase::Stopped,
             _ => {
-                self.events.push(Event::Exited(format!("the server on {host} ended: {end}{log}")));
-                self.phase = Phase::RestartsAt(now + RESTART_DELAY);
+                self.events
+                    .push(HostOutput::Exited(format!("the server on {host} ended: {end}{log}")));
+                self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
             }
         }
         Ok(())
@@ -297,17 +304,17 @@ impl Host {
     }
 
     /// Creates an error about the client. `what` describes its misbehaviour.
-    pub(super) fn client_problem(&self, what: &str) -> ConfigError {
+    pub(super) fn client_error(&self, what: &str) -> ConfigError {
         let what = format!("the client on {} {what}{}", self.plan.host(), self.client_log);
         let fix = "check that the client's libraries are installed, and that it answers `init`, `setup` and every \
                    request with one line on standard output";
-        self.plan.problem("client", what, fix)
+        self.plan.error("client", what, fix)
     }
 }
 
-fn not_simulated(plan: &Plan, end: &Termination) -> ConfigError {
+fn not_simulated(plan: &LaunchPlan, end: &Termination) -> ConfigError {
     let what = format!("a program on {} cannot run: {end}", plan.host());
-    plan.problem(
+    plan.error(
         "command",
         what,
         "look for a setting that avoids this; docs/guides/linux.md lists the limits",

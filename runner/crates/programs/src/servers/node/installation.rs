@@ -1,4 +1,4 @@
-//! Installing a cluster: a run without faults, whose disks all other runs start from.
+//! Installs a cluster of servers by running it once without faults. All later runs start from the resulting disks.
 //!
 //! Each node runs its set-up script and starts its server. When all servers are ready, the clients get
 //! a `setup` request one after another. Then the servers are shut down. The result depends only on the
@@ -16,8 +16,8 @@ use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_text::inputs;
 
-use super::host::{Event, Host, Input, Phase};
-use super::{ConfigError, Plan};
+use super::host::{Host, HostInput, HostOutput, ServerPhase};
+use super::{ConfigError, LaunchPlan};
 use crate::log::clipped;
 use crate::node::Request;
 use crate::servers::Config;
@@ -27,7 +27,7 @@ use crate::servers::Config;
 pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
 const READY_LIMIT: Duration = Duration::from_secs(50);
 
-/// The time that a packet or a sync takes.
+/// The simulated latency of a packet or a disk sync during the installation.
 const LATENCY: Duration = Duration::from_micros(500);
 
 /// The time after which a `setup` request that failed is sent again.
@@ -39,16 +39,17 @@ const NOT_SUPPORTED: u64 = 10;
 /// The cluster size is limited because each node uses several host processes in every concurrent run.
 const MAX_NODES: usize = 32;
 
-/// The plans of a cluster's nodes, and their lazily installed disks.
+/// The resolved configuration of each node in a cluster, and the disk contents after installation, which are computed
+/// on first use.
 pub(super) struct Installation {
     configs: Vec<Config>,
-    plans: Vec<Arc<Plan>>,
+    plans: Vec<Arc<LaunchPlan>>,
     installed: OnceLock<Result<InstalledDisks, ConfigError>>,
 }
 
 struct InstalledDisks {
     disks: Vec<Vec<Call>>,
-    /// The files of the host that the disks depend on.
+    /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
 }
 
@@ -71,14 +72,15 @@ impl Installation {
         if let Some(installation) = known.iter().find(|it| it.configs == configs) {
             return Ok(installation.clone());
         }
-        let plans =
-            nodes.map(|node| Plan::new(node, &configs).map(Arc::new)).collect::<Result<_, _>>()?;
+        let plans = nodes
+            .map(|node| LaunchPlan::new(node, &configs).map(Arc::new))
+            .collect::<Result<_, _>>()?;
         let installation = Arc::new(Self { configs, plans, installed: OnceLock::new() });
         known.push(installation.clone());
         Ok(installation)
     }
 
-    pub(super) fn plan(&self, node: NodeId) -> Arc<Plan> {
+    pub(super) fn plan(&self, node: NodeId) -> Arc<LaunchPlan> {
         self.plans[node.index()].clone()
     }
 
@@ -108,15 +110,15 @@ struct Installer {
     hosts: Vec<Host>,
     now: Time,
     /// The scheduled inputs and their target nodes, ordered by time and sequence number.
-    pending: BTreeMap<(Time, u32), (usize, Input)>,
+    pending: BTreeMap<(Time, u32), (usize, HostInput)>,
     sent: u32,
     /// The reply to the current `setup` request.
     reply: Option<Request>,
 }
 
 impl Installer {
-    fn boot(plans: &[Arc<Plan>]) -> Result<Self, ConfigError> {
-        let boot = |(seed, plan): (u64, &Arc<Plan>)| {
+    fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
+        let boot = |(seed, plan): (u64, &Arc<LaunchPlan>)| {
             Host::boot(plan.clone(), &plan.files, ChaCha8Rng::seed_from_u64(seed))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
@@ -125,7 +127,7 @@ impl Installer {
 
     fn install(mut self) -> Result<Vec<Vec<Call>>, ConfigError> {
         let nodes = 0..self.hosts.len();
-        nodes.clone().for_each(|node| self.send(node, Duration::ZERO, Input::SetUp));
+        nodes.clone().for_each(|node| self.send(node, Duration::ZERO, HostInput::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
         if let Some(host) = self.hosts.iter().find(|host| !host.is_ready()) {
             return Err(not_ready(host));
@@ -135,24 +137,29 @@ impl Installer {
                 self.set_up_client(node)?;
             }
         }
-        // The delay lets the replicas catch up. A server that ignores the signal is killed in the end.
-        nodes.for_each(|node| self.send(node, RETRY, Input::Stop));
+        // Stop the servers after a delay that lets replicas catch up. A server that ignores `SIGTERM` is killed at the
+        // time limit.
+        nodes.for_each(|node| self.send(node, RETRY, HostInput::Stop));
         let end = self.now + (TIME_LIMIT - READY_LIMIT);
-        self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == Phase::Stopped))?;
+        self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == ServerPhase::Stopped))?;
         Ok(self.hosts.iter_mut().map(Host::disk).collect())
     }
 
-    /// Sends `setup` to a client until that succeeds.
+    /// Sends the `setup` request to a node's client program, and retries until it succeeds.
     fn set_up_client(&mut self, node: usize) -> Result<(), ConfigError> {
         let (mut delay, mut last) = (Duration::ZERO, String::new());
         loop {
             let id = RequestId { client: ClientId(0), number: self.sent };
-            self.send(node, delay, Input::Request(id, Request::new(&json!({ "type": "setup" }))));
+            self.send(
+                node,
+                delay,
+                HostInput::Request(id, Request::new(&json!({ "type": "setup" }))),
+            );
             self.run_until(Time::ZERO + READY_LIMIT, |it| it.reply.is_some())?;
             let Some(reply) = self.reply.take() else {
                 let what =
                     format!("did not complete `init` and `setup` within {READY_LIMIT}{last}");
-                return Err(self.hosts[node].client_problem(&what));
+                return Err(self.hosts[node].client_error(&what));
             };
             let body = reply.value();
             if body["type"] == "setup_ok" || body["code"] == NOT_SUPPORTED {
@@ -162,7 +169,7 @@ impl Installer {
         }
     }
 
-    fn send(&mut self, node: usize, delay: Duration, input: Input) {
+    fn send(&mut self, node: usize, delay: Duration, input: HostInput) {
         self.sent += 1;
         self.pending.insert((self.now + delay, self.sent), (node, input));
     }
@@ -175,16 +182,18 @@ impl Installer {
             self.now = self.now.max(at);
             for event in self.hosts[node].step(self.now, self.now, input)? {
                 match event {
-                    Event::Send(to, packet) => {
-                        self.send(to.index(), LATENCY, Input::Packet(NodeId(node as u32), packet))
+                    HostOutput::Send(to, packet) => self.send(
+                        to.index(),
+                        LATENCY,
+                        HostInput::Packet(NodeId(node as u32), packet),
+                    ),
+                    HostOutput::Sync(ticket) => {
+                        self.send(node, LATENCY, HostInput::Synced { ticket, is_durable: true })
                     }
-                    Event::Sync(ticket) => {
-                        self.send(node, LATENCY, Input::Synced { ticket, is_durable: true })
-                    }
-                    Event::Reply(_, reply) => self.reply = Some(reply),
-                    Event::Exited(report) => {
+                    HostOutput::Reply(_, reply) => self.reply = Some(reply),
+                    HostOutput::Exited(report) => {
                         let fix = "correct its command or its files; a server must stay in the foreground";
-                        return Err(self.hosts[node].plan.problem("command", report, fix));
+                        return Err(self.hosts[node].plan.error("command", report, fix));
                     }
                     _ => {}
                 }
@@ -194,7 +203,7 @@ impl Installer {
     }
 
     /// The earliest pending input or timer, with its time and its node.
-    fn next_input(&mut self) -> Option<(Time, usize, Input)> {
+    fn next_input(&mut self) -> Option<(Time, usize, HostInput)> {
         let timer = self
             .hosts
             .iter()
@@ -210,19 +219,19 @@ impl Installer {
                 let ((at, _), (node, input)) = first.remove_entry();
                 Some((at, node, input))
             }
-            None => timer.map(|(at, node)| (at, node, Input::Timer)),
+            None => timer.map(|(at, node)| (at, node, HostInput::Timer)),
         }
     }
 }
 
 fn not_ready(host: &Host) -> ConfigError {
     let (name, log) = (host.plan.host(), host.server_log());
-    if host.phase == Phase::SettingUp {
+    if host.phase == ServerPhase::SettingUp {
         let what = format!("the set-up script on {name} did not end within {READY_LIMIT}{log}");
-        return host.plan.problem("setup", what, "check what it waits for");
+        return host.plan.error("setup", what, "check what it waits for");
     }
     let what = format!("the server on {name} did not log this within {READY_LIMIT}{log}");
-    host.plan.problem(
+    host.plan.error(
         "ready",
         what,
         "write a pattern for a line that it prints to standard output or standard error",

@@ -1,4 +1,4 @@
-//! The settings of a node with its templates filled in, its programs found and its patterns compiled.
+//! Resolves a node's config by rendering its templates, locating its programs and compiling its regular expressions.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -9,20 +9,20 @@ use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::files::Call;
 use sim_core::subject::Subject as _;
-use sim_linux::{Command, Executable, HostImage, Options};
+use sim_linux::{Command, Executable, GuestOptions, HostImage};
 use sim_os::net::address;
 
 use super::ConfigError;
-use crate::config::Fsync;
-use crate::servers::{Config, EXITED, READY, Servers};
+use crate::config::FsyncSemantics;
+use crate::servers::{Config, EXITED, READY, RealServerSubject};
 
 /// The variables that every template has.
 const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
 
 /// Everything that is needed to start a node.
-pub(super) struct Plan {
+pub(super) struct LaunchPlan {
     pub(super) image: HostImage,
-    pub(super) machine: Options,
+    pub(super) machine: GuestOptions,
     /// The files that are on the disk before the set-up script runs.
     pub(super) files: Vec<Call>,
     pub(super) setup: Option<Command>,
@@ -33,7 +33,7 @@ pub(super) struct Plan {
     pub(super) points: Vec<(&'static str, Regex)>,
 }
 
-impl Plan {
+impl LaunchPlan {
     /// Builds the plan for one node, given the configs of all nodes.
     pub(super) fn new(node: NodeId, configs: &[Config]) -> Result<Self, ConfigError> {
         let host = |(index, config): (usize, &Config)| {
@@ -41,23 +41,25 @@ impl Plan {
         };
         let hosts: Vec<String> = configs.iter().enumerate().map(host).collect();
         let config = &configs[node.index()];
-        let planner = Planner::new(node, config, &hosts)?;
+        let planner = LaunchPlanBuilder::new(node, config, &hosts)?;
         if configs.iter().all(|config| config.client.is_none()) {
-            return Err(planner.problem(
+            return Err(planner.error(
                 "client",
                 "no node has a client",
                 "set `config.client` to the program that passes requests on to the servers",
             ));
         }
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
-        let roles = planner.patterns("roles", &config.roles, Servers::ROLES)?;
-        let points =
-            Servers::POINTS.iter().map(|it| it.name).filter(|it| ![READY, EXITED].contains(it));
+        let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
+        let points = RealServerSubject::POINTS
+            .iter()
+            .map(|it| it.name)
+            .filter(|it| ![READY, EXITED].contains(it));
         let points = planner.patterns("points", &config.points, &points.collect::<Vec<_>>())?;
         let (fixed, files) = planner.files()?;
         let (server, client) = (planner.server()?, planner.client()?);
         let Some(main) = server.as_ref().or(client.as_ref()) else {
-            return Err(planner.problem(
+            return Err(planner.error(
                 "command",
                 "this node runs nothing",
                 "give it a `command` or a `client`",
@@ -68,16 +70,16 @@ impl Plan {
             .map(|script| planner.command(main.executable.shell(), vec![script], true))
             .transpose()?;
         let image_of = |command: &Command, paths| {
-            command.executable.image(paths).map_err(|why| planner.clause("image", &why))
+            command.executable.image(paths).map_err(|why| planner.error_from_message("image", &why))
         };
         let mut image = image_of(client.as_ref().unwrap_or(main), &config.image)?;
         image.extend(image_of(main, &[])?);
-        let machine = Options {
+        let machine = GuestOptions {
             hosts,
             node: node.0,
             files: fixed,
             is_server: true,
-            strict_fsync: config.fsync == Fsync::Posix,
+            strict_fsync: config.fsync == FsyncSemantics::Posix,
             trace_calls: config.strace,
         };
         Ok(Self { image, machine, files, setup, server, client, ready, roles, points })
@@ -87,20 +89,20 @@ impl Plan {
         &self.machine.hosts[self.machine.node as usize]
     }
 
-    pub(super) fn problem(&self, key: &'static str, what: String, fix: &str) -> ConfigError {
+    pub(super) fn error(&self, key: &'static str, what: String, fix: &str) -> ConfigError {
         ConfigError { node: NodeId(self.machine.node), key, what, fix: fix.into() }
     }
 }
 
-/// Builds a [`Plan`] from one node's config.
-struct Planner<'a> {
+/// Builds a [`LaunchPlan`] from one node's config.
+struct LaunchPlanBuilder<'a> {
     node: NodeId,
     config: &'a Config,
     templates: Environment<'static>,
     variables: Value,
 }
 
-impl<'a> Planner<'a> {
+impl<'a> LaunchPlanBuilder<'a> {
     fn new(node: NodeId, config: &'a Config, hosts: &[String]) -> Result<Self, ConfigError> {
         let describe =
             |(index, name)| context! { name, index, address => address(NodeId(index)).to_string() };
@@ -113,7 +115,7 @@ impl<'a> Planner<'a> {
         let planner = Self { node, config, templates, variables };
 
         if let Some(taken) = VARIABLES.iter().find(|name| config.vars.contains_key(**name)) {
-            return Err(planner.problem(
+            return Err(planner.error(
                 "vars",
                 format!("`{taken}` is a built-in variable"),
                 "choose another name",
@@ -123,14 +125,14 @@ impl<'a> Planner<'a> {
         if host.is_empty()
             || !host.chars().all(|it| it.is_ascii_alphanumeric() || "-._".contains(it))
         {
-            return Err(planner.problem(
+            return Err(planner.error(
                 "host",
                 format!("{host:?} is not a host name"),
                 "use letters, digits, `-`, `_` and `.`",
             ));
         }
         if hosts[..node.index()].contains(host) {
-            return Err(planner.problem(
+            return Err(planner.error(
                 "host",
                 format!("two nodes have the host name {host}"),
                 "give each node its own",
@@ -139,7 +141,7 @@ impl<'a> Planner<'a> {
         Ok(planner)
     }
 
-    fn problem(
+    fn error(
         &self,
         key: &'static str,
         what: impl Into<String>,
@@ -149,9 +151,9 @@ impl<'a> Planner<'a> {
     }
 
     /// Creates an error from a message of the form `problem; fix`.
-    fn clause(&self, key: &'static str, text: &str) -> ConfigError {
+    fn error_from_message(&self, key: &'static str, text: &str) -> ConfigError {
         let (what, fix) = text.rsplit_once("; ").unwrap_or((text, "check the path"));
-        self.problem(key, what, fix)
+        self.error(key, what, fix)
     }
 
     fn render(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {
@@ -163,19 +165,19 @@ impl<'a> Planner<'a> {
                     .collect();
                 let fix =
                     format!("it is a Jinja template, whose variables are {}", names.join(", "));
-                self.problem(key, format!("this text cannot be filled in: {error}"), fix)
+                self.error(key, format!("this text cannot be filled in: {error}"), fix)
             })?;
         if text.contains('\0') {
-            return Err(self.problem(key, "this text contains a NUL character", "remove it"));
+            return Err(self.error(key, "this text contains a NUL character", "remove it"));
         }
         Ok(text)
     }
 
     fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
-        // A YAML block scalar ends with a newline, which would never match a log line.
+        // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
         Regex::new(self.render(key, template)?.trim_end_matches('\n')).map_err(|error| {
             let what = format!("`{template}` is not a regular expression: {error}");
-            self.problem(
+            self.error(
                 key,
                 what,
                 "put a backslash before a bracket or other symbol to match it literally",
@@ -191,7 +193,7 @@ impl<'a> Planner<'a> {
     ) -> Result<Vec<(&'static str, Regex)>, ConfigError> {
         let compile = |(name, pattern): (&String, &String)| {
             let known = names.iter().find(|known| *known == name).ok_or_else(|| {
-                self.problem(
+                self.error(
                     key,
                     format!("`{name}` cannot be set under `{key}`"),
                     format!("use one of {}", names.join(", ")),
@@ -211,7 +213,7 @@ impl<'a> Planner<'a> {
                 self.config.files.keys().any(|other| other.starts_with(&format!("{path}/")));
             if is_folder || !path.strip_prefix('/').unwrap_or(path).split('/').all(is_name) {
                 let fix = "write a path such as `server.conf` or `/etc/server.conf`";
-                return Err(self.problem(
+                return Err(self.error(
                     "files",
                     format!("{path:?} cannot be the path of a file"),
                     fix,
@@ -234,7 +236,7 @@ impl<'a> Planner<'a> {
         let Some(template) = &self.config.command else { return Ok(None) };
         let words = shlex::split(&self.render("command", template)?).unwrap_or_default();
         let Some((name, arguments)) = words.split_first() else {
-            return Err(self.problem(
+            return Err(self.error(
                 "command",
                 "this command is empty, or has a quote that is not closed",
                 "write it as in a shell",
@@ -246,7 +248,7 @@ impl<'a> Planner<'a> {
                 .package
                 .as_ref()
                 .map_or_else(|| "it".into(), |it| format!("the package {it}"));
-            self.problem(
+            self.error(
                 "command",
                 format!("`{name}` was not found"),
                 format!("install {package}, or list its directory under `config.path`"),
@@ -259,7 +261,7 @@ impl<'a> Planner<'a> {
         let mut directories = Vec::new();
         for pattern in &self.config.path {
             let found = glob::glob(pattern).map_err(|error| {
-                self.problem(
+                self.error(
                     "path",
                     format!("`{pattern}` is not a valid pattern: {}", error.msg),
                     "write a path, with `*` for any name",
@@ -273,14 +275,15 @@ impl<'a> Planner<'a> {
     fn client(&self) -> Result<Option<Command>, ConfigError> {
         let Some(path) = &self.config.client else { return Ok(None) };
         let contents = std::fs::read(path).map_err(|error| {
-            self.problem(
+            self.error(
                 "client",
                 format!("cannot read {path}: {error}"),
                 "the path starts in the folder in which you run `sim`",
             )
         })?;
-        let executable = Executable::new(Path::new(path), &contents)
-            .map_err(|why| self.clause("client", &format!("cannot run {path}: {why}")))?;
+        let executable = Executable::new(Path::new(path), &contents).map_err(|why| {
+            self.error_from_message("client", &format!("cannot run {path}: {why}"))
+        })?;
         self.command(executable, Vec::new(), false).map(Some)
     }
 
@@ -292,7 +295,7 @@ impl<'a> Planner<'a> {
     ) -> Result<Command, ConfigError> {
         let variable = |(name, value): (&String, &String)| {
             if name.is_empty() || name.contains(['=', '\0']) {
-                return Err(self.problem(
+                return Err(self.error(
                     "env",
                     format!("{name:?} cannot be set in `env`"),
                     "use a name without `=`",
@@ -301,8 +304,8 @@ impl<'a> Planner<'a> {
             Ok(format!("{name}={}", self.render("env", value)?))
         };
         let mut written = self.config.env.clone();
-        // With a higher value, Go's garbage collector can spin without a system call while it waits for another thread,
-        // which would never get to run.
+        // Default `GOMAXPROCS` to 1. With a higher value, Go's garbage collector can busy-wait for another thread
+        // without making a system call, so that thread would never be scheduled.
         written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
         let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
         Ok(Command { executable, arguments, environment, is_server })

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use nix::sys::signal::Signal;
-use sim_os::{Errno, Limit};
+use sim_os::{Errno, ResourceLimit};
 
-use crate::thread::Wait;
+use crate::thread::WaitCondition;
 
 /// The reason why a process or a whole guest terminated.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -34,8 +34,8 @@ impl fmt::Display for Termination {
     }
 }
 
-impl From<Limit> for Termination {
-    fn from(limit: Limit) -> Self {
+impl From<ResourceLimit> for Termination {
+    fn from(limit: ResourceLimit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
@@ -49,7 +49,7 @@ pub(crate) enum SyscallError {
     /// The call fails with this error number.
     Errno(i32),
     /// The call blocks, and is retried when the wait is over.
-    Wait(Wait),
+    Wait(WaitCondition),
     /// A signal handler runs, and the program then makes the call again.
     Restart,
     /// The calling thread has ended.
@@ -62,7 +62,7 @@ pub(crate) enum SyscallError {
 
 impl SyscallError {
     /// Converts a failure outside a system call into a termination. `describe` adds context to the error text.
-    pub(crate) fn into_end(self, describe: impl FnOnce(&str) -> String) -> Termination {
+    pub(crate) fn into_termination(self, describe: impl FnOnce(&str) -> String) -> Termination {
         match self {
             Self::Termination(end) => end,
             Self::Errno(errno) => {
@@ -79,7 +79,7 @@ pub(crate) const fn fail<T>(errno: i32) -> SyscallResult<T> {
     Err(SyscallError::Errno(errno))
 }
 
-/// Ends the guest because of an option that is not implemented.
+/// Returns the error for a system call option that is not simulated, which terminates the guest.
 pub(crate) fn unsupported<T>(option: impl Into<String>) -> SyscallResult<T> {
     Err(SyscallError::Unsupported(option.into()))
 }
@@ -90,8 +90,8 @@ impl From<Termination> for SyscallError {
     }
 }
 
-impl From<Limit> for SyscallError {
-    fn from(limit: Limit) -> Self {
+impl From<ResourceLimit> for SyscallError {
+    fn from(limit: ResourceLimit) -> Self {
         Self::Termination(limit.into())
     }
 }

@@ -16,15 +16,15 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The unanswered handshake messages, and the client requests that are queued behind them.
 #[derive(Default, Debug)]
-pub(crate) struct Setup {
-    open: VecDeque<Value>,
+pub(crate) struct Handshake {
+    unanswered: VecDeque<Value>,
     /// When the first unanswered message was sent, if it has been.
     sent: Option<Time>,
     /// The queued requests, as `(client, body)` pairs.
-    held: Vec<(String, String)>,
+    queued: Vec<(String, String)>,
 }
 
-impl Setup {
+impl Handshake {
     pub(crate) fn new(me: &str, nodes: &[&String], topology: Option<Topology>) -> Self {
         let init = json!({ "type": "init", "msg_id": 1, "node_id": me, "node_ids": nodes });
         let topology = topology.map(|topology| {
@@ -35,40 +35,40 @@ impl Setup {
             let map: Map<String, Value> = (0..nodes.len()).map(neighbours).collect();
             json!({ "type": "topology", "msg_id": 2, "topology": map })
         });
-        Self { open: [init].into_iter().chain(topology).collect(), ..Self::default() }
+        Self { unanswered: [init].into_iter().chain(topology).collect(), ..Self::default() }
     }
 
     /// Returns the `(sender, body)` messages that can be delivered now.
     pub(crate) fn next(&mut self, now: Time) -> Vec<(String, String)> {
-        match self.open.front() {
+        match self.unanswered.front() {
             Some(_) if self.sent.is_some() => Vec::new(),
             Some(body) => {
                 self.sent = Some(now);
                 vec![(CLIENT.into(), body.to_string())]
             }
-            None => std::mem::take(&mut self.held),
+            None => std::mem::take(&mut self.queued),
         }
     }
 
     /// Returns the request if the handshake is complete, and queues it otherwise.
     pub(crate) fn admit(&mut self, client: String, body: String) -> Option<(String, String)> {
-        if self.open.is_empty() {
+        if self.unanswered.is_empty() {
             return Some((client, body));
         }
-        self.held.push((client, body));
+        self.queued.push((client, body));
         None
     }
 
     /// Handles a message from the program to [`CLIENT`]. Anything except the expected reply is ignored.
-    pub(crate) fn replied(&mut self, body: &str) -> Result<(), String> {
+    pub(crate) fn on_reply(&mut self, body: &str) -> Result<(), String> {
         let reply: Value = serde_json::from_str(body).unwrap_or_default();
         let is_due = |request: &&Value| request["msg_id"] == reply["in_reply_to"];
-        let Some(request) = self.open.front().filter(is_due) else { return Ok(()) };
+        let Some(request) = self.unanswered.front().filter(is_due) else { return Ok(()) };
         let kind = request["type"].as_str().unwrap_or_default();
         if reply["type"] != format!("{kind}_ok") {
             return Err(format!("replied to `{kind}` with a type other than `{kind}_ok`: {body}"));
         }
-        self.open.pop_front();
+        self.unanswered.pop_front();
         self.sent = None;
         Ok(())
     }
@@ -81,7 +81,7 @@ impl Setup {
     /// Returns an error message if a reply is overdue.
     pub(crate) fn overdue(&self, now: Time) -> Option<String> {
         let request =
-            self.open.front().filter(|_| self.deadline().is_some_and(|due| due <= now))?;
+            self.unanswered.front().filter(|_| self.deadline().is_some_and(|due| due <= now))?;
         let (kind, id) = (request["type"].as_str().unwrap_or_default(), &request["msg_id"]);
         Some(format!(
             "did not reply to `{kind}` within {REPLY_TIMEOUT}; send {CLIENT} a line with the type `{kind}_ok` and `in_reply_to` \
