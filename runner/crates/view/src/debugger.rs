@@ -18,9 +18,9 @@ use ratatui::crossterm::event::{self, Event};
 
 use sim_record::run::played::EditableRun;
 
-use self::keys::Action;
-use self::model::Session;
-use self::screen::Screen;
+use self::keys::LoopAction;
+use self::model::DebuggerSession;
+use self::screen::FullScreenTerminal;
 
 /// The settings for a debugger session.
 pub struct DebuggerOptions<'a> {
@@ -28,7 +28,7 @@ pub struct DebuggerOptions<'a> {
     pub run: EditableRun<'a>,
     /// Whether to use colours.
     pub is_colored: bool,
-    /// Set by a signal that asks the process to end.
+    /// A flag that a signal handler sets when the process should terminate.
     pub stop: &'a AtomicBool,
 }
 
@@ -37,18 +37,18 @@ pub struct DebuggerOptions<'a> {
 pub enum ExitReason {
     /// The user quit.
     Quit,
-    /// Ctrl-C, or a signal that asks the process to end.
+    /// The user pressed Ctrl-C, or the process received a termination signal.
     Interrupted,
 }
 
 /// Shows the run until the user quits.
 pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<ExitReason> {
-    if !Screen::is_available() {
+    if !FullScreenTerminal::is_available() {
         bail!("--interactive needs a terminal for input and output");
     }
     let DebuggerOptions { run, is_colored, stop } = options;
-    let mut session = Session::new(run)?;
-    let mut screen = Screen::enter()?;
+    let mut session = DebuggerSession::new(run)?;
+    let mut screen = FullScreenTerminal::enter()?;
     loop {
         screen.draw(|frame| view::draw(frame, &session, is_colored))?;
         // Poll with a timeout so that signals are noticed promptly.
@@ -61,9 +61,9 @@ pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<ExitReason> {
         // A resize needs no handling, because the next iteration redraws the screen.
         let Event::Key(key) = event::read()? else { continue };
         match keys::press(&mut session, key) {
-            Action::Continue => {}
-            Action::Quit => return Ok(ExitReason::Quit),
-            Action::Interrupt => return Ok(ExitReason::Interrupted),
+            LoopAction::Continue => {}
+            LoopAction::Quit => return Ok(ExitReason::Quit),
+            LoopAction::Interrupt => return Ok(ExitReason::Interrupted),
         }
     }
 }

@@ -8,7 +8,7 @@ use std::io;
 use serde::Serialize;
 
 /// The parts of an HTML file other than its data.
-pub(crate) struct Document<'a> {
+pub(crate) struct HtmlDocument<'a> {
     /// The title, as plain text.
     pub(crate) title: &'a str,
     /// The style sheets to include after the shared ones.
@@ -29,8 +29,8 @@ const SCRIPTS: [&str; 4] = [
     include_str!("document/charts.js"),
 ];
 
-impl Document<'_> {
-    /// Writes the file with this data.
+impl HtmlDocument<'_> {
+    /// Writes the HTML file, embedding `data` as JSON.
     pub(crate) fn write(&self, data: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
         writeln!(out, "{HEAD}<title>{}</title>\n<style>", escaped(self.title))?;
         STYLES.iter().chain(self.styles).try_for_each(|style| writeln!(out, "{style}"))?;

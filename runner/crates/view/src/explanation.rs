@@ -18,17 +18,17 @@ use sim_text::words::{WIDTH, clipped, wrapped};
 
 const HEADING: Style = Style::new().bold();
 
-/// The context of an explanation.
+/// Information about the scenario and the command line that is printed along with an explanation.
 pub struct ExplanationContext<'a> {
     /// The scenario's file or name, as the user typed it.
     pub path: &'a str,
-    /// The seed of the original run, if a shrunk version of it is explained.
+    /// The seed of the original run, if the explanation is for a minimised version of that run.
     pub shrunk_from: Option<u64>,
-    /// The description of the property.
+    /// The description of the violated property.
     pub promise: Option<&'a str>,
-    /// The flaw that the scenario activates.
+    /// The deliberate bug that the scenario switches on, if any.
     pub flaw: Option<&'a Flaw>,
-    /// The command that shows the run.
+    /// The shell command that replays the run.
     pub replay: &'a str,
     /// The path of the HTML timeline, if one was requested.
     pub drawn: Option<&'a str>,
@@ -46,7 +46,7 @@ impl ExplanationContext<'_> {
     }
 
     /// Explains why the search has no result.
-    const fn why_not(&self) -> &'static str {
+    const fn incomplete_reason(&self) -> &'static str {
         match self.is_interrupted {
             true => "The search was interrupted before it finished.",
             false => "The search ran out of time; use --budget to allow more.",
@@ -58,8 +58,8 @@ impl ExplanationContext<'_> {
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = opening(explanation, about);
     lines.extend(causal_history(explanation, about));
-    lines.extend(prevented(explanation, about));
-    lines.extend(lost(explanation, about));
+    lines.extend(prevention_section(explanation, about));
+    lines.extend(decisive_step_section(explanation, about));
     lines.push(String::new());
     lines.extend(["To replay the run:".to_owned(), format!("  {}", about.replay)]);
     lines.extend(about.drawn.map(|drawn| format!("  {drawn}")));
@@ -133,7 +133,7 @@ fn time(nanos: u64) -> Time {
 fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("How it happened");
     if explanation.chains.is_empty() && !explanation.is_complete {
-        lines.extend(paragraph(about.why_not()));
+        lines.extend(paragraph(about.incomplete_reason()));
     }
     for CausalChain { to, links } in &explanation.chains {
         let title = match to.strip_prefix("the state of ") {
@@ -180,19 +180,19 @@ fn link(link: &EventSummary) -> Vec<String> {
 fn beside(head: &str, step: &str) -> Vec<String> {
     let indent = head.chars().count();
     let rows =
-        wrapped(&arrows::spelt_out(&with_short_durations(step)), WIDTH.saturating_sub(indent));
+        wrapped(&arrows::with_verbs(&with_short_durations(step)), WIDTH.saturating_sub(indent));
     let Some((first, rest)) = rows.split_first() else { return vec![head.trim_end().to_owned()] };
     let second = (!rest.is_empty()).then(|| format!("{:indent$}{INDENT}{}", "", rest.join(" ")));
     let lines = std::iter::once(format!("{head}{first}")).chain(second);
     lines.map(|line| clipped(&line, WIDTH)).collect()
 }
 
-fn prevented(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
+fn prevention_section(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("A change that prevents it");
     let Some(sibling) = &explanation.sibling else {
         let why = match explanation.is_complete {
             true => "Changing any single random decision does not prevent it.",
-            false => about.why_not(),
+            false => about.incomplete_reason(),
         };
         lines.extend(paragraph(why));
         return lines;
@@ -217,23 +217,23 @@ fn prevented(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
         "The original choice, made at {}, was {was}.{enough}",
         time(sibling.at_ns)
     )));
-    lines.extend(sibling.parting.as_ref().map(parting).unwrap_or_default());
+    lines.extend(sibling.parting.as_ref().map(divergence).unwrap_or_default());
     lines
 }
 
-fn parting(parting: &Divergence) -> Vec<String> {
+fn divergence(divergence: &Divergence) -> Vec<String> {
     let mut lines =
         paragraph("The first event that differs, in the original run and then in the changed one:");
     let over = || vec![format!("{INDENT}{INDENT}(the run has ended)")];
-    lines.extend(parting.here.as_ref().map_or_else(over, link));
-    lines.extend(parting.there.as_ref().map_or_else(over, link));
+    lines.extend(divergence.here.as_ref().map_or_else(over, link));
+    lines.extend(divergence.there.as_ref().map_or_else(over, link));
     lines
 }
 
-fn lost(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
+fn decisive_step_section(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("The decisive step");
     let Some(futures) = &explanation.futures else {
-        lines.extend(paragraph(about.why_not()));
+        lines.extend(paragraph(about.incomplete_reason()));
         return lines;
     };
     let FailureCurve { of_each, until_ns, points, lost } = futures;
@@ -278,7 +278,8 @@ fn lost(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String
     lines
 }
 
-/// Formats the outcome of a decision with rounded durations: `delay 1.03ms`, or just `175ms` if the key is `is`.
+/// Formats the outcome of a random decision with rounded durations, such as `delay 1.03ms`. The generic key `is` is
+/// omitted, giving just `175ms`.
 fn outcome(entry: &[(&'static str, String)]) -> String {
     let words = entry.iter().skip(1).map(|(key, value)| {
         let value = value.parse::<Duration>().map_or_else(|_| value.clone(), rough);
@@ -287,7 +288,7 @@ fn outcome(entry: &[(&'static str, String)]) -> String {
     words.collect::<Vec<_>>().join(", ")
 }
 
-/// The length of a bar for 100 %.
+/// The width in characters of a bar that represents 100%.
 const BAR: u64 = 40;
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ use std::io;
 use serde_json::Value as Json;
 use sim_histories::Model;
 
-use self::histories::History;
+use self::histories::HistoryExporter;
 use sim_record::chronicle::RunTrace;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::PreparedScenario;
@@ -73,7 +73,7 @@ impl ExportFormat {
 
 /// An export that is ready to write. Event traces are streamed, because they can take gigabytes.
 pub enum PreparedExport<'a> {
-    /// The complete text.
+    /// An export that has already been rendered to a string.
     Text(String),
     /// A run, and the function that writes its events one by one.
     Events(&'a RunTrace, fn(&RunTrace, &mut dyn io::Write) -> io::Result<()>),
@@ -104,7 +104,8 @@ pub fn exported<'a>(
 ) -> Result<(Vec<PreparedExport<'a>>, Vec<String>), String> {
     // The history is recorded once, and only if a format needs it.
     let history = OnceCell::new();
-    let history = || history.get_or_init(|| History::record(scenario, seed, recording, models));
+    let history =
+        || history.get_or_init(|| HistoryExporter::record(scenario, seed, recording, models));
     let mut notes = Vec::new();
     let run = || run.expect("events were recorded for this format");
     let exported = |notation| {

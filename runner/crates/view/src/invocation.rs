@@ -69,7 +69,8 @@ impl Invocation {
     }
 }
 
-/// The `cargo run …` that started this process, if there was one and it works in this directory.
+/// Reconstructs the `cargo run` command that started this process. Returns `None` if Cargo did not start it, or if the
+/// command would not work in the current directory.
 fn cargo_run() -> Option<Vec<String>> {
     std::env::var_os("CARGO")?;
     let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR")?);
@@ -85,8 +86,9 @@ fn cargo_words(program: &Path, here: &Path, package: &Path, name: &str) -> Optio
     let folder = program.parent()?;
     let is_example = folder.file_name() == Some(OsStr::new("examples"));
     let profile = if is_example { folder.parent()? } else { folder };
-    // Cargo leaves its lock file in the folder of every profile. `CACHEDIR.TAG` would not do, because Cargo only writes
-    // that into a target folder that it created itself, and not into a mounted or restored one.
+    // Recognise a Cargo build directory by the lock file that Cargo leaves in each profile's folder. `CACHEDIR.TAG` is
+    // unreliable, because Cargo only writes it when it creates the target folder itself, and not if that folder was
+    // mounted or restored from a cache.
     if !profile.join(".cargo-lock").exists() {
         return None;
     }

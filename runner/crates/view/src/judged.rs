@@ -25,7 +25,8 @@ pub struct CheckedHistory {
     pub history: RecordedHistory,
     /// The history's data type or workload.
     pub model: Model,
-    /// The consistency model that was checked. A workload has its own guarantee instead.
+    /// The consistency model that was checked. This is unused for workloads such as `bank`, which have a fixed
+    /// guarantee.
     pub consistency: Guarantee,
     /// The result of the check.
     pub verdict: Verdict,
@@ -67,28 +68,32 @@ impl ModelsByVerdict {
 }
 
 /// Formats the verdict for a terminal, including the evidence for any violation.
-pub fn text(judged: &CheckedHistory) -> String {
-    let CheckedHistory { file, history, model, verdict, notes, keeps, anomalies, .. } = judged;
+pub fn text(checked: &CheckedHistory) -> String {
+    let CheckedHistory { file, history, model, verdict, notes, keeps, anomalies, .. } = checked;
     let operations = many(history.operations() as u64, "operation");
     let processes = match history.processes() {
         1 => "1 process".to_owned(),
         processes => format!("{processes} processes"),
     };
     let mut lines = hanging(&format!("{file}: {}, {operations} by {processes}", model.name()));
-    for Assumption { text, .. } in &judged.assumptions {
+    for Assumption { text, .. } in &checked.assumptions {
         lines.extend(hanging(&format!("Assumption: {text}")));
     }
-    let requirement = judged.requirement().map(|text| hanging(&format!("  {text}")));
+    let requirement = checked.requirement().map(|text| hanging(&format!("  {text}")));
     match verdict {
-        Verdict::Holds => lines.extend(headline(GOOD, "HOLDS", &judged.satisfied())),
+        Verdict::Holds => lines.extend(headline(GOOD, "HOLDS", &checked.satisfied())),
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            lines.extend(headline(DOUBT, "UNKNOWN", &judged.undecided()));
+            lines.extend(headline(DOUBT, "UNKNOWN", &checked.undecided()));
             lines.extend(requirement.into_iter().flatten());
-            lines.extend(wrapped(&format!("  {}", readable(&capitalised(&judged.why))), WIDTH));
+            lines.extend(wrapped(&format!("  {}", readable(&capitalised(&checked.why))), WIDTH));
         }
         Verdict::Violated(found) => {
             let on = found.object.as_ref().map(|object| format!(" on key {}", clipped(object, 40)));
-            lines.extend(headline(BAD, "VIOLATED", &(judged.violated() + &on.unwrap_or_default())));
+            lines.extend(headline(
+                BAD,
+                "VIOLATED",
+                &(checked.violated() + &on.unwrap_or_default()),
+            ));
             lines.extend(requirement.into_iter().flatten());
             lines.push(format!("  Anomaly: {}", title(&found.anomaly)));
             lines.push(String::new());
@@ -103,7 +108,7 @@ pub fn text(judged: &CheckedHistory) -> String {
                 lines.extend(hanging(&weaker(*keeps)));
             }
             lines.extend(all(anomalies, history.counted_by()));
-            for (heading, names) in judged.promises.lists() {
+            for (heading, names) in checked.promises.lists() {
                 lines.extend(hanging(&format!("{heading}: {}", names.join(", "))));
             }
         }
@@ -145,7 +150,7 @@ fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
     lines
 }
 
-/// All anomalies, each with its operations and the reasons.
+/// Formats the list of all anomalies, with the location and explanation of each.
 fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
     // A single anomaly has already been shown with the verdict.
     if anomalies.len() < 2 {
@@ -210,8 +215,8 @@ fn table(found: &Explanation, place: &str) -> Vec<String> {
 const SHOWN: usize = 16;
 
 /// Formats the verdict as a JSON object.
-pub fn json(judged: &CheckedHistory) -> Json {
-    let CheckedHistory { file, history, model, consistency, verdict, notes, keeps, .. } = judged;
+pub fn json(checked: &CheckedHistory) -> Json {
+    let CheckedHistory { file, history, model, consistency, verdict, notes, keeps, .. } = checked;
     let promised = match model.promise() {
         Some(_) if model.is_eventual() => "eventual".to_owned(),
         Some(_) => "invariant".to_owned(),
@@ -231,7 +236,7 @@ pub fn json(judged: &CheckedHistory) -> Json {
         "verdict": word,
     });
     let assumption = |it: &Assumption| json!({ "name": it.name, "text": it.text });
-    object["assumptions"] = judged.assumptions.iter().map(assumption).collect();
+    object["assumptions"] = checked.assumptions.iter().map(assumption).collect();
     if let Some(promise) = model.promise() {
         let note =
             |(anomaly, count, first)| json!({ "anomaly": anomaly, "count": count, "first": first });
@@ -240,18 +245,18 @@ pub fn json(judged: &CheckedHistory) -> Json {
     }
     match verdict {
         Verdict::Holds => {}
-        Verdict::Exhausted | Verdict::Unknown(_) => object["why"] = json!(judged.why),
+        Verdict::Exhausted | Verdict::Unknown(_) => object["why"] = json!(checked.why),
         Verdict::Violated(found) => {
-            proof(&mut object, found);
-            if !judged.anomalies.is_empty() {
+            evidence(&mut object, found);
+            if !checked.anomalies.is_empty() {
                 let anomaly = |found| {
                     let mut object = json!({});
-                    proof(&mut object, found);
+                    evidence(&mut object, found);
                     object
                 };
-                object["anomalies"] = judged.anomalies.iter().map(anomaly).collect();
-                object["ruled_out"] = json!(judged.promises.ruled_out);
-                object["holds"] = json!(judged.promises.kept);
+                object["anomalies"] = checked.anomalies.iter().map(anomaly).collect();
+                object["ruled_out"] = json!(checked.promises.ruled_out);
+                object["holds"] = json!(checked.promises.kept);
             }
             object["keeps"] = json!(keeps.map(Guarantee::name));
         }
@@ -259,8 +264,8 @@ pub fn json(judged: &CheckedHistory) -> Json {
     object
 }
 
-/// Adds an anomaly with the operations that prove it.
-fn proof(object: &mut Json, found: &Explanation) {
+/// Adds an anomaly and the operations that prove it to a JSON object.
+fn evidence(object: &mut Json, found: &Explanation) {
     let operation =
         |FormattedOperation { process, line, returned, words, .. }: &FormattedOperation| json!({ "process": process, "line": line, "returned": returned, "operation": words });
     object["anomaly"] = json!(found.anomaly);

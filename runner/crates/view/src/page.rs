@@ -14,7 +14,7 @@ use std::io;
 
 use serde::Serialize;
 
-use crate::document::Document;
+use crate::document::HtmlDocument;
 use sim_record::chronicle::{Excerpt, RunTrace};
 
 /// The metadata shown alongside a run.
@@ -28,11 +28,11 @@ pub struct RunMetadata<'a> {
     pub promise: Option<&'a str>,
     /// Whether the violated property is a liveness property.
     pub(crate) is_liveness: bool,
-    /// The flaw that the scenario activates, with its description.
+    /// The name and description of the deliberate bug that the scenario switches on, if any.
     pub flaw: Option<(&'a str, &'a str)>,
     /// The command that replays the run.
     pub replay: String,
-    /// The build that wrote the page.
+    /// The version of `sim` that generated the HTML file.
     pub(crate) build: String,
     /// The interactive state, if the user can modify the run.
     pub(crate) play: Option<InteractiveState>,
@@ -44,7 +44,7 @@ pub struct RunMetadata<'a> {
 /// The state of an interactive timeline.
 #[derive(Serialize)]
 pub(crate) struct InteractiveState {
-    /// The user's changes, as (scenario list, entry).
+    /// The user's changes, each as the scenario section that it extends (such as `faults`) and the added entry.
     pub(crate) changes: Vec<(&'static str, String)>,
     /// The reasons why any changes in the URL were rejected.
     pub(crate) refused: Vec<String>,
@@ -54,38 +54,38 @@ pub(crate) struct InteractiveState {
     pub(crate) blocking: Vec<String>,
     /// How long a fault lasts unless it is permanent, in nanoseconds.
     pub(crate) fault_duration: u64,
-    /// The event at which the page opens.
+    /// The index of the event that is selected when the timeline opens.
     pub(crate) event: Option<usize>,
     /// The names of the operations that clients can request.
     pub(crate) operations: Vec<&'static str>,
-    /// The command that sweeps the scenario that was saved.
+    /// The shell command that runs the saved scenario on many seeds.
     pub(crate) sweep: Option<String>,
     /// The scenario to offer as a download, if there is no server to save it.
-    pub(crate) download: Option<Download>,
+    pub(crate) download: Option<ScenarioDownload>,
 }
 
 /// A scenario file offered for download.
 #[derive(Serialize)]
-pub(crate) struct Download {
+pub(crate) struct ScenarioDownload {
     file: String,
     text: String,
-    /// The command that sweeps the file.
+    /// The shell command that runs the downloaded scenario on many seeds.
     sweep: String,
 }
 
 /// Writes the HTML timeline of a run, including an explanation of its violation if one is given.
 pub fn write(
-    chronicle: &RunTrace,
+    run: &RunTrace,
     about: &RunMetadata<'_>,
     explanation: Option<&dyn erased_serde::Serialize>,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
-    let title = format!("{}, seed {}", about.scenario, chronicle.outcome.seed);
+    let title = format!("{}, seed {}", about.scenario, run.outcome.seed);
     let mut scripts = SCRIPTS.to_vec();
     scripts.extend(about.play.as_ref().map(|_| PLAY));
     scripts.push("const page = new Page(readData());");
-    let document = Document { title: &title, styles: &STYLES, body: BODY, scripts: &scripts };
-    document.write(&data::TimelineData::new(chronicle, about, explanation), out)
+    let document = HtmlDocument { title: &title, styles: &STYLES, body: BODY, scripts: &scripts };
+    document.write(&data::TimelineData::new(run, about, explanation), out)
 }
 
 const BODY: &str = include_str!("page/body.html");

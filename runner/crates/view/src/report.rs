@@ -1,4 +1,4 @@
-//! The result of a sweep, from which all report formats are generated.
+//! The result of a sweep (one scenario run on many seeds), from which all report formats are generated.
 
 mod fault_counts;
 pub mod figures;
@@ -29,13 +29,13 @@ use sim_scenario::Source;
 use sim_search::determinism::{RunDivergence, parting};
 use sim_text::paths;
 
-/// A finished sweep.
+/// The results of running one scenario on a range of seeds.
 pub struct Report<'a> {
-    /// The scenario's file, as it was typed.
+    /// The path of the scenario file, as the user typed it.
     pub path: &'a str,
     /// The scenario's name.
     pub name: &'a str,
-    /// The scenario's text, with the overrides in place.
+    /// The scenario's YAML source, with the command-line overrides applied.
     pub text: &'a str,
     /// The overrides, as `key=value`.
     pub overrides: &'a [String],
@@ -47,7 +47,7 @@ pub struct Report<'a> {
     pub prepared: &'a dyn PreparedScenario,
     /// The aggregated results of all runs.
     pub summary: &'a Summary,
-    /// The result of running seeds twice, if that was requested.
+    /// The result of the determinism check, which runs seeds twice, if it was requested.
     pub determinism: Option<Determinism>,
     /// The verdict, with its reasons.
     pub ending: FinalVerdict,
@@ -81,7 +81,7 @@ impl<'a> Report<'a> {
         Self { ending: FinalVerdict::of(self.summary, None, true), determinism: None, ..*self }
     }
 
-    /// The scenario's description for result files.
+    /// Returns the information that identifies the scenario in result files.
     pub fn scenario(&self) -> ScenarioIdentity {
         ScenarioIdentity {
             name: self.name.into(),
@@ -105,7 +105,7 @@ pub struct Session<'a> {
     pub elapsed: Duration,
     /// The number of threads.
     pub jobs: usize,
-    /// How the tool was started.
+    /// The command that started `sim`, used to print commands that the user can copy.
     pub invocation: &'a Invocation,
     /// The results folder and the number of failures saved in it, or `None` if the results could not be written.
     pub results: Option<(PathBuf, usize)>,
@@ -118,7 +118,7 @@ impl Session<'_> {
     }
 }
 
-/// The result of running seeds twice.
+/// The result of checking determinism by running seeds twice.
 #[derive(Clone, Debug)]
 pub struct Determinism {
     /// The number of seeds that ran twice.
@@ -127,12 +127,12 @@ pub struct Determinism {
     pub difference: Option<Difference>,
 }
 
-/// A seed whose two runs differ.
+/// A seed that produced two different runs, which shows that the protocol is not deterministic.
 #[derive(Clone, Debug)]
 pub struct Difference {
     /// The nondeterministic seed.
     pub seed: u64,
-    /// Where the runs diverge, or `None` if two further runs were identical.
+    /// The first event at which the runs differ, or `None` if the difference could not be reproduced.
     pub parting: Option<RunDivergence>,
 }
 

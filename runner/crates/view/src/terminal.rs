@@ -52,7 +52,7 @@ impl BufferedStdout {
     }
 
     /// Applies `act` to the stream, unless it has been closed.
-    fn unless_gone<T: Default>(
+    fn if_open<T: Default>(
         &mut self,
         act: impl FnOnce(&mut BufWriter<AutoStream<io::Stdout>>) -> io::Result<T>,
     ) -> io::Result<T> {
@@ -61,7 +61,7 @@ impl BufferedStdout {
             Ok(done) => return Ok(done),
             Err(error) => error,
         };
-        // The rest of the buffer cannot be written either.
+        // Discard the buffer without flushing it, because writing the rest would fail too.
         if let Some(inner) = self.inner.take() {
             let _ = inner.into_parts();
         }
@@ -79,11 +79,11 @@ impl Write for BufferedStdout {
     }
 
     fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
-        self.unless_gone(|inner| inner.write_all(bytes))
+        self.if_open(|inner| inner.write_all(bytes))
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.unless_gone(Write::flush)
+        self.if_open(Write::flush)
     }
 }
 

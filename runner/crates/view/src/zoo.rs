@@ -8,19 +8,20 @@ use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
 
-/// The formatted statistics for one flaw.
+/// Formatted statistics on how much effort it took to find one deliberately injected bug.
 struct FlawStatistics {
     median: String,
     most: String,
     simulated: String,
     events: String,
     triggered: String,
-    /// The results with a swarm, by strategy.
+    /// For each search strategy, the median number of seeds needed with randomly generated faults.
     swarms: [String; Strategy::ALL.len()],
 }
 
-/// The search at this percentile of seeds needed, or `None` if too few searches found a violation.
-fn needed<'a>(searches: &[&'a SearchResult], percent: usize) -> Option<&'a SearchResult> {
+/// Sorts the searches by how many seeds they needed, and returns the one at the given percentile. Returns `None` if
+/// that search found no violation.
+fn at_percentile<'a>(searches: &[&'a SearchResult], percent: usize) -> Option<&'a SearchResult> {
     let mut sorted = searches.to_vec();
     sorted.sort_by_key(|search| (search.found.is_none(), search.seeds));
     let rank = (searches.len() * percent).div_ceil(100).max(1);
@@ -37,11 +38,12 @@ fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
 
 impl FlawStatistics {
     fn of(results: &FlawResult, options: &ZooOptions<'_>) -> Self {
-        let seeds = |searches: &[&SearchResult], percent, most| match needed(searches, percent) {
-            _ if searches.is_empty() => String::from("–"),
-            Some(search) => grouped(search.seeds),
-            None => format!("> {}", grouped(most)),
-        };
+        let seeds =
+            |searches: &[&SearchResult], percent, most| match at_percentile(searches, percent) {
+                _ if searches.is_empty() => String::from("–"),
+                Some(search) => grouped(search.seeds),
+                None => format!("> {}", grouped(most)),
+            };
         let hunts: Vec<&SearchResult> = results.hunts.iter().collect();
         let by = |strategy| {
             let searches = results.swarms.iter().filter(|(other, _)| *other == strategy);
@@ -61,8 +63,8 @@ impl FlawStatistics {
     }
 }
 
-/// Formats two lines per flaw: its statistics, and the violated property and scenario. If swarms were measured, adds
-/// the seeds needed with random faults.
+/// Formats the terminal report, which has two lines per flaw: its statistics, and then the violated property and the
+/// scenario. Any results with randomly generated faults follow in a second table.
 pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
@@ -92,7 +94,8 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
     lines
 }
 
-/// For each flaw that was searched with a swarm, the number of seeds by strategy; empty if that was not measured.
+/// Formats a table of the seeds that each strategy needed to find each flaw with randomly generated faults. Returns
+/// nothing if no such searches were run.
 fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let row = |first: &str, [one, other]: [String; 2]| [first.into(), one.into(), other.into()];
     let names = Strategy::ALL.map(|strategy| strategy.name().to_owned());
@@ -102,7 +105,8 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }
 }
 
-/// Shows, for each request type, how many replies were swapped and how many of those swaps were detected.
+/// Shows, for each request type, how many replies were deliberately replaced with wrong ones, and how many of those the
+/// checkers detected.
 pub fn replies(swapped: &[SwapResult]) -> Vec<String> {
     let mut rows = vec![["replies to", "swapped", "detected", "by"].map(Cell::from)];
     for one in swapped {
@@ -114,7 +118,7 @@ pub fn replies(swapped: &[SwapResult]) -> Vec<String> {
     aligned(&rows)
 }
 
-/// The table as a Markdown file.
+/// Formats the results as a Markdown document.
 pub fn markdown(results: &[FlawResult], options: &ZooOptions<'_>) -> String {
     let mut text = heading(options);
     for one in results {
@@ -196,7 +200,7 @@ mod tests {
     fn a_search_that_found_nothing_took_longer_than_all_that_did() {
         let searches = [took(9, true), took(5, false), took(3, true), took(1, true)];
         let searches: Vec<&SearchResult> = searches.iter().collect();
-        let seeds = |percent| needed(&searches, percent).map(|search| search.seeds);
+        let seeds = |percent| at_percentile(&searches, percent).map(|search| search.seeds);
         assert_eq!([seeds(25), seeds(50), seeds(75), seeds(95)], [Some(1), Some(3), Some(9), None]);
         assert_eq!(median([4, 1, 3].into_iter()), Some(3));
         assert_eq!(median([4, 1].into_iter()), Some(1));

@@ -1,15 +1,15 @@
-//! Parses the user's changes to decisions, and saves a modified run as a scenario.
+//! Parses the values with which the user overrides a run's random decisions, and saves the modified run as a scenario.
 
 use std::path::Path;
 
 use sim_core::Duration;
 use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 
-use super::model::Session;
+use super::model::DebuggerSession;
 use sim_record::variation::Decision;
 use sim_text::{files, paths};
 
-/// Describes the valid inputs for a decision.
+/// Describes the values that the user can enter to override a random decision.
 pub(super) fn hint(decision: &Decision) -> String {
     match &decision.chosen {
         ScheduledDecision::Message { .. } => String::from("drop, or a delay such as 5ms"),
@@ -52,16 +52,16 @@ pub(super) fn parse(decision: &Decision, typed: &str) -> Result<ScheduledDecisio
     })
 }
 
-/// Writes the run as a scenario, with its changes.
+/// Saves the scenario, including the user's changes, to the file that the user named.
 ///
 /// # Errors
 /// Fails if the location is not writable.
-pub(super) fn write(session: &Session<'_>, typed: &str) -> anyhow::Result<String> {
+pub(super) fn write(session: &DebuggerSession<'_>, typed: &str) -> anyhow::Result<String> {
     let path = Path::new(typed.trim());
     if typed.trim().is_empty() {
         anyhow::bail!("no file name given, so nothing was saved");
     }
-    let source = &session.played.source;
+    let source = &session.edited.source;
     if paths::absolute(path) == paths::absolute(&source.path) {
         anyhow::bail!("{} is the original scenario: choose another file name", paths::shown(path));
     }

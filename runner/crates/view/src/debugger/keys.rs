@@ -3,13 +3,13 @@
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::branch;
-use super::model::{Prompt, PromptKind, Session};
+use super::model::{DebuggerSession, Prompt, PromptKind};
 use sim_record::chronicle::EventId;
 use sim_scenario::AddedEntry;
 
 /// What the main loop should do after a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Action {
+pub(super) enum LoopAction {
     Continue,
     Quit,
     Interrupt,
@@ -18,35 +18,35 @@ pub(super) enum Action {
 /// The number of events that Page Up and Page Down move by.
 const PAGE: isize = 10;
 
-pub(super) fn press(session: &mut Session<'_>, key: KeyEvent) -> Action {
+pub(super) fn press(session: &mut DebuggerSession<'_>, key: KeyEvent) -> LoopAction {
     if key.kind == KeyEventKind::Release {
-        return Action::Continue;
+        return LoopAction::Continue;
     }
     if key.modifiers.contains(KeyModifiers::CONTROL) && key.code == KeyCode::Char('c') {
-        return Action::Interrupt;
+        return LoopAction::Interrupt;
     }
     session.status.clear();
     match session.prompt.take() {
-        Some(prompt) => answer(session, prompt, key.code),
+        Some(prompt) => edit_prompt(session, prompt, key.code),
         None => return command(session, key.code),
     }
-    Action::Continue
+    LoopAction::Continue
 }
 
-fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
+fn command(session: &mut DebuggerSession<'_>, key: KeyCode) -> LoopAction {
     match key {
-        KeyCode::Char('q') | KeyCode::Esc => return Action::Quit,
+        KeyCode::Char('q') | KeyCode::Esc => return LoopAction::Quit,
         KeyCode::Right | KeyCode::Char('l' | ' ') => session.step(1),
         KeyCode::Left | KeyCode::Char('h') => session.step(-1),
         KeyCode::PageDown => session.step(PAGE),
         KeyCode::PageUp => session.step(-PAGE),
         KeyCode::Home | KeyCode::Char('g') => session.go(EventId(0)),
         KeyCode::End | KeyCode::Char('G') => session.go(session.last()),
-        KeyCode::Down | KeyCode::Tab => choose_place(session, 1),
-        KeyCode::Up | KeyCode::BackTab => choose_place(session, -1),
-        KeyCode::Char('n') => seek_place(session, true),
-        KeyCode::Char('N') => seek_place(session, false),
-        KeyCode::Char('/') => ask(session, PromptKind::Search),
+        KeyCode::Down | KeyCode::Tab => move_selection(session, 1),
+        KeyCode::Up | KeyCode::BackTab => move_selection(session, -1),
+        KeyCode::Char('n') => seek_selected(session, true),
+        KeyCode::Char('N') => seek_selected(session, false),
+        KeyCode::Char('/') => open_prompt(session, PromptKind::Search),
         KeyCode::Char('.') => seek_again(session, true),
         KeyCode::Char(',') => seek_again(session, false),
         KeyCode::Char('v') => match session.run.violation {
@@ -59,64 +59,71 @@ fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
             if decisions.is_empty() {
                 session.status = String::from("this event has no random decision to change");
             } else {
-                ask(session, PromptKind::Decision { decisions, marked: 0 });
+                open_prompt(session, PromptKind::Decision { decisions, marked: 0 });
             }
         }
         KeyCode::Char('f') => {
             let node = session.node_or_first();
-            ask_for(session, PromptKind::Entry("faults"), format!("crash: {node}"));
+            open_prompt_with(session, PromptKind::Entry("faults"), format!("crash: {node}"));
         }
         KeyCode::Char('r') => {
             let node = session.node_or_first();
-            ask_for(session, PromptKind::Entry("script"), format!("through: {node}, do: "));
+            open_prompt_with(
+                session,
+                PromptKind::Entry("script"),
+                format!("through: {node}, do: "),
+            );
         }
         KeyCode::Char('u') => session.undo(),
-        KeyCode::Char('w') => ask(session, PromptKind::FileName),
+        KeyCode::Char('w') => open_prompt(session, PromptKind::FileName),
         _ => {}
     }
-    Action::Continue
+    LoopAction::Continue
 }
 
-fn ask(session: &mut Session<'_>, question: PromptKind) {
-    ask_for(session, question, String::new());
+fn open_prompt(session: &mut DebuggerSession<'_>, kind: PromptKind) {
+    open_prompt_with(session, kind, String::new());
 }
 
 /// Opens a prompt with some text already filled in.
-fn ask_for(session: &mut Session<'_>, question: PromptKind, typed: String) {
-    session.prompt = Some(Prompt { question, typed });
+fn open_prompt_with(session: &mut DebuggerSession<'_>, kind: PromptKind, typed: String) {
+    session.prompt = Some(Prompt { kind, typed });
 }
 
-/// Formats a decision as a one-line schedule entry.
-pub(super) fn describe(session: &Session<'_>, chosen: &sim_core::schedule::Chosen) -> String {
-    AddedEntry::decision(&session.played.scenario.entry(chosen)).to_string()
+/// Formats a random decision on one line, as it would appear in a scenario's `schedule`.
+pub(super) fn describe(
+    session: &DebuggerSession<'_>,
+    chosen: &sim_core::schedule::Chosen,
+) -> String {
+    AddedEntry::decision(&session.edited.scenario.entry(chosen)).to_string()
 }
 
-fn choose_place(session: &mut Session<'_>, by: isize) {
+fn move_selection(session: &mut DebuggerSession<'_>, by: isize) {
     let count = session.run.places.len().max(1);
-    session.place = (session.place + count).saturating_add_signed(by) % count;
+    session.selected = (session.selected + count).saturating_add_signed(by) % count;
 }
 
-fn seek_place(session: &mut Session<'_>, is_ahead: bool) {
-    let place = session.run.places.get(session.place).copied();
-    if !session.seek(is_ahead, |session, id| session.run.event(id).place == place) {
+fn seek_selected(session: &mut DebuggerSession<'_>, is_forward: bool) {
+    let place = session.run.places.get(session.selected).copied();
+    if !session.seek(is_forward, |session, id| session.run.event(id).place == place) {
         session.status = String::from("this node has no more events in that direction");
     }
 }
 
-fn seek_again(session: &mut Session<'_>, is_ahead: bool) {
+fn seek_again(session: &mut DebuggerSession<'_>, is_forward: bool) {
     let query = session.query.clone();
     if query.is_empty() {
         session.status = String::from("no search to repeat: press / to search");
-    } else if !session.seek(is_ahead, |session, id| session.is_about(id, &query)) {
+    } else if !session.seek(is_forward, |session, id| session.matches_query(id, &query)) {
         session.status = format!("no more events match `{query}`");
     }
 }
 
 /// Handles a key press while a prompt is open.
-fn answer(session: &mut Session<'_>, mut prompt: Prompt, key: KeyCode) {
-    match (key, &mut prompt.question) {
+fn edit_prompt(session: &mut DebuggerSession<'_>, mut prompt: Prompt, key: KeyCode) {
+    match (key, &mut prompt.kind) {
         (KeyCode::Esc, _) => return,
-        (KeyCode::Enter, _) => return answered(session, prompt),
+        (KeyCode::Enter, _) => return submit_prompt(session, prompt),
         (KeyCode::Down | KeyCode::Tab, PromptKind::Decision { decisions, marked }) => {
             *marked = (*marked + 1).min(decisions.len() - 1);
         }
@@ -130,9 +137,9 @@ fn answer(session: &mut Session<'_>, mut prompt: Prompt, key: KeyCode) {
     session.prompt = Some(prompt);
 }
 
-fn answered(session: &mut Session<'_>, prompt: Prompt) {
-    let Prompt { question, typed } = prompt;
-    match question {
+fn submit_prompt(session: &mut DebuggerSession<'_>, prompt: Prompt) {
+    let Prompt { kind, typed } = prompt;
+    match kind {
         PromptKind::Search => {
             if !typed.is_empty() {
                 session.query = typed;
@@ -141,23 +148,23 @@ fn answered(session: &mut Session<'_>, prompt: Prompt) {
         }
         PromptKind::Decision { mut decisions, marked } => {
             let decision = decisions.swap_remove(marked);
-            ask(session, PromptKind::NewValue(decision));
+            open_prompt(session, PromptKind::NewValue(decision));
         }
         PromptKind::NewValue(decision) => {
             let chosen = branch::parse(&decision, &typed);
             let changed = chosen.and_then(|chosen| {
-                let entry = session.played.scenario.entry(&chosen);
+                let entry = session.edited.scenario.entry(&chosen);
                 session.change(AddedEntry::decision(&entry))
             });
             if let Err(error) = changed {
                 session.status = error;
-                ask_for(session, PromptKind::NewValue(decision), typed);
+                open_prompt_with(session, PromptKind::NewValue(decision), typed);
             }
         }
         PromptKind::Entry(to) => {
             if let Err(error) = session.change(AddedEntry::typed(to, &typed, session.now())) {
                 session.status = error;
-                ask_for(session, PromptKind::Entry(to), typed);
+                open_prompt_with(session, PromptKind::Entry(to), typed);
             }
         }
         PromptKind::FileName => {

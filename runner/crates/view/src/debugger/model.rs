@@ -1,4 +1,4 @@
-//! The state of a session: the run, and the current event.
+//! The state of a debugger session: the recorded run, the current position in it, and the user's changes.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -12,20 +12,20 @@ use sim_record::variation::{Decision, Variation};
 use sim_scenario::AddedEntry;
 
 /// A debugger session.
-pub(super) struct Session<'a> {
-    pub(super) playable: EditableRun<'a>,
+pub(super) struct DebuggerSession<'a> {
+    pub(super) original: EditableRun<'a>,
     /// The user's changes, oldest first.
     changes: Vec<AddedEntry>,
-    /// The scenario with the changes.
-    pub(super) played: EditedRun,
+    /// The scenario with the user's changes applied.
+    pub(super) edited: EditedRun,
     pub(super) run: RunTrace,
     /// The current event: the last one that has happened.
     pub(super) at: EventId,
     /// The selected node or client, as an index into `run.places`.
-    pub(super) place: usize,
+    pub(super) selected: usize,
     /// Whether the selected node's state is shown.
     pub(super) shows_state: bool,
-    /// The last search.
+    /// The most recent search text.
     pub(super) query: String,
     /// The active prompt, if any.
     pub(super) prompt: Option<Prompt>,
@@ -35,7 +35,7 @@ pub(super) struct Session<'a> {
 
 /// A question to the user, with the text typed so far.
 pub(super) struct Prompt {
-    pub(super) question: PromptKind,
+    pub(super) kind: PromptKind,
     pub(super) typed: String,
 }
 
@@ -43,11 +43,11 @@ pub(super) struct Prompt {
 pub(super) enum PromptKind {
     /// The text to search for.
     Search,
-    /// Which decision to change. `marked` is the index of the highlighted one.
+    /// The user selects which random decision to change. `marked` is the index of the highlighted one.
     Decision { decisions: Vec<Decision>, marked: usize },
     /// The new value of this decision.
     NewValue(Decision),
-    /// The entry to add to this list of the scenario.
+    /// A new entry for the named section of the scenario, such as `faults` or `script`.
     Entry(&'static str),
     /// The file name under which to save the scenario.
     FileName,
@@ -60,17 +60,17 @@ pub(super) struct PendingEvent {
     pub(super) what: String,
 }
 
-impl<'a> Session<'a> {
-    pub(super) fn new(playable: EditableRun<'a>) -> anyhow::Result<Self> {
-        let played = playable.with(&[])?;
-        let run = played.chronicle(playable.seed);
+impl<'a> DebuggerSession<'a> {
+    pub(super) fn new(original: EditableRun<'a>) -> anyhow::Result<Self> {
+        let edited = original.with(&[])?;
+        let run = edited.chronicle(original.seed);
         Ok(Self {
-            playable,
+            original,
             changes: Vec::new(),
-            played,
+            edited,
             run,
             at: EventId(0),
-            place: 0,
+            selected: 0,
             shows_state: false,
             query: String::new(),
             prompt: None,
@@ -100,12 +100,12 @@ impl<'a> Session<'a> {
     /// Moves to the next or the previous event that matches; returns whether there is one.
     pub(super) fn seek(
         &mut self,
-        is_ahead: bool,
+        is_forward: bool,
         is_match: impl Fn(&Self, EventId) -> bool,
     ) -> bool {
         let ahead = (self.at.0 + 1..self.run.events.len()).map(EventId);
         let back = (0..self.at.0).rev().map(EventId);
-        let found = match is_ahead {
+        let found = match is_forward {
             true => ahead.into_iter().find(|id| is_match(self, *id)),
             false => back.into_iter().find(|id| is_match(self, *id)),
         };
@@ -114,7 +114,7 @@ impl<'a> Session<'a> {
     }
 
     /// Whether `query` matches an event's text, message type, new role or coverage point.
-    pub(super) fn is_about(&self, id: EventId, query: &str) -> bool {
+    pub(super) fn matches_query(&self, id: EventId, query: &str) -> bool {
         let text = format!("{} {}", self.run.whose(id), self.run.headline(id)).to_lowercase();
         let says = text.contains(&query.to_lowercase());
         let is_kind = match &self.run.event(id).what {
@@ -140,14 +140,14 @@ impl<'a> Session<'a> {
     /// The name of the selected node, or of the first node if a client is selected.
     pub(super) fn node_or_first(&self) -> String {
         let is_node = |place: &&Endpoint| matches!(place, Endpoint::Seat(_));
-        let selected = self.run.places.get(self.place).filter(is_node);
+        let selected = self.run.places.get(self.selected).filter(is_node);
         let node = selected.or_else(|| self.run.places.iter().find(is_node));
         node.map_or_else(String::new, |node| self.run.name(*node))
     }
 
     /// The selected node's state, as (path, value, whether its latest event changed the field).
     pub(super) fn state(&self) -> Vec<(Rc<str>, Rc<str>, bool)> {
-        let place = self.run.places[self.place];
+        let place = self.run.places[self.selected];
         let mut parts: BTreeMap<Rc<str>, (Rc<str>, usize)> = BTreeMap::new();
         let mut last = 0;
         for (id, event) in self.run.events.iter().take(self.at.0 + 1).enumerate() {
@@ -233,10 +233,10 @@ impl<'a> Session<'a> {
         pending.collect()
     }
 
-    /// The decisions of the current event.
+    /// Returns the random decisions, such as message delays, that were made during the current event.
     pub(super) fn decisions(&self) -> Vec<Decision> {
         let Some(event) = self.run.events.get(self.at.0) else { return Vec::new() };
-        let made = self.played.scenario.decisions(self.playable.seed, &Variation::default());
+        let made = self.edited.scenario.decisions(self.original.seed, &Variation::default());
         made.into_iter().filter(|decision| decision.event == event.number).collect()
     }
 
@@ -251,7 +251,7 @@ impl<'a> Session<'a> {
     pub(super) fn change(&mut self, change: AddedEntry) -> Result<(), String> {
         let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
         self.run_with(changes)?;
-        let lost = if self.played.has_lost_goals { "; liveness is no longer checked" } else { "" };
+        let lost = if self.edited.has_lost_goals { "; liveness is no longer checked" } else { "" };
         self.status = format!("changed: {change}{lost}");
         Ok(())
     }
@@ -270,10 +270,10 @@ impl<'a> Session<'a> {
 
     /// Reruns the scenario with these changes, keeping the current position.
     fn run_with(&mut self, changes: Vec<AddedEntry>) -> Result<(), String> {
-        self.played = self.playable.with(&changes).map_err(|errors| errors.first())?;
-        self.run = self.played.chronicle(self.playable.seed);
+        self.edited = self.original.with(&changes).map_err(|errors| errors.first())?;
+        self.run = self.edited.chronicle(self.original.seed);
         self.changes = changes;
-        self.place = self.place.min(self.run.places.len().saturating_sub(1));
+        self.selected = self.selected.min(self.run.places.len().saturating_sub(1));
         self.go(self.at);
         Ok(())
     }

@@ -13,11 +13,11 @@ use ratatui::crossterm::terminal::{
 use sim_record::run::panics;
 
 /// A full-screen terminal that is restored when dropped.
-pub(super) struct Screen {
+pub(super) struct FullScreenTerminal {
     terminal: Terminal<CrosstermBackend<Stdout>>,
 }
 
-impl Screen {
+impl FullScreenTerminal {
     /// Whether there is a terminal to read from and to write to.
     pub(super) fn is_available() -> bool {
         io::stdin().is_terminal() && io::stdout().is_terminal()
@@ -43,7 +43,7 @@ impl Screen {
     }
 }
 
-impl Drop for Screen {
+impl Drop for FullScreenTerminal {
     fn drop(&mut self) {
         let _ = self.terminal.show_cursor();
         restore();

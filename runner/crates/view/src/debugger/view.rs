@@ -8,14 +8,14 @@ use ratatui::widgets::{Block, Paragraph};
 
 use super::branch;
 use super::keys::describe;
-use super::model::{PromptKind, Session};
+use super::model::{DebuggerSession, PromptKind};
 use sim_record::chronicle::{EventId, EventKind, RunTrace};
 use sim_text::words::wrapped;
 
 /// The minimum terminal size, as (columns, rows).
 const SMALLEST: (u16, u16) = (60, 16);
 
-pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: bool) {
+pub(super) fn draw(frame: &mut Frame<'_>, session: &DebuggerSession<'_>, is_colored: bool) {
     let area = frame.area();
     let (columns, rows) = SMALLEST;
     if area.width < columns || area.height < rows {
@@ -70,7 +70,7 @@ impl Theme {
         self.with(Color::Red, Modifier::BOLD).add_modifier(Modifier::BOLD)
     }
 
-    fn turn(self) -> Style {
+    fn accent(self) -> Style {
         self.with(Color::Cyan, Modifier::empty())
     }
 
@@ -91,8 +91,8 @@ fn panel<'a>(title: &'a str, lines: Vec<Line<'a>>) -> Paragraph<'a> {
     Paragraph::new(lines).block(Block::bordered().title(title))
 }
 
-fn title(session: &Session<'_>, theme: Theme) -> Line<'static> {
-    let Session { run, at, played, playable, .. } = session;
+fn title(session: &DebuggerSession<'_>, theme: Theme) -> Line<'static> {
+    let DebuggerSession { run, at, edited, original, .. } = session;
     let place = format!("position {} of {}  {}  ", at.0 + 1, run.events.len(), session.now());
     let violated = run.violation.map(|id| &run.event(id).what);
     let end = match violated {
@@ -101,18 +101,18 @@ fn title(session: &Session<'_>, theme: Theme) -> Line<'static> {
         }
         _ => Span::raw("no violation"),
     };
-    let scenario = format!("  {}, seed {}", played.source.name, playable.seed);
+    let scenario = format!("  {}, seed {}", edited.source.name, original.seed);
     Line::from(vec![Span::styled(place, theme.strong()), end, Span::raw(scenario)])
 }
 
-fn nodes(session: &Session<'_>, theme: Theme) -> Vec<Line<'static>> {
+fn nodes(session: &DebuggerSession<'_>, theme: Theme) -> Vec<Line<'static>> {
     let places = session.run.places.iter().enumerate();
     let lines = places.map(|(number, place)| {
         let line = format!("{:<6} {}", session.run.name(*place), session.role(*place));
         let acts =
             session.run.events.get(session.at.0).is_some_and(|event| event.place == Some(*place));
         let mut style = if acts { theme.strong() } else { Style::new() };
-        if number == session.place {
+        if number == session.selected {
             style = style.patch(theme.marked());
         }
         Line::styled(line, style)
@@ -120,7 +120,7 @@ fn nodes(session: &Session<'_>, theme: Theme) -> Vec<Line<'static>> {
     lines.collect()
 }
 
-fn queue(session: &Session<'_>) -> Vec<Line<'static>> {
+fn queue(session: &DebuggerSession<'_>) -> Vec<Line<'static>> {
     let pending = session.queue().into_iter().map(|pending| {
         let due = pending.due.map_or_else(|| String::from("-"), |due| due.to_string());
         Line::raw(format!("{due:>10} {}", pending.what))
@@ -128,9 +128,9 @@ fn queue(session: &Session<'_>) -> Vec<Line<'static>> {
     pending.collect()
 }
 
-fn draw_right(frame: &mut Frame<'_>, session: &Session<'_>, theme: Theme, area: Rect) {
+fn draw_right(frame: &mut Frame<'_>, session: &DebuggerSession<'_>, theme: Theme, area: Rect) {
     if let Some(prompt) = &session.prompt
-        && let PromptKind::Decision { decisions, marked } = &prompt.question
+        && let PromptKind::Decision { decisions, marked } = &prompt.kind
     {
         let lines = decisions.iter().enumerate().map(|(number, decision)| {
             let style = if number == *marked { theme.marked() } else { Style::new() };
@@ -144,17 +144,17 @@ fn draw_right(frame: &mut Frame<'_>, session: &Session<'_>, theme: Theme, area: 
     let [above, below] =
         Layout::vertical([Constraint::Percentage(50), Constraint::Min(0)]).areas(area);
     frame.render_widget(panel("events", events(session, theme, above)), above);
-    let name = session.run.places.get(session.place).map(|place| session.run.name(*place));
+    let name = session.run.places.get(session.selected).map(|place| session.run.name(*place));
     let title = format!("state of {}", name.unwrap_or_default());
     let state = session.state().into_iter().map(|(path, is, is_new)| {
-        let style = if is_new { theme.turn().patch(theme.strong()) } else { Style::new() };
+        let style = if is_new { theme.accent().patch(theme.strong()) } else { Style::new() };
         Line::styled(format!("{path}: {is}"), style)
     });
     frame.render_widget(panel(&title, state.collect()), below);
 }
 
 /// Renders the current event and its effects, preceded by as many earlier events as fit.
-fn events(session: &Session<'_>, theme: Theme, area: Rect) -> Vec<Line<'static>> {
+fn events(session: &DebuggerSession<'_>, theme: Theme, area: Rect) -> Vec<Line<'static>> {
     let run = &session.run;
     let Some(event) = run.events.get(session.at.0) else { return Vec::new() };
     let (rows, columns) = (area.height.saturating_sub(2), area.width.saturating_sub(2));
@@ -192,16 +192,16 @@ fn events(session: &Session<'_>, theme: Theme, area: Rect) -> Vec<Line<'static>>
     lines.split_off(hidden)
 }
 
-fn status_line(session: &Session<'_>, theme: Theme) -> Line<'static> {
+fn status_line(session: &DebuggerSession<'_>, theme: Theme) -> Line<'static> {
     let Some(prompt) = &session.prompt else {
         let text = match (session.status.as_str(), session.changes().len()) {
             ("", 0) => String::new(),
             ("", changes) => format!("changes: {changes}"),
             (status, _) => status.to_owned(),
         };
-        return Line::styled(text, theme.turn());
+        return Line::styled(text, theme.accent());
     };
-    let question = match &prompt.question {
+    let label = match &prompt.kind {
         PromptKind::Search => String::from("find (message type, property or any text): "),
         PromptKind::Decision { .. } => String::from("choose with ↑↓ and Enter, or cancel with Esc"),
         PromptKind::NewValue(decision) => format!("new value ({}): ", branch::hint(decision)),
@@ -215,7 +215,7 @@ fn status_line(session: &Session<'_>, theme: Theme) -> Line<'static> {
         status => format!("{status}  "),
     };
     Line::from(vec![
-        Span::styled(error, theme.turn()),
-        Span::styled(format!("{question}{}", prompt.typed), theme.strong()),
+        Span::styled(error, theme.accent()),
+        Span::styled(format!("{label}{}", prompt.typed), theme.strong()),
     ])
 }

@@ -19,7 +19,7 @@ function byId(id) {
  * Creates an element. Strings are inserted as text.
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Tag} tag
- * @param {Record<string, unknown>} properties Those with a hyphen in their name become attributes.
+ * @param {Record<string, unknown>} properties DOM properties to set. Names with a hyphen are set as attributes.
  * @param {...(Node | string | null | undefined)} inside
  * @returns {HTMLElementTagNameMap[Tag]}
  */
@@ -55,7 +55,7 @@ function copyButton(command) {
   return element;
 }
 
-/** Headline figures. @param {[value: string, label: string][]} figures */
+/** Builds a row of prominent statistics, each with a label. @param {[value: string, label: string][]} figures */
 function tiles(figures) {
   return make("dl", { className: "tiles" }, ...figures.map(([value, label]) =>
     make("div", {}, make("dt", {}, label), make("dd", {}, value))));
@@ -69,7 +69,7 @@ function dial(nanos, digits) {
   return hours + ":" + two(minutes) + ":" + two(seconds) + (digits ? "." + String(rest).padStart(digits, "0") : "");
 }
 
-/** A duration in a suitable unit. @param {number} nanos */
+/** Formats a duration in a suitable unit. @param {number} nanos */
 function precise(nanos) {
   if (nanos >= 6e11) return dial(nanos, 0) + " h";
   if (nanos >= 1e9) return +(nanos / 1e9).toFixed(3) + "s";
@@ -78,7 +78,7 @@ function precise(nanos) {
   return nanos + "ns";
 }
 
-/** A duration with three significant digits. @param {number} nanos */
+/** Formats a duration with three significant digits. @param {number} nanos */
 function rough(nanos) {
   return precise(nanos >= 6e11 ? nanos : +nanos.toPrecision(3));
 }
@@ -88,7 +88,7 @@ function grouped(number) {
   return number.toLocaleString("en");
 }
 
-/** A number with its noun: `1 run`, `2,000 runs`. @param {number} number @param {string} noun */
+/** Formats a count with its noun, such as `1 run` or `2,000 runs`. @param {number} number @param {string} noun */
 function counted(number, noun) {
   return grouped(number) + " " + noun + (number === 1 ? "" : "s");
 }

@@ -5,19 +5,19 @@
 
 use sim_text::words::{clipped, wrapped};
 
-/// The highest word index at which the name of a message or record can appear.
+/// The name of a message or record is only searched for up to this word index.
 const NAME_WITHIN: usize = 6;
 /// The maximum number of words in a field, not counting a set inside it.
 const LONGEST_FIELD: usize = 4;
 /// The maximum number of words in a set or list that is kept together, such as `{A, B, C}`.
 const LONGEST_SET: usize = 5;
-/// The maximum number of words in a delivery status.
-const LONGEST_FATE: usize = 5;
-/// The maximum number of fields that are marked as decisive.
+/// The maximum number of words in a trailing delivery status, such as `(receiver down)`.
+const MAX_STATUS_WORDS: usize = 5;
+/// The maximum number of fields that can be marked as too relevant to omit.
 const MAX_DECISIVE: usize = 2;
 
 /// A value with its label: `term 3,` or `y = 17 (28/A)`.
-struct Field {
+struct MessageField {
     text: String,
     importance: f64,
     /// Whether the field is so relevant to the violation that it must be shown.
@@ -25,17 +25,18 @@ struct Field {
 }
 
 /// A message split into fields.
-pub(super) struct Fields(Vec<Field>);
+pub(super) struct MessageFields(Vec<MessageField>);
 
-impl Fields {
+impl MessageFields {
     /// Splits `text` into fields. `weights` gives each word's relevance to the violation.
     pub(super) fn of(text: &str, weights: &[f64]) -> Self {
         let words: Vec<&str> = text.split(' ').collect();
-        // The direction, the peer and the name come first, and then usually the term or version.
+        // The first field covers the arrow, the peer, the message name and its first value, which is usually a term or
+        // version.
         let name = words.iter().position(|word| is_name(word));
         let name = name.filter(|name| *name <= NAME_WITHIN).unwrap_or_default();
-        let body = fate(&words).unwrap_or(words.len());
-        let (mut fields, mut from) = (Vec::<Field>::new(), 0);
+        let body = status_start(&words).unwrap_or(words.len());
+        let (mut fields, mut from) = (Vec::<MessageField>::new(), 0);
         let mut named: Vec<(f64, usize)> = Vec::new();
         while from < words.len() {
             let start = from.max(name);
@@ -47,7 +48,7 @@ impl Fields {
             let importance = match () {
                 () if from == 0 || from == body => f64::INFINITY,
                 () if is_repeated => 0.0,
-                // A nested record usually shows what the step is about.
+                // Give extra weight to a nested record, because it is usually the main content of the message.
                 () if text.split(' ').any(is_name) => weight + 4.0,
                 () if text.contains(['/', '@']) => weight + 2.0,
                 () if has_number => weight + 1.0,
@@ -56,11 +57,11 @@ impl Fields {
             if weight > 0.0 && !is_repeated && (has_number || text.contains('{')) {
                 named.push((weight, fields.len()));
             }
-            fields.push(Field { text, importance, is_decisive: false });
+            fields.push(MessageField { text, importance, is_decisive: false });
             from = to;
         }
         named.sort_by(|one, other| other.0.total_cmp(&one.0));
-        named.iter().take(MAX_DECISIVE).for_each(|(_, place)| fields[*place].is_decisive = true);
+        named.iter().take(MAX_DECISIVE).for_each(|(_, index)| fields[*index].is_decisive = true);
         Self(fields)
     }
 
@@ -69,9 +70,9 @@ impl Fields {
         clipped(&self.text(&self.kept_within(width)), width)
     }
 
-    /// Whether one line has room for the decisive fields.
-    pub(super) fn suffices(&self, width: usize) -> bool {
-        let needed = |field: &Field| field.is_decisive || field.importance.is_infinite();
+    /// Returns whether all fields that must be shown fit on one line of the given width.
+    pub(super) fn fits_on_one_line(&self, width: usize) -> bool {
+        let needed = |field: &MessageField| field.is_decisive || field.importance.is_infinite();
         let kept = self.kept_within(width);
         fits(&self.text(&kept), width)
             && self.0.iter().zip(kept).all(|(it, is_kept)| is_kept || !needed(it))
@@ -105,7 +106,7 @@ impl Fields {
         }
         let mut kept: Vec<bool> =
             self.0.iter().map(|field| field.importance.is_infinite()).collect();
-        let mut optional: Vec<usize> = (0..kept.len()).filter(|place| !kept[*place]).collect();
+        let mut optional: Vec<usize> = (0..kept.len()).filter(|index| !kept[*index]).collect();
         optional.sort_by(|one, other| {
             let (one, other) = (&self.0[*one], &self.0[*other]);
             other
@@ -113,11 +114,11 @@ impl Fields {
                 .cmp(&one.is_decisive)
                 .then(other.importance.total_cmp(&one.importance))
         });
-        for place in optional {
+        for index in optional {
             // Only keep an unimportant field if it directly follows another kept field.
-            if self.0[place].importance > 0.0 || kept[place - 1] {
-                kept[place] = true;
-                kept[place] = fit(&kept);
+            if self.0[index].importance > 0.0 || kept[index - 1] {
+                kept[index] = true;
+                kept[index] = fit(&kept);
             }
         }
         kept
@@ -137,7 +138,7 @@ fn fits(text: &str, width: usize) -> bool {
     text.chars().count() <= width
 }
 
-/// Whether a word begins a message or a record: `Vote(term`.
+/// Returns whether a word starts with the name of a message or record, as `Vote(term` does.
 fn is_name(word: &str) -> bool {
     word.contains('(') && !word.starts_with('(')
 }
@@ -148,12 +149,12 @@ fn bare(field: &str) -> &str {
 }
 
 /// The index of the first word of a trailing delivery status, such as `(receiver down)`.
-fn fate(words: &[&str]) -> Option<usize> {
+fn status_start(words: &[&str]) -> Option<usize> {
     let first = words.iter().rposition(|word| word.starts_with('('))?;
-    let fate = words[first..].join(" ");
-    let is_it =
-        fate.strip_suffix(')').is_some_and(|inner| !inner[1..].contains(['/', '#', '(', ')']));
-    (is_it && first > 0 && words.len() - first <= LONGEST_FATE).then_some(first)
+    let status = words[first..].join(" ");
+    let is_status =
+        status.strip_suffix(')').is_some_and(|inner| !inner[1..].contains(['/', '#', '(', ')']));
+    (is_status && first > 0 && words.len() - first <= MAX_STATUS_WORDS).then_some(first)
 }
 
 /// The number of words in the first field, which ends at a comma or after a value and its timestamp.
@@ -178,9 +179,9 @@ mod tests {
     use super::*;
 
     /// Splits `text` into fields, treating the `named` words as relevant.
-    fn fields(text: &str, named: &[&str]) -> Fields {
+    fn fields(text: &str, named: &[&str]) -> MessageFields {
         let weight = |word: &str| if named.contains(&word) { 5.0 } else { 0.0 };
-        Fields::of(text, &text.split(' ').map(weight).collect::<Vec<_>>())
+        MessageFields::of(text, &text.split(' ').map(weight).collect::<Vec<_>>())
     }
 
     #[test]
@@ -190,7 +191,7 @@ mod tests {
         assert_eq!(stamp.abridged(100), text);
         assert_eq!(stamp.abridged(52), "-> C Stamp(wall 9919ms, … hybrid 10238ms+5, … (lost)");
         assert_eq!(stamp.abridged(10), "-> C Stam…");
-        assert!(stamp.suffices(52) && !stamp.suffices(51));
+        assert!(stamp.fits_on_one_line(52) && !stamp.fits_on_one_line(51));
     }
 
     #[test]
@@ -206,7 +207,7 @@ mod tests {
         let text =
             "disk: Partition(version 12, leader B, in sync {A, B, C, H}, replicas {B, H}, log 7)";
         let partition = fields(text, &["sync", "replicas"]);
-        assert!(!partition.suffices(40));
+        assert!(!partition.fits_on_one_line(40));
         let lines =
             ["disk: Partition(version 12, leader B,", "in sync {A, B, C, H}, replicas {B, H}, …"];
         assert_eq!(partition.folded(40, 40), lines);

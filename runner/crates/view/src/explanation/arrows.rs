@@ -1,7 +1,8 @@
-//! Replaces the arrows in a step with verbs. Exports and JSON keep the arrows.
+//! Replaces the arrows in an event's description, such as `->`, with verbs such as "sends to". Exports and JSON keep
+//! the arrows.
 
 /// Rewrites a step with a verb: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
-pub(super) fn spelt_out(step: &str) -> String {
+pub(super) fn with_verbs(step: &str) -> String {
     with_verb(step).or_else(|| of_a_timer_or_point(step)).unwrap_or_else(|| step.to_owned())
 }
 
@@ -49,7 +50,7 @@ mod tests {
             ("reached split_vote", "reaches coverage point split_vote"),
             ("starts", "starts"),
         ] {
-            assert_eq!(spelt_out(step), expected);
+            assert_eq!(with_verbs(step), expected);
         }
     }
 }

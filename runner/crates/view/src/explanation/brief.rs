@@ -1,15 +1,15 @@
 //! The one-screen explanation: the violation, the most relevant steps with their source locations, and a change that
 //! prevents it.
 
-use super::abridged::Fields;
-use super::arrows::spelt_out;
+use super::abridged::MessageFields;
+use super::arrows::with_verbs;
 use super::{BAD, DOUBTFUL, ExplanationContext, INDENT, outcome, time, with_short_durations};
 use sim_search::explain::{Counterfactual, Explanation, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
 /// The target height of the output. A long violation message can exceed it.
 const MAX_LINES: usize = 20;
-/// The empty lines above and below the evidence.
+/// The number of blank lines that surround the list of steps.
 const BLANK_LINES: usize = 2;
 /// The minimum number of lines reserved for steps.
 const MIN_STEPS: usize = 6;
@@ -18,8 +18,8 @@ const MAX_VIOLATION_LINES: usize = 3;
 /// The maximum number of dependencies to show for a transaction cycle.
 const MAX_REASONS: usize = 3;
 
-/// The steps that are shown, each with its lines.
-type Rows<'a> = Vec<(&'a Step, Vec<String>)>;
+/// The steps to display, each with its formatted lines.
+type FormattedSteps<'a> = Vec<(&'a Step, Vec<String>)>;
 
 /// The short explanation that `sim explain` prints by default.
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
@@ -31,26 +31,30 @@ pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
     lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
     lines.extend(legend);
-    lines.extend(decided(explanation));
-    lines.extend(further(explanation, about));
+    lines.extend(preventing_change(explanation));
+    lines.extend(next_steps(explanation, about));
     lines
 }
 
-/// The number of steps in the short explanation, which are those with the lowest ranks.
+/// Returns how many of the most relevant steps fit in the short explanation.
 pub fn steps_shown(explanation: &Explanation, about: &ExplanationContext<'_>) -> usize {
     rows(explanation, about).len()
 }
 
-/// The evidence that fits between the other parts.
-fn rows<'a>(explanation: &'a Explanation, about: &ExplanationContext<'_>) -> Rows<'a> {
-    let parts = [verdict(explanation, about), decided(explanation), further(explanation, about)];
+/// Formats as many steps as fit on the screen along with the verdict and the closing advice.
+fn rows<'a>(explanation: &'a Explanation, about: &ExplanationContext<'_>) -> FormattedSteps<'a> {
+    let parts = [
+        verdict(explanation, about),
+        preventing_change(explanation),
+        next_steps(explanation, about),
+    ];
     let taken = parts.iter().map(Vec::len).sum::<usize>() + BLANK_LINES;
     let room = MAX_LINES.saturating_sub(taken).max(MIN_STEPS);
     let rows = evidence(&explanation.evidence, room);
     if has_mark(&rows) { evidence(&explanation.evidence, room - 1) } else { rows }
 }
 
-fn has_mark(rows: &Rows<'_>) -> bool {
+fn has_mark(rows: &FormattedSteps<'_>) -> bool {
     rows.iter().any(|(step, _)| step.is_only_here)
 }
 
@@ -59,13 +63,14 @@ fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
     let Explanation { property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![about.title(explanation)];
     let message = with_short_durations(message);
-    // A history check may report a later anomaly than the first one that occurred.
+    // If the violation was only detected later, its message may describe a later anomaly, so label the time as "first
+    // seen".
     let at = if seen_ns == broken_ns { " at" } else { ", first seen at" };
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
     let mut sentence = wrapped(first, WIDTH - INDENT.len());
     if sentence.len() > MAX_VIOLATION_LINES {
-        // The rest is clipped below, like any line that is too long.
+        // Join the excess lines into one, which is truncated to the screen width below.
         let rest = sentence.split_off(MAX_VIOLATION_LINES - 1).join(" ");
         sentence.push(rest);
     }
@@ -81,7 +86,7 @@ fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
 
 /// Formats the highest-ranked steps that fit in `room` lines, in chronological order:
 /// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
-fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
+fn evidence(steps: &[Step], room: usize) -> FormattedSteps<'_> {
     let best = || steps.iter().filter(|step| step.rank < room);
     let at = best().map(|step| step.time().to_string().len()).max().unwrap_or_default();
     let who = best().map(|step| step.who.chars().count()).max().unwrap_or_default().min(NAME);
@@ -96,15 +101,15 @@ fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
         let width = WIDTH - indent - code.chars().count();
         let (time, name) = (step.time().to_string(), clipped(&step.who, who));
         let line = |what: &str| {
-            let what = clipped(&spelt_out(what), width);
+            let what = clipped(&with_verbs(what), width);
             format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()
         };
-        let fields = Fields::of(&with_short_durations(&step.what), &step.weights);
-        // The verb that replaces an arrow takes some of the width.
-        let verb = spelt_out(&step.what).len().saturating_sub(step.what.len());
+        let fields = MessageFields::of(&with_short_durations(&step.what), &step.weights);
+        // Leave room for replacing the arrow with a longer verb, such as "sends to".
+        let verb = with_verbs(&step.what).len().saturating_sub(step.what.len());
         let free = width.saturating_sub(verb);
         let mut row = vec![line(&fields.abridged(free))];
-        if folds > 0 && left > 1 && !fields.suffices(free) {
+        if folds > 0 && left > 1 && !fields.fits_on_one_line(free) {
             folds -= 1;
             let [first, second] = fields.folded(free, WIDTH - indent - INDENT.len());
             row = vec![line(&first), format!("{:indent$}{INDENT}{second}", "")];
@@ -155,7 +160,7 @@ fn code(step: &Step) -> String {
 fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
     let parts: Vec<String> = parts.iter().map(|part| with_short_durations(part)).collect();
     let Some((first, others)) = parts.split_first() else { return String::new() };
-    others.iter().fold(Fields::of(first, weights).abridged(width), |shown, change| {
+    others.iter().fold(MessageFields::of(first, weights).abridged(width), |shown, change| {
         let longer = format!("{shown}; {change}");
         if longer.chars().count() <= width { longer } else { shown }
     })
@@ -163,13 +168,13 @@ fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
 
 /// The number of top-ranked steps whose state changes are shown.
 const WITH_CHANGES: usize = 2;
-/// The maximum number of steps that can wrap onto a second line to show their decisive values.
+/// The maximum number of steps that may wrap onto a second line so that their most relevant values are shown.
 const MAX_WRAPPED: usize = 2;
 /// The maximum widths of a node name and a source location.
 const NAME: usize = 11;
 const CODE: usize = 26;
 
-/// A changed decision as a clause: `message A -> B Vote#1 takes 60.0ms instead of 50.0ms`.
+/// Describes a change to a random decision, such as `message A -> B Vote#1 takes 60.0ms instead of 50.0ms`.
 fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> String {
     let what = entry.first().map(|(key, what)| format!("{key} {what}")).unwrap_or_default();
     let key = |entry: &[(&'static str, String)]| match entry {
@@ -188,7 +193,7 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
 }
 
 /// Describes the single change that makes the run pass, if there is one.
-fn decided(explanation: &Explanation) -> Vec<String> {
+fn preventing_change(explanation: &Explanation) -> Vec<String> {
     let Some(Counterfactual { entry, was, breaks_ns: None, .. }) = &explanation.sibling else {
         return Vec::new();
     };
@@ -196,9 +201,11 @@ fn decided(explanation: &Explanation) -> Vec<String> {
 }
 
 /// Suggests what to do next.
-fn further(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
+fn next_steps(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let advice = match about.shrunk_from {
-        _ if !explanation.is_complete => format!("{} To replay the run:", about.why_not()),
+        _ if !explanation.is_complete => {
+            format!("{} To replay the run:", about.incomplete_reason())
+        }
         Some(_) => String::from(
             "Use --all for more detail, or --no-shrink for the original run. To replay it:",
         ),

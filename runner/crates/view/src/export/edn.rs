@@ -5,19 +5,19 @@ use std::fmt;
 use sim_core::history::Value;
 
 /// An EDN value.
-pub(super) enum Edn {
+pub(super) enum EdnValue {
     Nil,
     Number(u64),
     Keyword(String),
     Text(String),
     Vector(Vec<Self>),
-    /// Keys with their values.
+    /// A map, as a list of key-value pairs.
     Map(Vec<[Self; 2]>),
-    /// A boolean or another kind of number, which EDN writes as JSON does.
+    /// A boolean, a negative number or a decimal, which has the same syntax in EDN as in JSON.
     Literal(String),
 }
 
-impl Edn {
+impl EdnValue {
     pub(super) fn keyword(name: &str) -> Self {
         Self::Keyword(name.to_owned())
     }
@@ -28,7 +28,7 @@ impl Edn {
     }
 }
 
-impl From<&Value> for Edn {
+impl From<&Value> for EdnValue {
     fn from(value: &Value) -> Self {
         match value {
             Value::Nil => Self::Nil,
@@ -47,7 +47,7 @@ pub(super) fn is_keyword(name: &str) -> bool {
         && letters.all(|letter| letter.is_ascii_alphanumeric() || "-_.".contains(letter))
 }
 
-impl fmt::Display for Edn {
+impl fmt::Display for EdnValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nil => f.write_str("nil"),
@@ -97,7 +97,7 @@ mod tests {
 
     #[test]
     fn values_are_written_as_clojure_reads_them() {
-        let written = |value: &Value| Edn::from(value).to_string();
+        let written = |value: &Value| EdnValue::from(value).to_string();
         let list = Value::List(vec![Value::Nil, Value::Number(1), Value::Name("k3".into())]);
         assert_eq!(written(&list), "[nil 1 :k3]");
         assert_eq!(written(&Value::Name("a \"b\"\\\n".into())), r#""a \"b\"\\\n""#);

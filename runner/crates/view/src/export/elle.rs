@@ -8,12 +8,12 @@
 
 use sim_core::history::Access;
 
-use super::edn::Edn;
+use super::edn::EdnValue;
 use super::histories::quoted;
 use super::jepsen::{HistoryWriter, JepsenOperation};
 use sim_record::history::Operation;
 
-/// Formats the history. The `reading` field of every operation must be set.
+/// Formats the history for Elle. Every operation must have a structured representation in its `reading` field.
 ///
 /// # Errors
 /// Returns the first operation that cannot be expressed as reads and writes. Omitting it could change Elle's verdict.
@@ -28,28 +28,28 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
         ));
     }
     let mut lines = HistoryWriter::default();
-    lines.extend(history, words);
+    lines.extend(history, to_jepsen);
     Ok(lines.text)
 }
 
 /// Converts an operation into a transaction.
-pub(super) fn words(operation: &Operation) -> JepsenOperation {
+pub(super) fn to_jepsen(operation: &Operation) -> JepsenOperation {
     let reading = operation.reading.as_ref();
     let accesses = reading.and_then(|reading| reading.accesses.as_deref()).unwrap_or_default();
     let transaction =
-        |access: fn(&Access) -> Edn| Edn::Vector(accesses.iter().map(access).collect());
+        |access: fn(&Access) -> EdnValue| EdnValue::Vector(accesses.iter().map(access).collect());
     let invoked = transaction(|access| written(access, false));
     JepsenOperation::new("txn", None, invoked, transaction(|access| written(access, true)))
 }
 
 /// Formats an access such as `[:r :x 7]`. A read has no value until it returns.
-fn written(access: &Access, has_returned: bool) -> Edn {
+fn written(access: &Access, has_returned: bool) -> EdnValue {
     let (function, object, value) = match access {
         Access::Read { object, found } => {
-            ("r", object, Edn::or_nil(found.as_ref().filter(|_| has_returned)))
+            ("r", object, EdnValue::or_nil(found.as_ref().filter(|_| has_returned)))
         }
-        Access::Write { object, value } => ("w", object, Edn::from(value)),
-        Access::Append { object, value } => ("append", object, Edn::from(value)),
+        Access::Write { object, value } => ("w", object, EdnValue::from(value)),
+        Access::Append { object, value } => ("append", object, EdnValue::from(value)),
     };
-    Edn::Vector(vec![Edn::keyword(function), Edn::from(object), value])
+    EdnValue::Vector(vec![EdnValue::keyword(function), EdnValue::from(object), value])
 }

@@ -1,12 +1,12 @@
-//! The formats that `sim check` reads. Each export is checked before it is written, so that `sim check` gives it either
-//! the verdict of the run or no verdict at all.
+//! Exports a history in the formats that `sim check` reads. Each export is checked before it is written, to make sure
+//! that `sim check` cannot reach a different verdict than the simulation did.
 //!
-//! `jepsen` and `elle` exist for checkers, so they are refused if they would mislead one. `history` also serves as plain
-//! data, so it is always written.
+//! The `jepsen` and `elle` formats are only useful as input to checkers, so the export fails if it would mislead them.
+//! The `history` format is also useful as plain data, so it is always written.
 
 use sim_histories::{Model, NO_CHECK};
 
-use super::read_back::{self, Comparison};
+use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
 use sim_record::history::{Operation, OperationStatus};
 use sim_record::outcome::Outcome;
@@ -19,7 +19,7 @@ const ALTERNATIVES: &str =
     "Use --export history for the operations as plain data, or --export events for the whole run";
 
 /// The operations of a run, and the verdict that their export must agree with.
-pub(super) struct History<'a> {
+pub(super) struct HistoryExporter<'a> {
     operations: Vec<Operation>,
     is_maelstrom: bool,
     outcome: Outcome,
@@ -29,8 +29,8 @@ pub(super) struct History<'a> {
     models: &'a [Model],
 }
 
-impl<'a> History<'a> {
-    /// Runs a seed, or repeats a recorded run.
+impl<'a> HistoryExporter<'a> {
+    /// Collects the history by running `seed`, or by replaying `recording` if one is given.
     pub(super) fn record(
         scenario: &dyn PreparedScenario,
         seed: u64,
@@ -74,7 +74,7 @@ impl<'a> History<'a> {
         // A custom model can parse the printed form of operations that have no structured representation.
         if notation == ExportFormat::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
             let text = jepsen::text(&self.operations);
-            if read_back::has_own_model(&text, self.models) {
+            if read_back::has_user_model(&text, self.models) {
                 return Ok(text);
             }
         }
@@ -105,38 +105,41 @@ impl<'a> History<'a> {
             ));
         }
         let comparison = match nothing_to_check {
-            Some(why) => Comparison::Unusable { why },
-            None if read_back::has_own_model(&text, self.models) => return Ok(text),
+            Some(why) => VerdictComparison::Unusable { why },
+            None if read_back::has_user_model(&text, self.models) => return Ok(text),
             None => read_back::compare(&text, &self.outcome, &self.properties),
         };
         let check = match comparison {
-            Comparison::Same { check } => check,
-            Comparison::Inconclusive { check, why } => {
+            VerdictComparison::Same { check } => check,
+            VerdictComparison::Inconclusive { check, why } => {
                 notes.push(format!(
                     "`sim check` may reach no verdict on the {format} export: {why}"
                 ));
                 check
             }
-            Comparison::Unrelated { why } => {
+            VerdictComparison::Unrelated { why } => {
                 notes.push(format!(
                     "`sim check` cannot check the {format} export unless you pass --consistency or \
                      --model: {why}"
                 ));
                 Some(NO_CHECK)
             }
-            Comparison::Unusable { why } if is_data => {
+            VerdictComparison::Unusable { why } if is_data => {
                 notes.push(format!("`sim check` cannot check the history export: {why}"));
                 Some(NO_CHECK)
             }
-            Comparison::Unusable { why } => return Err(refusal(format!("{why}. {ALTERNATIVES}"))),
+            VerdictComparison::Unusable { why } => {
+                return Err(refusal(format!("{why}. {ALTERNATIVES}")));
+            }
         };
-        Ok(requesting(text, notation, check))
+        Ok(with_check_name(text, notation, check))
     }
 
     /// Whether a format can express an operation in a way that a checker understands.
     fn expresses(&self, notation: ExportFormat, operation: &Operation) -> bool {
         operation.reading.as_ref().is_some_and(|reading| {
-            // A read that returns several siblings has no single value. In EDN it would seem to have returned nil.
+            // Exclude reads without a single result, such as those that return several concurrent versions. In EDN,
+            // they would appear to have returned `nil`.
             let lacks_value = operation.how == OperationStatus::Ok
                 && reading.function == "read"
                 && reading.found.is_none();
@@ -175,9 +178,9 @@ pub(super) fn quoted(operation: &Operation) -> String {
     format!("`{}` ({})", clipped(&operation.asked, 60), operation.id)
 }
 
-/// Adds the name of a check to the first operation. Unlike a comment or a header, an extra key does not disturb other
-/// readers.
-fn requesting(mut text: String, notation: ExportFormat, check: Option<&str>) -> String {
+/// Records which check `sim check` should use, as an extra key in the first operation. Other tools ignore an extra key,
+/// whereas a comment or header could break them.
+fn with_check_name(mut text: String, notation: ExportFormat, check: Option<&str>) -> String {
     if let (Some(check), Some(end)) = (check, text.find("}\n")) {
         let field = match notation {
             ExportFormat::History => format!(r#","sim_check":"{check}""#),

@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 use sim_core::Time;
 use sim_core::history::{Moment, Reading, Value};
 
-use super::edn::{Edn, is_keyword};
+use super::edn::{EdnValue, is_keyword};
 use super::elle;
 use sim_record::history::{Operation, OperationStatus};
 
@@ -28,9 +28,9 @@ pub(super) fn text(history: &[Operation]) -> String {
         .map(|reading| reading.object.as_ref())
         .collect();
     for object in registers {
-        lines.initialise(object.map(Edn::from), &Edn::keyword(ABSENT));
+        lines.initialise(object.map(EdnValue::from), &EdnValue::keyword(ABSENT));
     }
-    lines.extend(history, words);
+    lines.extend(history, to_jepsen);
     lines.text
 }
 
@@ -51,15 +51,20 @@ pub(super) const ABSENT: &str = "absent";
 pub(super) struct JepsenOperation {
     pub(super) function: String,
     /// The key, if the operation accesses exactly one.
-    pub(super) key: Option<Edn>,
-    pub(super) invoked: Edn,
-    pub(super) returned: Edn,
-    /// Whether this is a final read.
+    pub(super) key: Option<EdnValue>,
+    pub(super) invoked: EdnValue,
+    pub(super) returned: EdnValue,
+    /// Whether this is a read of the final state, which Jepsen marks with `:final?`.
     pub(super) is_final: bool,
 }
 
 impl JepsenOperation {
-    pub(super) fn new(function: &str, key: Option<Edn>, invoked: Edn, returned: Edn) -> Self {
+    pub(super) fn new(
+        function: &str,
+        key: Option<EdnValue>,
+        invoked: EdnValue,
+        returned: EdnValue,
+    ) -> Self {
         Self { function: function.to_owned(), key, invoked, returned, is_final: false }
     }
 }
@@ -73,22 +78,22 @@ pub(super) struct HistoryWriter {
 
 impl HistoryWriter {
     /// Adds the write that gives a register its initial value.
-    pub(super) fn initialise(&mut self, key: Option<Edn>, value: &Edn) {
-        let write = JepsenOperation::new("write", key, Edn::Nil, Edn::Nil);
+    pub(super) fn initialise(&mut self, key: Option<EdnValue>, value: &EdnValue) {
+        let write = JepsenOperation::new("write", key, EdnValue::Nil, EdnValue::Nil);
         for kind in ["invoke", "ok"] {
             self.add(Time::ZERO, 0, kind, &write, value);
         }
     }
 
-    /// Adds the operations, converting each with `words`.
+    /// Appends the invocation and completion of each operation, using `to_jepsen` to convert it.
     pub(super) fn extend(
         &mut self,
         history: &[Operation],
-        words: impl Fn(&Operation) -> JepsenOperation,
+        to_jepsen: impl Fn(&Operation) -> JepsenOperation,
     ) {
         for event in events(history) {
-            let words = words(event.operation);
-            let JepsenOperation { invoked, returned, .. } = &words;
+            let converted = to_jepsen(event.operation);
+            let JepsenOperation { invoked, returned, .. } = &converted;
             let (kind, value) = match event.is_return {
                 false => ("invoke", invoked),
                 true => match (event.operation.how, declined(event.operation)) {
@@ -99,13 +104,20 @@ impl HistoryWriter {
                     (OperationStatus::Unknown, _) => ("info", invoked),
                 },
             };
-            self.add(event.time, event.process, kind, &words, value);
+            self.add(event.time, event.process, kind, &converted, value);
         }
     }
 
-    fn add(&mut self, time: Time, process: u64, kind: &str, words: &JepsenOperation, value: &Edn) {
+    fn add(
+        &mut self,
+        time: Time,
+        process: u64,
+        kind: &str,
+        converted: &JepsenOperation,
+        value: &EdnValue,
+    ) {
         let (index, time) = (self.index, time.as_nanos());
-        let JepsenOperation { function, key, is_final, .. } = words;
+        let JepsenOperation { function, key, is_final, .. } = converted;
         let key = key.as_ref().map(|key| format!(":key {key}, ")).unwrap_or_default();
         let mark = if *is_final { ", :final? true" } else { "" };
         writeln!(
@@ -128,35 +140,35 @@ fn is_of_a_register(reading: &Reading) -> bool {
     matches!(reading.function, "read" | "write" | "cas" | "delete")
 }
 
-fn words(operation: &Operation) -> JepsenOperation {
+fn to_jepsen(operation: &Operation) -> JepsenOperation {
     let Some(reading) = &operation.reading else {
         // If the protocol does not translate an operation, export its printed form and use the first word as the
         // function. Only a custom model can check it.
         let name = operation.asked.split_whitespace().next().unwrap_or_default();
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
-        let invoked = Edn::Text(operation.asked.clone());
-        let returned = operation.told.clone().map_or(Edn::Nil, Edn::Text);
+        let invoked = EdnValue::Text(operation.asked.clone());
+        let returned = operation.told.clone().map_or(EdnValue::Nil, EdnValue::Text);
         return JepsenOperation::new(&function, None, invoked, returned);
     };
     if is_transaction(reading) {
-        return elle::words(operation);
+        return elle::to_jepsen(operation);
     }
     let is_register = is_of_a_register(reading);
     let stored = |value: &Value| match value {
-        Value::Nil if is_register => Edn::keyword(ABSENT),
-        value => Edn::from(value),
+        Value::Nil if is_register => EdnValue::keyword(ABSENT),
+        value => EdnValue::from(value),
     };
     let given = || match reading.function {
         "write" | "delete" => stored(&reading.given),
-        _ => Edn::from(&reading.given),
+        _ => EdnValue::from(&reading.given),
     };
     let function = if reading.function == "delete" { "write" } else { reading.function };
     let returned = reading.found.as_ref().map_or_else(given, stored);
-    JepsenOperation::new(function, reading.object.as_ref().map(Edn::from), given(), returned)
+    JepsenOperation::new(function, reading.object.as_ref().map(EdnValue::from), given(), returned)
 }
 
 /// An invocation or a return.
-struct Event<'a> {
+struct HistoryEvent<'a> {
     time: Time,
     is_return: bool,
     process: u64,
@@ -165,7 +177,7 @@ struct Event<'a> {
 
 /// Lists invocations and completions in order. Operations still pending at the end are completed as unknown, because
 /// Elle ignores a write that never completes and would then reject reads of its value.
-fn events(history: &[Operation]) -> Vec<Event<'_>> {
+fn events(history: &[Operation]) -> Vec<HistoryEvent<'_>> {
     let clients = history.iter().map(|operation| operation.client().index() + 1).max();
     let clients = clients.unwrap_or(0);
     // The current process number of each client.
@@ -175,7 +187,10 @@ fn events(history: &[Operation]) -> Vec<Event<'_>> {
     for operation in history {
         let process = &mut processes[operation.client().index()];
         let event = |moment: Moment, is_return| {
-            (moment.order, Event { time: moment.time, is_return, process: *process, operation })
+            (
+                moment.order,
+                HistoryEvent { time: moment.time, is_return, process: *process, operation },
+            )
         };
         events.push(event(operation.invoked, false));
         match operation.ended {
@@ -187,8 +202,8 @@ fn events(history: &[Operation]) -> Vec<Event<'_>> {
         }
     }
     events.sort_by_key(|(order, _)| *order);
-    let mut events: Vec<Event<'_>> = events.into_iter().map(|(_, event)| event).collect();
+    let mut events: Vec<HistoryEvent<'_>> = events.into_iter().map(|(_, event)| event).collect();
     let last = events.last().map_or(Time::ZERO, |event| event.time);
-    events.extend(open.into_iter().map(|event| Event { time: last, ..event }));
+    events.extend(open.into_iter().map(|event| HistoryEvent { time: last, ..event }));
     events
 }

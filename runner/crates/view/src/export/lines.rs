@@ -9,7 +9,7 @@ use sim_core::history::{Access, Value};
 
 use super::exact;
 use super::jepsen::is_transaction;
-use super::maelstrom::Call;
+use super::maelstrom::MaelstromOperation;
 use sim_record::history::{Operation, OperationStatus};
 
 #[derive(Serialize)]
@@ -25,7 +25,7 @@ struct OperationRecord<'a> {
     ended_order: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reading: Option<StructuredOperation>,
-    /// Tells `sim check` that `reading` was omitted on purpose.
+    /// Tells `sim check` to skip this operation, because it has no structured form in `reading`.
     #[serde(skip_serializing_if = "Not::not")]
     sim_skip: bool,
 }
@@ -62,10 +62,12 @@ impl StructuredOperation {
     }
 
     fn of_maelstrom(operation: &Operation) -> Option<Self> {
-        let Call { function, is_final, key, invoked, returned } = Call::of(operation)?;
+        let MaelstromOperation { function, is_final, key, invoked, returned } =
+            MaelstromOperation::of(operation)?;
         let (mut given, mut found, mut steps) = (exactly(invoked), returned.map(exactly), None);
         if function == "txn" {
-            // A malformed reply has no reads to check, but the transaction may still have written.
+            // If the reply is malformed, keep only the requested writes: they may have taken effect, but the reads have
+            // no results to check.
             let is_malformed = operation.how == OperationStatus::Ok && found.is_none();
             let mut requested = given.take();
             if let (true, Json::Array(steps)) = (is_malformed, &mut requested) {

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use serde_json::Value as Json;
 use sim_core::history::Value;
 
-use super::edn::{Edn, is_keyword};
+use super::edn::{EdnValue, is_keyword};
 use super::jepsen::{ABSENT, HistoryWriter, JepsenOperation};
 use sim_record::history::{Operation, OperationStatus};
 
@@ -16,19 +16,19 @@ use sim_record::history::{Operation, OperationStatus};
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];
 
 /// An operation of a Maelstrom workload.
-pub(super) struct Call {
+pub(super) struct MaelstromOperation {
     pub(super) function: &'static str,
-    /// Whether this is a final read.
+    /// Whether this is a read of the final state, which Maelstrom marks with `:final?`.
     pub(super) is_final: bool,
-    /// The key of a `lin-kv` operation. The values below do not repeat it.
+    /// The key of a `lin-kv` operation, which has been removed from `invoked` and `returned`.
     pub(super) key: Option<Json>,
     pub(super) invoked: Json,
-    /// `None` if there was no reply, or if it was malformed.
+    /// The result, or `None` if the reply was missing or malformed.
     pub(super) returned: Option<Json>,
 }
 
-impl Call {
-    /// Decodes an operation's `reading`, if it has one.
+impl MaelstromOperation {
+    /// Decodes the JSON argument and result of an operation. Returns `None` if it has no structured representation.
     pub(super) fn of(operation: &Operation) -> Option<Self> {
         let reading = operation.reading.as_ref()?;
         let json = |value: &Value| serde_json::from_str::<Json>(&value.to_string()).ok();
@@ -45,19 +45,19 @@ impl Call {
         Some(Self { function, is_final, key, invoked, returned })
     }
 
-    fn words(&self) -> JepsenOperation {
-        let written = |value: Edn| match &self.key {
-            Some(key) => Edn::Vector(vec![edn(key), value]),
+    fn to_jepsen(&self) -> JepsenOperation {
+        let written = |value: EdnValue| match &self.key {
+            Some(key) => EdnValue::Vector(vec![edn(key), value]),
             None => value,
         };
         let value = |value: &Json| match (self.function, value) {
             ("txn" | "send" | "poll", Json::Array(steps)) => {
-                Edn::Vector(steps.iter().map(step).collect())
+                EdnValue::Vector(steps.iter().map(step).collect())
             }
             _ => edn(value),
         };
         let returned = match &self.returned {
-            Some(Json::Null) if self.key.is_some() => Edn::keyword(ABSENT),
+            Some(Json::Null) if self.key.is_some() => EdnValue::keyword(ABSENT),
             returned => value(returned.as_ref().unwrap_or(&self.invoked)),
         };
         JepsenOperation {
@@ -72,49 +72,50 @@ impl Call {
     }
 }
 
-/// Formats the history as EDN. The `reading` field of every operation must be set.
+/// Formats the history as EDN. Every operation must have a structured representation in its `reading` field.
 pub(super) fn text(mut history: Vec<Operation>) -> String {
-    let call = |operation: &Operation| Call::of(operation).expect("the reading is JSON");
+    let call =
+        |operation: &Operation| MaelstromOperation::of(operation).expect("the reading is JSON");
     let mut lines = HistoryWriter::default();
     let mut registers = BTreeSet::new();
     for operation in &mut history {
-        let Call { key, returned, .. } = call(operation);
+        let MaelstromOperation { key, returned, .. } = call(operation);
         // A malformed reply does not show whether the operation took effect.
         if operation.how == OperationStatus::Ok && returned.is_none() {
             operation.how = OperationStatus::Unknown;
         }
         if let Some(key) = key.filter(|key| registers.insert(key.to_string())) {
-            lines.initialise(None, &Edn::Vector(vec![edn(&key), Edn::keyword(ABSENT)]));
+            lines.initialise(None, &EdnValue::Vector(vec![edn(&key), EdnValue::keyword(ABSENT)]));
         }
     }
-    lines.extend(&history, |operation| call(operation).words());
+    lines.extend(&history, |operation| call(operation).to_jepsen());
     lines.text
 }
 
-/// A step such as `[:append 0 7]`, which starts with a keyword.
-fn step(step: &Json) -> Edn {
+/// Converts one step of a transaction to EDN, turning its first element into a keyword, as in `[:append 0 7]`.
+fn step(step: &Json) -> EdnValue {
     match step.as_array().map(Vec::as_slice) {
         Some([Json::String(kind), rest @ ..]) => {
-            Edn::Vector([name(kind)].into_iter().chain(rest.iter().map(edn)).collect())
+            EdnValue::Vector([name(kind)].into_iter().chain(rest.iter().map(edn)).collect())
         }
         _ => edn(step),
     }
 }
 
-fn name(name: &str) -> Edn {
-    if is_keyword(name) { Edn::keyword(name) } else { Edn::Text(name.to_owned()) }
+fn name(name: &str) -> EdnValue {
+    if is_keyword(name) { EdnValue::keyword(name) } else { EdnValue::Text(name.to_owned()) }
 }
 
-fn edn(value: &Json) -> Edn {
+fn edn(value: &Json) -> EdnValue {
     match value {
-        Json::Null => Edn::Nil,
-        Json::String(text) => Edn::Text(text.clone()),
-        Json::Array(items) => Edn::Vector(items.iter().map(edn).collect()),
+        Json::Null => EdnValue::Nil,
+        Json::String(text) => EdnValue::Text(text.clone()),
+        Json::Array(items) => EdnValue::Vector(items.iter().map(edn).collect()),
         Json::Object(fields) => {
-            Edn::Map(fields.iter().map(|(key, value)| [name(key), edn(value)]).collect())
+            EdnValue::Map(fields.iter().map(|(key, value)| [name(key), edn(value)]).collect())
         }
         Json::Bool(_) | Json::Number(_) => {
-            value.as_u64().map_or_else(|| Edn::Literal(value.to_string()), Edn::Number)
+            value.as_u64().map_or_else(|| EdnValue::Literal(value.to_string()), EdnValue::Number)
         }
     }
 }

@@ -66,7 +66,7 @@ fn steps(run: &RunTrace, id: EventId) -> Vec<String> {
     let mut steps = Vec::new();
     match &event.what {
         EventKind::Received(message) => steps.push(arrow(run, *message, "->>", &time.to_string())),
-        // The effects are drawn below, if there are any.
+        // These events get no note of their own. Only their effects are drawn, below.
         EventKind::Durable
         | EventKind::Disk { .. }
         | EventKind::Waited
@@ -114,7 +114,8 @@ fn lane_of(run: &RunTrace, place: Endpoint) -> String {
     lane(number.expect("every node and client has a lane"))
 }
 
-/// A safe identifier for a lane, independent of the node's name.
+/// Returns the Mermaid identifier for a participant. Node names are not used, because they may contain special
+/// characters.
 fn lane(number: usize) -> String {
     format!("p{number}")
 }

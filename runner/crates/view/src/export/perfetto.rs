@@ -1,5 +1,5 @@
-//! A run as a trace that Perfetto and Chrome open (<https://ui.perfetto.dev>; the format is described in
-//! <https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU>).
+//! Exports a run in the Chrome trace format, which Perfetto can open (<https://ui.perfetto.dev>). The format is
+//! described in <https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU>.
 //!
 //! Each node or client is a process with tracks for its steps and for its roles or operations. Steps take no simulated
 //! time unless they wait for the disk, so they are drawn up to a microsecond long to make them visible and give arrows
@@ -25,7 +25,7 @@ const ROLES: u32 = 2;
 const OPERATIONS: u32 = 3;
 
 /// The displayed length of a step.
-const A_STEP_NS: u64 = 1_000;
+const STEP_LENGTH_NS: u64 = 1_000;
 
 pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
@@ -150,7 +150,7 @@ fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_>) {
 
 /// The displayed length of each step in nanoseconds, limited so that steps do not overlap.
 fn lengths(run: &RunTrace) -> Vec<u64> {
-    let mut lengths = vec![A_STEP_NS; run.events.len()];
+    let mut lengths = vec![STEP_LENGTH_NS; run.events.len()];
     // For each endpoint, the time of its next event and whether that event ends a wait for the disk.
     let mut next: BTreeMap<Endpoint, (Time, bool)> = BTreeMap::new();
     for (id, event) in run.events.iter().enumerate().rev() {
@@ -159,7 +159,7 @@ fn lengths(run: &RunTrace) -> Vec<u64> {
             let gap = time.since(event.time).as_nanos();
             let waits =
                 *ends_a_wait && event.effects.iter().any(|effect| matches!(effect, Effect::Flush));
-            lengths[id] = if waits { gap } else { gap.min(A_STEP_NS) };
+            lengths[id] = if waits { gap } else { gap.min(STEP_LENGTH_NS) };
         }
         let ends_a_wait =
             matches!(event.what, EventKind::Durable | EventKind::Crash { cut: Some(_) });
@@ -205,7 +205,7 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
     }
 }
 
-/// Faults may overlap, so each is a span of its own.
+/// Writes each fault as a separate asynchronous span, because faults may overlap.
 fn faults(run: &RunTrace, events: &mut EventWriter<'_>) {
     for (id, event) in run.events.iter().enumerate() {
         let EventKind::FaultBegins { fault, text } = &event.what else { continue };

@@ -5,8 +5,8 @@ use sim_histories::{CheckRequest, HistoryError, Model, RecordedHistory, Settings
 
 use sim_record::outcome::{Outcome, Verdict as RunVerdict};
 
-/// The properties of protocols that `sim check` can check too, each with the name of its workload or consistency model.
-/// Stronger ones come first.
+/// Maps each protocol property that `sim check` also supports to the name of the equivalent workload or consistency
+/// model. Stronger properties come first.
 const EQUIVALENTS: [(&str, &str); 15] = [
     ("linearizable", "linearizable"),
     ("strict_serializable", "strict-serializable"),
@@ -25,12 +25,13 @@ const EQUIVALENTS: [(&str, &str); 15] = [
     ("logs_keep_order", "kafka"),
 ];
 
-/// The budget for transactions, whose search counts far smaller steps than that for single objects.
+/// The search budget for transaction histories. It is much larger than the default, because each step of that search
+/// does far less work than a step of the linearizability search.
 const TRANSACTION_BUDGET: u64 = 1 << 26;
 
-/// How the verdict of `sim check` on an export relates to that of the run.
-pub(super) enum Comparison {
-    /// The verdicts agree, provided that the file requests this check.
+/// The result of comparing a run's verdict with the verdict that `sim check` gives its exported history.
+pub(super) enum VerdictComparison {
+    /// The verdicts agree. If `check` is set, the exported file must name that check for them to do so.
     Same { check: Option<&'static str> },
     /// The applicable check does not reach a verdict.
     Inconclusive { check: Option<&'static str>, why: String },
@@ -40,25 +41,27 @@ pub(super) enum Comparison {
     Unusable { why: String },
 }
 
-/// Whether a model that the user has defined applies to an export. `sim check` prefers it to all others.
-pub(super) fn has_own_model(text: &str, models: &[Model]) -> bool {
+/// Returns whether a user-defined model applies to the exported history. If so, `sim check` uses it instead of the
+/// built-in models.
+pub(super) fn has_user_model(text: &str, models: &[Model]) -> bool {
     !models.is_empty()
         && sim_histories::read(text.as_bytes(), None)
             .is_ok_and(|history| models.iter().any(|model| model.describes(&history)))
 }
 
-/// Compares an export with the outcome of its run, whose scenario checks these properties.
-pub(super) fn compare(text: &str, outcome: &Outcome, properties: &[&str]) -> Comparison {
+/// Checks the exported history `text`, and compares the result with the run's outcome. `properties` lists the
+/// properties that the scenario checks.
+pub(super) fn compare(text: &str, outcome: &Outcome, properties: &[&str]) -> VerdictComparison {
     let compared = sim_histories::read(text.as_bytes(), None)
         .and_then(|mut history| compared(&mut history, outcome, properties));
-    compared.unwrap_or_else(|wrong| Comparison::Unusable { why: reason(wrong) })
+    compared.unwrap_or_else(|error| VerdictComparison::Unusable { why: reason(error) })
 }
 
 fn compared(
     history: &mut RecordedHistory,
     outcome: &Outcome,
     properties: &[&str],
-) -> Result<Comparison, HistoryError> {
+) -> Result<VerdictComparison, HistoryError> {
     let violated = match &outcome.verdict {
         RunVerdict::Violated(violation) => Some(violation.property),
         _ => None,
@@ -69,7 +72,8 @@ fn compared(
         among(violated.as_slice()).or_else(|| among(&outcome.judged)).or_else(|| among(properties));
     let property = equivalent.map(|(property, _)| property);
 
-    // The default check is the strongest one, so a file only asks for another if it needs to.
+    // Try the default check, which is the strongest. The export only names a different check if that is needed to match
+    // the run's verdict.
     let usual = CheckRequest::about(history).map(Settings::from);
     let other = equivalent
         .and_then(|(_, name)| Some((name, Settings::named(history, name).ok()?)))
@@ -79,7 +83,8 @@ fn compared(
         (_, Ok(Verdict::Holds)) if passed => (None, Verdict::Holds),
         (None, found) => (None, found?),
         (Some((name, settings)), by_default) => match (verdict(history, settings)?, by_default) {
-            // A protocol's `serializable` or `snapshot_isolation` may include real-time order.
+            // Only the stronger default check reproduces the violation, so use that. This happens if a protocol's
+            // `serializable` or `snapshot_isolation` property also requires real-time order.
             (Verdict::Holds, Ok(found @ Verdict::Violated(_))) if violated == property => {
                 (None, found)
             }
@@ -89,7 +94,7 @@ fn compared(
 
     let held = property.filter(|property| outcome.judged.contains(property));
     Ok(match (found, held, violated) {
-        (Verdict::Violated(_), Some(held), _) => Comparison::Unusable {
+        (Verdict::Violated(_), Some(held), _) => VerdictComparison::Unusable {
             why: format!(
                 "{held} held in the run, but the history would appear to violate it, because the \
                  format cannot express what each operation guarantees"
@@ -99,28 +104,28 @@ fn compared(
             if property.is_none() && found.anomaly == Anomaly::GarbageRead.to_string() =>
         {
             let why = "some reads return something other than a single value that was written";
-            Comparison::Unusable { why: why.to_owned() }
+            VerdictComparison::Unusable { why: why.to_owned() }
         }
         (Verdict::Holds | Verdict::Unknown(_), _, Some(violated)) if property == Some(violated) => {
             let why = format!("the run violated {violated}, but this format cannot show the violation");
-            Comparison::Unusable { why }
+            VerdictComparison::Unusable { why }
         }
-        (Verdict::Holds | Verdict::Unknown(_), _, Some(violated)) => Comparison::Unrelated {
+        (Verdict::Holds | Verdict::Unknown(_), _, Some(violated)) => VerdictComparison::Unrelated {
             why: format!("the run violated {violated}, which `sim check` does not check"),
         },
-        (Verdict::Holds, ..) if passed => Comparison::Same { check },
-        (Verdict::Violated(_), _, Some(_)) => Comparison::Same { check },
-        (Verdict::Unknown(why), ..) => Comparison::Inconclusive { check, why },
+        (Verdict::Holds, ..) if passed => VerdictComparison::Same { check },
+        (Verdict::Violated(_), _, Some(_)) => VerdictComparison::Same { check },
+        (Verdict::Unknown(why), ..) => VerdictComparison::Inconclusive { check, why },
         (Verdict::Exhausted, ..) if held.is_some() || property.is_some() && violated == property => {
             let why = "the search for a valid order of the operations takes a long time";
-            Comparison::Inconclusive { check, why: why.to_owned() }
+            VerdictComparison::Inconclusive { check, why: why.to_owned() }
         }
-        (Verdict::Violated(_), ..) if passed => Comparison::Unrelated {
+        (Verdict::Violated(_), ..) if passed => VerdictComparison::Unrelated {
             why: "the run passed, but it was not checked for the strong consistency that `sim check` \
                   expects by default"
                 .to_owned(),
         },
-        _ => Comparison::Unrelated {
+        _ => VerdictComparison::Unrelated {
             why: "either the run or the check of its history was inconclusive".to_owned(),
         },
     })
@@ -134,9 +139,9 @@ fn verdict(history: &mut RecordedHistory, mut settings: Settings) -> Result<Verd
     Ok(history.check(&settings, &|| true)?.verdict)
 }
 
-/// The error without its line number, which would refer to a file that may never be written.
-fn reason(wrong: HistoryError) -> String {
-    let what = match wrong {
+/// Formats an error without its line number, which would refer to a file that may never be written.
+fn reason(error: HistoryError) -> String {
+    let what = match error {
         HistoryError::File(error) => error.to_string(),
         HistoryError::Text { what, .. } | HistoryError::Whole { what, .. } => what,
     };

@@ -13,7 +13,7 @@ use sim_record::chronicle::{EventId, RunTrace, WORLD};
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
 /// A vector clock, indexed as described by [`ClockIndices`].
-type Clock = Rc<[u32]>;
+type VectorClock = Rc<[u32]>;
 
 /// Assigns a vector clock index to each node and client, and one to global events.
 struct ClockIndices {
@@ -42,10 +42,10 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     let (lanes, last_use) = (ClockIndices::of(run), last_use(run));
     // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
     // faults.
-    let nothing: Clock = vec![0; lanes.names.len()].into();
+    let nothing: VectorClock = vec![0; lanes.names.len()].into();
     let mut last = vec![nothing; lanes.names.len()];
     // Only keep the clocks that a later event still needs.
-    let mut clocks: BTreeMap<EventId, Clock> = BTreeMap::new();
+    let mut clocks: BTreeMap<EventId, VectorClock> = BTreeMap::new();
     for id in (0..run.events.len()).map(EventId) {
         let event = run.event(id);
         let own = lanes.number(run, event.place);
@@ -66,7 +66,7 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
         write!(out, "{} ", run.whose(id))?;
         serde_json::to_writer(&mut *out, &known)?;
         writeln!(out, "\n{} {}", event.time, run.headline(id).replace('\n', " "))?;
-        let clock: Clock = clock.into();
+        let clock: VectorClock = clock.into();
         last[own] = Rc::clone(&clock);
         if last_use[id.0] > id {
             clocks.insert(id, clock);

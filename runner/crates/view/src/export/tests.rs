@@ -20,11 +20,12 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     }
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
-        .unwrap_or_else(|wrong| panic!("{wrong}"));
+        .unwrap_or_else(|error| panic!("{error}"));
     prepared.chronicle(seed, None)
 }
 
-/// Runs with crashes, duplicates, losses, clogs and clients. Two of them have a violation.
+/// Returns sample runs with crashes, duplicated and lost messages, stalled links and clients. Two of them have a
+/// violation.
 fn runs() -> Vec<RunTrace> {
     vec![
         run("raft/flaws/no_read_index.yaml", 0),

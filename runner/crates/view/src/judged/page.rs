@@ -9,31 +9,31 @@ use crate::document::escaped;
 use sim_text::words::many;
 
 /// Renders the complete HTML document.
-pub fn page(judged: &CheckedHistory) -> String {
-    let CheckedHistory { file, history, model, verdict, keeps, .. } = judged;
-    let (class, word, proof) = match verdict {
-        Verdict::Holds => ("holds", judged.claim(true), String::new()),
+pub fn page(checked: &CheckedHistory) -> String {
+    let CheckedHistory { file, history, model, verdict, keeps, .. } = checked;
+    let (class, word, evidence) = match verdict {
+        Verdict::Holds => ("holds", checked.claim(true), String::new()),
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            let why = format!("<p>{}</p>", escaped(&capitalised(&judged.why)));
-            ("unknown", judged.undecided(), why)
+            let why = format!("<p>{}</p>", escaped(&capitalised(&checked.why)));
+            ("unknown", checked.undecided(), why)
         }
         Verdict::Violated(found) => {
             let place = history.counted_by();
-            let mut page = proof(found, place);
+            let mut page = evidence(found, place);
             if let Some(keeps) = keeps {
                 page.push_str(&format!("<p>{}</p>", weaker(*keeps)));
             }
-            for (heading, names) in judged.promises.lists() {
+            for (heading, names) in checked.promises.lists() {
                 page.push_str(&format!("<p>{heading}: {}</p>", names.join(", ")));
             }
-            let others = judged.anomalies.iter().filter(|other| *other != found);
-            others.for_each(|other| page.push_str(&proof(other, place)));
-            ("violated", judged.claim(false), page)
+            let others = checked.anomalies.iter().filter(|other| *other != found);
+            others.for_each(|other| page.push_str(&evidence(other, place)));
+            ("violated", checked.claim(false), page)
         }
     };
     let word = escaped(&capitalised(&word));
-    let assumptions = judged.assumptions.iter().map(|text| format!("Assumption: {}", text.text));
-    let remarks = judged.requirement().into_iter().chain(assumptions);
+    let assumptions = checked.assumptions.iter().map(|text| format!("Assumption: {}", text.text));
+    let remarks = checked.requirement().into_iter().chain(assumptions);
     let remarks: String = remarks.map(|text| format!("<p>{}</p>\n", escaped(&text))).collect();
     let about = format!(
         "{} · {} · {}",
@@ -55,7 +55,7 @@ pub fn page(judged: &CheckedHistory) -> String {
 </head>
 <body>
 <header><h1><span class=\"badge {class}\">{class}</span> {word}</h1><p>{file} · {about}</p></header>
-{remarks}{proof}
+{remarks}{evidence}
 </body>
 </html>
 "
@@ -65,7 +65,7 @@ pub fn page(judged: &CheckedHistory) -> String {
 const STYLE: &str = include_str!("page.css");
 
 /// Renders the evidence for a violation. Operations are labelled by line number, as in the explanation.
-fn proof(found: &Explanation, place: &str) -> String {
+fn evidence(found: &Explanation, place: &str) -> String {
     let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
     let on = object.as_ref().map(|object| format!(" on key <code>{}</code>", escaped(object)));
     let mut page = format!("<h2>{}{}</h2>\n", escaped(title(anomaly)), on.unwrap_or_default());
@@ -113,7 +113,7 @@ fn number(operation: &FormattedOperation) -> String {
     format!("<i>{}</i>", operation.line)
 }
 
-/// A lane for each client, with its operations as bars from their invocations to their returns.
+/// Renders a timeline with one row per client, in which each operation is a bar from its invocation to its return.
 fn bars(operations: &[FormattedOperation], stuck: Option<usize>) -> String {
     let ends = |it: &FormattedOperation| [Some(it.open.0), it.open.1];
     let mut moments: Vec<u64> = operations.iter().flat_map(ends).flatten().collect();

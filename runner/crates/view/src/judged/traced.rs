@@ -28,22 +28,23 @@ pub enum InvariantResult {
     Violated {
         /// The line number of the event.
         line: u64,
-        /// The line, and its file if there are several.
+        /// The location to display: the line number, plus the file name if several files were checked.
         place: String,
-        /// What went wrong.
+        /// A description of the violation.
         message: String,
         /// The text of the event.
         event: String,
     },
     /// The invariant was not checked, because the trace has no event that could violate it.
     Untested {
-        /// The kind of event that is needed.
+        /// The kind of event that the trace would need to contain for the invariant to be checked.
         missing: &'static str,
     },
 }
 
 impl CheckedTrace {
-    /// 1 if an invariant is violated, otherwise 3 if one was not checked, otherwise 0.
+    /// Returns the process exit code: 1 if any invariant was violated, 3 if any could not be checked, and 0 if all
+    /// held.
     pub fn exit_code(&self) -> u8 {
         let results = self.found.iter().map(|(name, found)| match found {
             InvariantResult::Violated { .. } => (*name, Status::Violated),

@@ -1,4 +1,4 @@
-//! The sentences of a verdict, which the terminal and the HTML report share.
+//! The wording of verdicts, shared by the terminal and HTML reports.
 
 use sim_histories::Guarantee;
 
@@ -27,7 +27,7 @@ impl CheckedHistory {
         format!("cannot tell whether {}", self.claim(true))
     }
 
-    /// A clause that says that the history passes the check, or that it does not.
+    /// Returns a phrase such as "the history is linearizable", or its negation if `passes` is false.
     pub(super) fn claim(&self, passes: bool) -> String {
         let (is, satisfies) =
             if passes { ("is", "satisfies") } else { ("is not", "does not satisfy") };
@@ -45,12 +45,12 @@ impl CheckedHistory {
     }
 }
 
-/// Whether the name describes a history, as `linearizable` does.
+/// Returns whether the guarantee's name is an adjective, such as `linearizable`, and so can follow "the history is".
 fn is_adjective(guarantee: Guarantee) -> bool {
     guarantee.name().ends_with("izable")
 }
 
-/// The name of a consistency model in a sentence.
+/// Returns the name of a consistency model as it should appear in a sentence, such as "causal consistency".
 fn in_prose(guarantee: Guarantee) -> String {
     match guarantee.name() {
         name if name == "sequential" || name == "causal" => format!("{name} consistency"),

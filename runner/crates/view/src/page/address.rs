@@ -9,7 +9,7 @@ pub struct PageQuery {
     pub(crate) seed: Option<u64>,
     /// The user's changes, oldest first.
     pub(crate) changes: Vec<AddedEntry>,
-    /// The event at which the page opens.
+    /// The index of the event that is selected when the timeline opens.
     pub(crate) event: Option<usize>,
     /// The file to which the run was just saved.
     pub(crate) saved: Option<String>,

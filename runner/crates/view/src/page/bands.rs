@@ -11,8 +11,8 @@ use sim_record::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.
 #[derive(Serialize)]
-pub(super) struct Band {
-    /// `down`, or the name of the fault in a scenario.
+pub(super) struct FaultBand {
+    /// The fault's name as written in a scenario, or `down` for a crashed node.
     kind: &'static str,
     text: String,
     /// The affected endpoints. Each side of a partition is a separate list.
@@ -25,29 +25,29 @@ pub(super) struct Band {
 }
 
 /// All bands, in the order in which they begin.
-pub(super) fn bands(chronicle: &RunTrace) -> Vec<Band> {
-    let events = (0..).map(EventId).zip(&chronicle.events);
+pub(super) fn bands(run: &RunTrace) -> Vec<FaultBand> {
+    let events = (0..).map(EventId).zip(&run.events);
     let bands = events.filter_map(|(id, event)| match &event.what {
-        EventKind::Crash { .. } => Some(Band {
+        EventKind::Crash { .. } => Some(FaultBand {
             kind: "down",
             text: "down".into(),
-            groups: vec![chronicle.index(event.place?).into_iter().collect()],
+            groups: vec![run.index(event.place?).into_iter().collect()],
             direction: None,
             from: id.0,
-            until: first(chronicle, id, |_, later, what| {
+            until: first(run, id, |_, later, what| {
                 later == event.place && matches!(what, EventKind::Start { .. })
             }),
         }),
-        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(Band {
+        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(FaultBand {
             kind: fault.kind.family().name(),
             text: text.clone(),
-            groups: groups(chronicle, fault),
+            groups: groups(run, fault),
             direction: match fault.kind.targets() {
-                Targets::Link { from, to } => Some([from, to].map(|ends| places(chronicle, ends))),
+                Targets::Link { from, to } => Some([from, to].map(|ends| places(run, ends))),
                 _ => None,
             },
             from: id.0,
-            until: first(chronicle, id, |_, _, what| ends(fault, what)),
+            until: first(run, id, |_, _, what| ends(fault, what)),
         }),
         _ => None,
     });
@@ -55,7 +55,7 @@ pub(super) fn bands(chronicle: &RunTrace) -> Vec<Band> {
 }
 
 /// The indices of instantaneous faults, such as clock jumps. Faults that only end another fault are omitted.
-pub(super) fn instants(chronicle: &RunTrace) -> Vec<usize> {
+pub(super) fn instants(run: &RunTrace) -> Vec<usize> {
     let is_instant = |what: &EventKind| match what {
         EventKind::FaultBegins { fault, .. } => match &fault.kind {
             FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
@@ -63,10 +63,11 @@ pub(super) fn instants(chronicle: &RunTrace) -> Vec<usize> {
         },
         _ => false,
     };
-    (0..chronicle.events.len()).filter(|id| is_instant(&chronicle.events[*id].what)).collect()
+    (0..run.events.len()).filter(|id| is_instant(&run.events[*id].what)).collect()
 }
 
-/// Whether a fault lasts and is drawn as a band. Crashes are drawn as nodes that are down.
+/// Returns whether a fault is drawn as a band, which requires it to have a duration. Crashes and upgrades are excluded,
+/// because they already appear as `down` bands.
 const fn is_drawn(kind: &FaultKind) -> bool {
     kind.has_an_end() && !matches!(kind, FaultKind::Crash { .. } | FaultKind::Upgrade { .. })
 }
@@ -81,18 +82,18 @@ fn ends(fault: &Fault, what: &EventKind) -> bool {
 
 /// Finds the first matching event after `id`.
 fn first(
-    chronicle: &RunTrace,
+    run: &RunTrace,
     id: EventId,
     is: impl Fn(EventId, Option<Endpoint>, &EventKind) -> bool,
 ) -> Option<usize> {
-    let later = (id.0 + 1..).zip(&chronicle.events[id.0 + 1..]);
+    let later = (id.0 + 1..).zip(&run.events[id.0 + 1..]);
     later
         .into_iter()
         .find(|(id, event)| is(EventId(*id), event.place, &event.what))
         .map(|pair| pair.0)
 }
 
-fn groups(chronicle: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
+fn groups(run: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
     let groups: Vec<Vec<Endpoint>> = match fault.kind.targets() {
         Targets::Sides(sides) => sides.to_vec(),
         Targets::Link { from, to } => {
@@ -102,9 +103,9 @@ fn groups(chronicle: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
         Targets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
         Targets::Site(_) | Targets::All => Vec::new(),
     };
-    groups.iter().map(|group| places(chronicle, group)).collect()
+    groups.iter().map(|group| places(run, group)).collect()
 }
 
-fn places(chronicle: &RunTrace, ends: &[Endpoint]) -> Vec<usize> {
-    ends.iter().filter_map(|end| chronicle.index(*end)).collect()
+fn places(run: &RunTrace, ends: &[Endpoint]) -> Vec<usize> {
+    ends.iter().filter_map(|end| run.index(*end)).collect()
 }

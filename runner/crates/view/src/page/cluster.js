@@ -60,7 +60,7 @@ class Cluster {
       this.latest);
   }
 
-  /** What each key does in this view. @returns {Record<string, () => void>} */
+  /** Returns this view's keyboard shortcuts. @returns {Record<string, () => void>} */
   keys() {
     const faster = (/** @type {number} */ by) => {
       this.speed.selectedIndex = Math.max(0, Math.min(SPEEDS.length - 1, this.speed.selectedIndex + by));
@@ -208,7 +208,7 @@ class Cluster {
 
 /** @typedef {{ places: number[], status: string, fields: [string, string][] }} NodeGroup */
 
-/** The nodes that have the same status and key fields, the largest group first. @param {Instant} instant */
+/** Groups the nodes by status and displayed fields, largest group first. @param {Instant} instant */
 function groupsOf(instant) {
   /** @type {Map<string, NodeGroup>} */
   const groups = new Map();

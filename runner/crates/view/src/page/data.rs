@@ -8,7 +8,7 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::RunMetadata;
-use super::bands::{Band, bands, instants};
+use super::bands::{FaultBand, bands, instants};
 use sim_record::chronicle::{
     self, DeliveryStatus, Effect, Event, EventId, EventKind, Message, RunTrace,
 };
@@ -29,21 +29,21 @@ pub(super) struct TimelineData<'a> {
     ended: u64,
     /// Whether the timeline covers the whole run.
     is_whole: bool,
-    /// The number of events that the simulator processed in the whole run, as the terminal reports it. `events` has
-    /// another length: one event may be drawn as several entries, or as none.
+    /// The number of events that the simulator processed in the whole run, as reported in the terminal. This differs
+    /// from the length of `events`, because one simulator event may produce several timeline entries, or none.
     event_count: u64,
     /// The names of all message types. Each gets a colour, even if it does not occur in this run.
     kinds: &'static [&'static str],
     places: Vec<Participant>,
     events: EventColumns,
     messages: MessageColumns,
-    operations: Vec<Operation>,
-    bands: Vec<Band>,
+    operations: Vec<OperationData>,
+    bands: Vec<FaultBand>,
     /// The indices of the events for instantaneous faults.
     instants: Vec<usize>,
     violation: Option<usize>,
     /// The causal chains that led to the violation.
-    chains: Vec<Chain>,
+    chains: Vec<CausalChainData>,
     explanation: Option<&'a dyn erased_serde::Serialize>,
     texts: Vec<Box<str>>,
 }
@@ -62,11 +62,13 @@ struct EventColumns {
     /// The index of the node or client, or -1 for a global event.
     place: Vec<i64>,
     what: Vec<u8>,
-    /// The index of a string, message or operation, depending on `what`, or -1 if there is none.
+    /// The index of the string, message or operation that the event refers to, depending on its kind, or -1 if there is
+    /// none.
     about: Vec<i64>,
-    /// The distance back to the causing event, or 0 if the only cause is the endpoint's previous event.
+    /// How many events earlier this event's cause occurred, or 0 if its only cause is the previous event on the same
+    /// node or client.
     cause: Vec<usize>,
-    /// The string index of the role.
+    /// The node's role at this event, as an index into the string table.
     role: Vec<usize>,
     /// Flattened pairs of an effect kind and the index of its string, message or operation.
     effects: Vec<Vec<usize>>,
@@ -97,7 +99,7 @@ struct MessageColumns {
 }
 
 #[derive(Serialize)]
-struct Operation {
+struct OperationData {
     id: String,
     place: i64,
     asked: String,
@@ -110,21 +112,21 @@ struct Operation {
 
 /// The causal chain that led to an event, the oldest event first.
 #[derive(Serialize)]
-struct Chain {
+struct CausalChainData {
     to: String,
     events: Vec<usize>,
 }
 
 impl<'a> TimelineData<'a> {
     pub(super) fn new(
-        chronicle: &'a RunTrace,
+        run: &'a RunTrace,
         about: &'a RunMetadata<'a>,
         explanation: Option<&'a dyn erased_serde::Serialize>,
     ) -> Self {
         let mut texts = StringTable::default();
-        let events = EventColumns::of(chronicle, &mut texts);
-        let messages = MessageColumns::of(chronicle, &mut texts);
-        let (verdict, property, says) = match &chronicle.outcome.verdict {
+        let events = EventColumns::of(run, &mut texts);
+        let messages = MessageColumns::of(run, &mut texts);
+        let (verdict, property, says) = match &run.outcome.verdict {
             Verdict::Passed => ("passed", "", ""),
             Verdict::Violated(violation) => {
                 ("violated", violation.property, violation.message.as_str())
@@ -133,25 +135,24 @@ impl<'a> TimelineData<'a> {
         };
         Self {
             about,
-            seed: chronicle.outcome.seed.to_string(),
+            seed: run.outcome.seed.to_string(),
             verdict,
             property,
             says,
-            fingerprint: hex(chronicle.outcome.fingerprint),
+            fingerprint: hex(run.outcome.fingerprint),
             began: about.excerpt.from.as_nanos(),
-            ended: chronicle.outcome.ended.min(about.excerpt.until).as_nanos(),
-            is_whole: about.excerpt.from == Time::ZERO
-                && about.excerpt.until >= chronicle.outcome.ended,
-            event_count: chronicle.outcome.counters.events,
-            kinds: chronicle.kinds,
-            places: chronicle.places.iter().map(|&end| Participant::new(chronicle, end)).collect(),
+            ended: run.outcome.ended.min(about.excerpt.until).as_nanos(),
+            is_whole: about.excerpt.from == Time::ZERO && about.excerpt.until >= run.outcome.ended,
+            event_count: run.outcome.counters.events,
+            kinds: run.kinds,
+            places: run.places.iter().map(|&end| Participant::new(run, end)).collect(),
             events,
             messages,
-            operations: operations(chronicle),
-            bands: bands(chronicle),
-            instants: instants(chronicle),
-            violation: chronicle.violation.map(|id| id.0),
-            chains: chains(chronicle),
+            operations: operations(run),
+            bands: bands(run),
+            instants: instants(run),
+            violation: run.violation.map(|id| id.0),
+            chains: chains(run),
             explanation,
             texts: texts.list(),
         }
@@ -159,8 +160,8 @@ impl<'a> TimelineData<'a> {
 }
 
 impl Participant {
-    fn new(chronicle: &RunTrace, end: Endpoint) -> Self {
-        Self { name: chronicle.name(end), client: matches!(end, Endpoint::Client(_)) }
+    fn new(run: &RunTrace, end: Endpoint) -> Self {
+        Self { name: run.name(end), client: matches!(end, Endpoint::Client(_)) }
     }
 }
 
@@ -189,21 +190,22 @@ impl StringTable {
 }
 
 impl EventColumns {
-    fn of(chronicle: &RunTrace, texts: &mut StringTable) -> Self {
-        let known = chronicle.operations.iter().map(|operation| operation.id).zip(0..).collect();
+    fn of(run: &RunTrace, texts: &mut StringTable) -> Self {
+        let known = run.operations.iter().map(|operation| operation.id).zip(0..).collect();
         let mut events = Self::default();
         let mut last = 0;
-        for (id, event) in chronicle.events.iter().enumerate() {
+        for (id, event) in run.events.iter().enumerate() {
             let time = event.time.as_nanos();
             events.time.push(time - last);
             last = time;
-            events.place.push(number(event.place.and_then(|end| chronicle.index(end))));
-            let (what, about) = what(&known, event, texts);
+            events.place.push(number(event.place.and_then(|end| run.index(end))));
+            let (what, about) = encode_event(&known, event, texts);
             events.what.push(what);
             events.about.push(number(about));
             events.cause.push(event.cause.map_or(0, |cause| id - cause.0));
             events.role.push(texts.number(event.role));
-            let effects = event.effects.iter().flat_map(|effect| done(&known, effect, texts));
+            let effects =
+                event.effects.iter().flat_map(|effect| encode_effect(&known, effect, texts));
             events.effects.push(effects.collect());
             let changed = event.changed.iter().flat_map(|part| {
                 let path = texts.number(&part.path);
@@ -219,7 +221,11 @@ impl EventColumns {
 type OperationIndices = BTreeMap<RequestId, usize>;
 
 /// Encodes an event as its kind and the index of its string, message or operation.
-fn what(known: &OperationIndices, event: &Event, texts: &mut StringTable) -> (u8, Option<usize>) {
+fn encode_event(
+    known: &OperationIndices,
+    event: &Event,
+    texts: &mut StringTable,
+) -> (u8, Option<usize>) {
     let mut text = |text: &str| Some(texts.number(text));
     match &event.what {
         EventKind::Start { found: None } => (0, None),
@@ -240,7 +246,7 @@ fn what(known: &OperationIndices, event: &Event, texts: &mut StringTable) -> (u8
     }
 }
 
-fn done(known: &OperationIndices, effect: &Effect, texts: &mut StringTable) -> [usize; 2] {
+fn encode_effect(known: &OperationIndices, effect: &Effect, texts: &mut StringTable) -> [usize; 2] {
     let mut text = |text: &str| texts.number(text);
     match effect {
         Effect::Sent(id) => [0, id.0],
@@ -259,15 +265,15 @@ fn done(known: &OperationIndices, effect: &Effect, texts: &mut StringTable) -> [
 }
 
 impl MessageColumns {
-    fn of(chronicle: &RunTrace, texts: &mut StringTable) -> Self {
+    fn of(run: &RunTrace, texts: &mut StringTable) -> Self {
         let mut messages = Self::default();
         let mut last = 0;
-        for (id, message) in chronicle.messages.iter().enumerate() {
+        for (id, message) in run.messages.iter().enumerate() {
             let Message { sent: EventId(sent), .. } = *message;
             messages.kind.push(texts.number(message.kind));
             messages.text.push(texts.number(&message.text));
-            messages.from.push(number(chronicle.index(message.from)));
-            messages.to.push(number(chronicle.index(message.to)));
+            messages.from.push(number(run.index(message.from)));
+            messages.to.push(number(run.index(message.to)));
             messages.sent.push(sent - last);
             last = sent;
             let latency = message.latency.map(|latency| latency.as_nanos());
@@ -297,18 +303,18 @@ impl MessageColumns {
     }
 }
 
-fn chains(chronicle: &RunTrace) -> Vec<Chain> {
-    let chain = |chain: chronicle::Chain| Chain {
+fn chains(run: &RunTrace) -> Vec<CausalChainData> {
+    let chain = |chain: chronicle::Chain| CausalChainData {
         to: chain.to,
         events: chain.links.into_iter().map(|link| link.0).collect(),
     };
-    chronicle.chains().into_iter().map(chain).collect()
+    run.chains().into_iter().map(chain).collect()
 }
 
-fn operations(chronicle: &RunTrace) -> Vec<Operation> {
-    let operation = |operation: &chronicle::Operation| Operation {
+fn operations(run: &RunTrace) -> Vec<OperationData> {
+    let operation = |operation: &chronicle::Operation| OperationData {
         id: operation.id.to_string(),
-        place: number(chronicle.index(Endpoint::Client(operation.id.client))),
+        place: number(run.index(Endpoint::Client(operation.id.client))),
         asked: operation.asked.clone(),
         told: operation.told.clone(),
         from: operation.invoked.0,
@@ -316,7 +322,7 @@ fn operations(chronicle: &RunTrace) -> Vec<Operation> {
         ok: operation.is_ok,
         blamed: operation.is_blamed,
     };
-    chronicle.operations.iter().map(operation).collect()
+    run.operations.iter().map(operation).collect()
 }
 
 fn number(number: Option<usize>) -> i64 {
@@ -336,7 +342,8 @@ mod tests {
     use super::*;
     use crate::page::origin::Origin;
 
-    /// The open-loop load of this scenario adds clients during the run.
+    /// Uses a scenario with open-loop load, which adds clients during the run, so the client count cannot come from the
+    /// config.
     #[test]
     fn the_timeline_and_the_trace_count_the_same_events_and_clients() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/partition.yaml");

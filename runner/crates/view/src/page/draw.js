@@ -20,7 +20,7 @@ class Painter {
     const style = getComputedStyle(document.documentElement);
     const names = ["ink", "soft", "faint", "line", "paper", "bad", "good", "past", "future", "fault", "shade"];
     this.colour = Object.fromEntries(names.map((name) => [name, style.getPropertyValue("--" + name).trim()]));
-    // A property blocked by the user's own fault is not a bug, so it is not drawn in red.
+    // A liveness failure caused by a fault that the user injected is not a bug, so it is not drawn in red.
     this.colour.verdict = this.run.isBlocked ? this.colour.fault : this.colour.bad;
     this.isDark = style.getPropertyValue("--dark").trim() === "1";
   }
@@ -80,7 +80,7 @@ class Painter {
     return bottom >= this.view.top - 40 && top <= this.view.top + this.view.height + 40;
   }
 
-  /** The position at which a period ends: that of an event, or the end of the run. */
+  /** Returns the vertical position of the event that ends a period, or of the end of the run if there is none. */
   endOf(until) {
     return until === null ? this.view.whole + 4 : this.view.y(until);
   }
@@ -150,7 +150,7 @@ class Painter {
     for (const band of run.bands) if (band.kind === "pause") this.pauses(band);
   }
 
-  /** The parts of a lane in the causal past and in the causal future of the chosen event. */
+  /** Highlights the parts of a lane that are in the causal past or future of the selected event. */
   coneLine(place, x, from, end) {
     const { context, view, run } = this;
     if (!view.cone) return;
@@ -208,7 +208,7 @@ class Painter {
     }
   }
 
-  /** A frame around the violation. */
+  /** Draws a frame around the violation. */
   frame() {
     const { context, view, run } = this;
     if (run.violation === null) return;
@@ -223,7 +223,7 @@ class Painter {
     context.stroke();
   }
 
-  /** The causal chains that led to the violation: a broad band below everything else. */
+  /** Draws the causal chains that led to the violation as a broad band behind everything else. */
   chains() {
     const { context, view, run } = this;
     context.strokeStyle = this.colour.verdict;
@@ -297,7 +297,7 @@ class Painter {
     context.globalAlpha = 1;
   }
 
-  /** A glow behind a forged message. */
+  /** Draws a glow behind a forged message. */
   glow(x1, y1, x2, y2) {
     const { context } = this;
     context.globalAlpha = 0.35;

@@ -31,7 +31,7 @@ Object.assign(Painter.prototype, {
     this.lost();
   },
 
-  /** The decisive step: a band across all lanes. */
+  /** Draws a band across all lanes at the step where the chance of failure rises most. */
   lost() {
     const { context, view, run } = this;
     const span = run.lostBetween();
@@ -47,7 +47,7 @@ Object.assign(Painter.prototype, {
     return view.y(id) - (view.toScale ? 0 : view.perRow / 2);
   },
 
-  /** Labels for the findings of the explanation, above everything else. */
+  /** Draws the labels for the findings of `sim explain` on top of everything else. */
   findings() {
     const { run, colour } = this;
     const span = run.lostBetween();

@@ -5,9 +5,9 @@
 
 /**
  * @typedef {object} RunningTimer
- * @property {number} since When it was set.
- * @property {string} delay Its delay, or the range from which that was drawn.
- * @property {number} nth How often this node has set it, which is how a schedule names the decision.
+ * @property {number} since The time at which the timer was set.
+ * @property {string} delay The timer's delay, or the range from which it was randomly chosen.
+ * @property {number} nth How many times this node has set the timer, which identifies it in a `schedule`.
  */
 
 /** The maximum number of fields to pick from a node's `Debug` output if the protocol highlights none. */
@@ -16,7 +16,7 @@ const MOST_KEY_FIELDS = 6;
 class NodeState {
   role = "";
   hasStarted = false;
-  /** The value at each path. @type {Map<string, string>} */
+  /** The value of each state field, by path. @type {Map<string, string>} */
   parts = new Map();
   /** @type {Map<string, RunningTimer>} */
   timers = new Map();
@@ -147,13 +147,13 @@ class Instant {
   }
 }
 
-/** Splits `Election in 150ms..300ms`. @param {string} text */
+/** Splits text such as `Election in 150ms..300ms` into a timer's name and delay. @param {string} text */
 function timerAndDelay(text) {
   const split = text.lastIndexOf(" in ");
   return [text.slice(0, split), text.slice(split + " in ".length)];
 }
 
-/** The paths at which some node's state differs from its first one. A restart prints constants again, and they do not count. @param {Run} run */
+/** Returns the state fields that ever differ from their initial value on some node. Unchanged values that are reported again after a restart do not count. @param {Run} run */
 function changingPaths(run) {
   /** @type {Set<string>} */
   const paths = new Set();

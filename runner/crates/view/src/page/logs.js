@@ -8,7 +8,7 @@
  * @typedef {{ first: number, last: number, committed: number | null, entries: Map<number, LogEntry> }} Log
  */
 
-/** The path of a log in a printed state, with the index of an entry unless the log is short enough for one line. */
+/** Matches the path of a log field in a node's `Debug` output. In a long log, the path includes an entry's index. */
 const PRINTED_LOG = /^((?:.*\.)?(?:log|entries|accepted|slots|ledger|chain))(?:$|\[(\d+)\]|\.(\d+)(?=$|[.[]))/;
 const TERM_HUES = ["#2f6fde", "#1d8a5f", "#e0a100", "#9a43c4", "#13818f", "#c2571a"];
 const ENTRY_WIDTH = 54;

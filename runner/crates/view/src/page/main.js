@@ -35,7 +35,7 @@ class Page {
     addEventListener("afterprint", () => this.print(false));
   }
 
-  /** Selects the initial event without highlighting its causal cone, so that the whole run stays visible. */
+  /** Selects the initial event without highlighting its causes and effects, so that the whole run stays visible. */
   begin() {
     const first = Math.min(this.run.about.play?.event ?? this.run.opens, this.run.count - 1);
     this.view.selected = this.panel.shown = this.event = first;

@@ -64,7 +64,7 @@ Object.assign(Painter.prototype, {
       context.lineTo(x - arm, y + arm);
       context.stroke();
     } else if (what === TIMER) {
-      // A clock face.
+      // Draw a timer as a clock face.
       context.fillStyle = this.colour.paper;
       context.arc(x, y, size * 1.15, 0, 7);
       context.fill();

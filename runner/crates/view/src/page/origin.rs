@@ -16,7 +16,7 @@ use sim_text::paths;
 
 /// The scenario that a run came from.
 pub struct Origin<'a> {
-    /// The protocols, which describe their properties and flaws.
+    /// The available protocols, used to look up the descriptions of properties and flaws.
     pub catalogue: &'a Catalogue,
     /// The path of the scenario or saved failure.
     pub path: &'a Path,
@@ -54,7 +54,7 @@ impl<'a> Origin<'a> {
     }
 }
 
-/// The description of a property.
+/// Looks up the description of one of the protocol's properties.
 pub fn promise(
     catalogue: &Catalogue,
     scenario: &dyn PreparedScenario,

@@ -107,14 +107,14 @@ class Overview {
     return this.service.outages.slice(0, MOST_OUTAGES_MARKED).map((outage) => make("div", { className: "outage", style: this.covering(outage) }));
   }
 
-  /** Lines that carry the start and the end of each fault through all charts, unless there are too many to follow. */
+  /** Draws vertical lines through all charts at the start and end of each fault, unless there are too many. */
   faultEdges() {
     const edges = new Set(this.service.faults.flatMap(({ start, end }) => [start, end]));
     const inside = [...edges].filter((time) => time > this.times[0] && time < this.times[1]);
     return inside.length > 16 ? [] : inside.map((time) => make("div", { className: "edge", style: `left: ${100 * this.share(time)}%` }));
   }
 
-  /** Each fault as a labelled band, in the first row that has room for it and its label. */
+  /** Draws each fault as a labelled band, in the first row that has room for it and its label. */
   faultTracks() {
     const { faults, outages } = this.service;
     const width = this.tracks.clientWidth - AXIS_WIDTH - RIGHT_MARGIN;
@@ -180,7 +180,7 @@ class Overview {
    * A chart of how often something happened.
    * @param {string} title
    * @param {number[][]} moments The times of the events of one or two series.
-   * @param {[string, string, string][]} legend It has an entry for each of two series.
+   * @param {[string, string, string][]} legend The legend entries, if there are two series.
    */
   rateChart(title, moments, legend) {
     const [from, until] = this.times;
@@ -207,7 +207,7 @@ class Overview {
     this.charts.push(timeChart(parent, { ...options, times: this.times }));
   }
 
-  /** A bar for each node, divided by its roles. */
+  /** Builds a bar for each node that shows its role over time. */
   roleTracks() {
     const { run } = this;
     const isPaused = new Set(run.bands.flatMap(({ kind, groups }) => (kind === "pause" ? groups.flat() : [])));
@@ -299,7 +299,7 @@ class Overview {
     tracks.onpointerleave = () => this.refresh();
   }
 
-  /** What each key does in this view. @returns {Record<string, () => void>} */
+  /** Returns this view's keyboard shortcuts. @returns {Record<string, () => void>} */
   keys() {
     const { page } = this;
     const [from, until] = this.times;
@@ -317,7 +317,7 @@ class Overview {
   }
 }
 
-/** The names of a few faults, for a sentence. @param {FaultPeriod[]} faults */
+/** Lists the names of a few faults, for use in a sentence. @param {FaultPeriod[]} faults */
 function faultNames(faults) {
   /** @type {(string | Node)[]} */
   const names = faults.slice(-3).map(({ text }) => make("b", { className: "fault-name" }, text));

@@ -105,7 +105,7 @@ class Panel {
     return parts;
   }
 
-  /** The message of the checker: a sentence or a table. */
+  /** Renders the checker's message, which is either a sentence or a table. */
   verdict() {
     const { says } = this.run;
     return make("pre", { className: "verdict" + (says.includes("\n") ? " table" : "") + (this.run.isBlocked ? " blocked" : "") }, says);

@@ -219,7 +219,7 @@ Object.assign(Panel.prototype, {
     return [make("h3", {}, "Send a request"), form];
   },
 
-  /** The events that follow: faults, crashes, new roles and the violation. */
+  /** Lists the notable events after the current one: faults, crashes, role changes and the violation. */
   following(id) {
     const { run, words } = this;
     const next = [];

@@ -185,7 +185,7 @@ class Run {
     return state;
   }
 
-  /** The changes of a step: path, old value and new value. */
+  /** Returns the state fields that an event changed, each with its path, old value and new value. */
   changes(id) {
     const changed = this.changed[id];
     if (!changed.length) return [];

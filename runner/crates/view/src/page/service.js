@@ -34,7 +34,7 @@ class Service {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }
 
-  /** The periods in which clients wanted service. An idle system has no outage. */
+  /** Returns the periods in which clients were waiting for replies. Only these can count as outages. */
   demand() {
     // Once a later request has been answered, a request that still waits is a straggler, and says nothing about the service.
     let overtaken = Infinity;

@@ -6,7 +6,7 @@ use anyhow::bail;
 
 use super::address::PageQuery;
 use super::origin::Origin;
-use super::{Download, InteractiveState};
+use super::{InteractiveState, ScenarioDownload};
 use crate::invocation::Invocation;
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
@@ -18,9 +18,9 @@ use sim_text::words::grouped;
 /// The maximum number of events in a timeline. A browser takes about a second to load this many.
 const MAX_EVENTS: usize = 300_000;
 
-/// The original run, from which modified timelines are rendered.
+/// Applies a user's changes to a run, and renders the resulting timeline.
 pub struct TimelineEditor<'a> {
-    /// The protocols with which changed scenarios are compiled.
+    /// The available protocols, which are needed to compile the modified scenario.
     pub catalogue: &'a Catalogue,
     /// The scenario's text and overrides.
     pub source: &'a Source,
@@ -62,7 +62,7 @@ impl TimelineEditor<'_> {
         let mut excerpt = Excerpt::default();
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_highlights = true;
-        let Some(chronicle) = played.scenario.excerpt(seed, None, &excerpt) else {
+        let Some(run) = played.scenario.excerpt(seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
                 grouped(MAX_EVENTS as u64)
@@ -75,13 +75,13 @@ impl TimelineEditor<'_> {
             scenario: &*played.scenario,
             excerpt: &excerpt,
         };
-        let mut about = origin.about(&chronicle);
+        let mut about = origin.about(&run);
         if !changes.is_empty() || self.path.is_none() {
             // No replay command can reproduce this run until the scenario has been saved.
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
-        let blocking = self.playable(seed).blocking(&changes, &played, &chronicle.outcome.verdict);
+        let blocking = self.playable(seed).blocking(&changes, &played, &run.outcome.verdict);
         about.play = Some(InteractiveState {
             blocking: blocking.into_iter().map(AddedEntry::to_string).collect(),
             fault_duration: FAULT_DURATION.as_nanos(),
@@ -94,7 +94,7 @@ impl TimelineEditor<'_> {
             download,
         });
         let mut page = Vec::new();
-        super::write(&chronicle, &about, None, &mut page)?;
+        super::write(&run, &about, None, &mut page)?;
         Ok(page)
     }
 
@@ -126,14 +126,14 @@ impl EditResult {
         format!("{}-{}", scenario.rsplit(['/', '\\']).next().unwrap_or(scenario), self.seed)
     }
 
-    fn download(&self) -> Download {
+    fn download(&self) -> ScenarioDownload {
         let file = format!("{}.yaml", self.stem());
         let sweep = sweep(&Invocation::installed(), &file);
-        Download { file, text: self.played.source.text.clone(), sweep }
+        ScenarioDownload { file, text: self.played.source.text.clone(), sweep }
     }
 }
 
-/// The command that sweeps a saved scenario.
+/// Returns the shell command that runs a saved scenario on 10,000 seeds.
 fn sweep(sim: &Invocation, file: &str) -> String {
     sim.run(file, &[String::from("--seeds 10000")], &[])
 }

@@ -7,7 +7,7 @@ const GUTTER = 64, MAP = 22, LINE_IN_SLOT = 18;
 const WIDE = 72, NAMED = 22;
 /** With more clients than this, they share one lane until the user expands it. */
 const MOST_CLIENT_LANES = 3;
-/** Events other than received messages, by their names in the filter. */
+/** The filter labels for the kinds of events other than received messages. */
 const OTHERS = { timers: [TIMER], disk: [DISK, DURABLE], clients: [INVOKED, WAITED] };
 
 class View {

@@ -2,7 +2,7 @@
 
 // Text descriptions of events.
 
-/** The name of a role. A node whose protocol has no roles is just up. */
+/** Returns a role's display name, which is "up" if the protocol has no roles. */
 function roleName(role) {
   return role && role !== "node" ? role : "up";
 }
@@ -16,7 +16,7 @@ class Words {
     return place < 0 ? "global" : this.run.places[place].name;
   }
 
-  /** A time: in milliseconds, to the microsecond, unless the run lasts for minutes. */
+  /** Formats a time in milliseconds with microsecond precision, unless the run lasts for minutes. */
   clock(nanos) {
     return this.run.isSlow ? dial(nanos, 3) : (nanos / 1e6).toFixed(3) + "ms";
   }

@@ -4,7 +4,8 @@ use sim_core::fault::Family;
 
 use sim_text::words::{grouped, many};
 
-/// The total, and each family that occurred: `3 injected: 2 crashes (1 while handling an event)`, `1 pause`.
+/// Formats one item for each kind of fault that occurred, with the total in front of the first. For example:
+/// `3 injected: 2 crashes (1 while handling an event)` and `1 pause`.
 pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
     let fault = |family: Family| match (family, numbers[family as usize]) {
         (_, 0) => None,
@@ -29,7 +30,7 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
     faults
 }
 
-/// The noun for one fault of this family.
+/// Returns the singular noun that reports use for a kind of fault.
 pub(super) const fn noun(family: Family) -> &'static str {
     match family {
         Family::Cut => "cut link",

@@ -72,7 +72,7 @@ impl EstimateReport {
         }
     }
 
-    /// The column name suffixes for a [record](Self::record).
+    /// The suffixes of the CSV column names, one for each field that [`record`](Self::record) returns.
     pub(crate) const RECORD: [&'static str; 7] =
         ["", " low", " high", " law", " sigmas", " p50", " p99"];
 
@@ -99,7 +99,8 @@ impl EstimateReport {
         let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
-        // With few runs, the normal approximation can extend beyond the possible range.
+        // Clamp the confidence interval, because with few runs the normal approximation can extend beyond the possible
+        // values.
         let is_share =
             self.sort == QuantityKind::Share && self.value.is_some_and(|value| value <= 1.0);
         let most = if is_share { 1.0 } else { f64::INFINITY };

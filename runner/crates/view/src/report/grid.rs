@@ -16,7 +16,7 @@ use sim_text::paths;
 use sim_text::table::{Cell as Text, aligned};
 use sim_text::words::many;
 
-/// The result of one cell.
+/// The results for one cell of a scenario matrix, that is, for one combination of parameter values.
 pub struct Row<'a> {
     /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
@@ -28,7 +28,7 @@ pub struct Row<'a> {
     pub service: ServiceMetrics,
     /// The quantities that the scenario lists under `measure`.
     pub figures: Vec<EstimateReport>,
-    /// The number of seeds that reached each coverage point under `sometimes`.
+    /// For each coverage point listed in `expect.sometimes`, the number of seeds that reached it.
     pub reached: BTreeMap<&'static str, u64>,
 }
 
@@ -39,7 +39,7 @@ impl Row<'_> {
     }
 }
 
-/// All quantities that the cells measure.
+/// Returns the distinct names of the quantities measured in any row.
 pub fn measures(rows: &[Row<'_>]) -> Vec<&'static str> {
     let mut names = Vec::new();
     for figures in rows.iter().flat_map(|row| &row.figures) {
@@ -109,12 +109,12 @@ pub fn for_people(
     text + &about + &tables.join("\n")
 }
 
-/// The table of one quantity.
+/// Formats a table of one measured quantity, with a row for each cell of the matrix.
 fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     let source = rows.iter().find_map(|row| Some(row.of(measure)?.law?.source));
     let has_lengths =
         rows.iter().any(|row| row.of(measure).is_some_and(|estimate| !estimate.within.is_empty()));
-    // There is only room for either the prediction or the percentiles.
+    // Show the theoretical prediction if there is one, and otherwise the percentiles. The table is too narrow for both.
     let more = match source {
         Some(source) => vec![source],
         None if has_lengths => vec!["p50", "p99"],
@@ -126,8 +126,8 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
         let shown = row.of(measure).map(EstimateReport::shown);
         let figures = shown.map_or_else(Vec::new, |shown| {
             let law: Vec<String> = shown.law.into_iter().chain(shown.sigmas).collect();
-            let [half, most, _] = shown.lengths.unwrap_or_default();
-            let more = if source.is_some() { vec![law.join(", ")] } else { vec![half, most] };
+            let [p50, p99, _] = shown.lengths.unwrap_or_default();
+            let more = if source.is_some() { vec![law.join(", ")] } else { vec![p50, p99] };
             let interval = shown.interval.unwrap_or_else(|| String::from("–"));
             [vec![shown.value, interval], more].concat()
         });
@@ -167,7 +167,7 @@ pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     Ok(String::from_utf8(table.into_inner()?)?)
 }
 
-/// The columns: the axes, the number of seeds, and the figures of each quantity.
+/// Returns the CSV column names: the matrix axes, the number of seeds, and the statistics of each measured quantity.
 fn columns(matrix: &Matrix, measures: &[&str]) -> Vec<String> {
     let of_each = |name: &&str| EstimateReport::RECORD.map(|what| format!("{name}{what}"));
     let axes = matrix.axes.iter().cloned().chain(["seeds".to_owned()]);
@@ -182,7 +182,7 @@ fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
 
 /// Formats the results as JSON, using exact totals rather than rounded metrics.
 pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
-    let grid = Grid {
+    let grid = MatrixReport {
         schema: SCHEMA,
         build: BuildInfo::this(),
         scenario: paths::shown(&source.path),
@@ -193,7 +193,7 @@ pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Resul
 }
 
 #[derive(Serialize)]
-struct Grid<'a> {
+struct MatrixReport<'a> {
     schema: u32,
     build: BuildInfo,
     scenario: String,
@@ -238,8 +238,8 @@ impl<'a> CellTotals<'a> {
             tenths: service.served.of,
             served_tenths: service.served.tenths,
             simulated_ns: service.simulated_ns.to_string(),
-            half_within_ns: service.half_within.map(Duration::as_nanos),
-            most_within_ns: service.most_within.map(Duration::as_nanos),
+            half_within_ns: service.p50_latency.map(Duration::as_nanos),
+            most_within_ns: service.p99_latency.map(Duration::as_nanos),
             measured: figures,
             reached,
         }

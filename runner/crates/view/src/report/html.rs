@@ -1,6 +1,6 @@
 //! The HTML report of one or more sweeps. `html/report.js` draws it.
 //!
-//! It is made of the summaries alone, so its size does not depend on the number of seeds.
+//! The report contains only aggregated results, so its size does not depend on the number of seeds.
 
 mod details;
 
@@ -10,11 +10,11 @@ use serde::Serialize;
 use super::FinalVerdict;
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, Suite};
-use crate::document::{Document, escaped};
+use crate::document::{HtmlDocument, escaped};
 use sim_record::file_parts::BuildInfo;
 use sim_text::durations::spent;
 
-pub use details::Details;
+pub use details::SweepStatistics;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];
 const SCRIPTS: [&str; 3] =
@@ -23,60 +23,61 @@ const SCRIPTS: [&str; 3] =
 /// The report's data. Keep this in sync with `html/report.d.ts`.
 #[derive(Serialize)]
 struct ReportData<'a> {
-    verdict: Verdict<'a>,
+    verdict: VerdictData<'a>,
     build: String,
-    scenarios: Vec<Scenario<'a>>,
+    scenarios: Vec<ScenarioData<'a>>,
 }
 
 #[derive(Serialize)]
-struct Verdict<'a> {
+struct VerdictData<'a> {
     word: &'static str,
     why: &'a [String],
 }
 
 #[derive(Serialize)]
-struct Scenario<'a> {
+struct ScenarioData<'a> {
     path: &'a str,
-    verdict: Verdict<'a>,
+    verdict: VerdictData<'a>,
     ran: &'a str,
     elapsed: String,
     /// The report as a terminal shows it.
     text: String,
-    details: Option<&'a Details>,
+    details: Option<&'a SweepStatistics>,
 }
 
 pub(super) fn text(suite: &Suite<'_>) -> String {
     let ending = suite.ending();
     let data = ReportData {
-        verdict: Verdict::of(&ending),
+        verdict: VerdictData::of(&ending),
         build: BuildInfo::this().to_string(),
-        scenarios: suite.reports.iter().map(Scenario::of).collect(),
+        scenarios: suite.reports.iter().map(ScenarioData::of).collect(),
     };
     let title = match suite.reports {
         [alone] => format!("{}: {}", alone.path, ending.word.name()),
         reports => format!("{} scenarios: {}", reports.len(), ending.word.name()),
     };
-    // Some CI systems serve artifacts with scripts disabled. The script replaces this text.
+    // Include a plain-text fallback, because some CI systems serve artifacts with scripts disabled. If scripts run,
+    // they replace it.
     let each = suite.reports.iter().map(|report| suite::of_one(report, suite));
     let plain = each.collect::<String>() + &suite::of_all(suite);
     let body = format!("<pre id=\"plain\">{}</pre>\n", escaped(&strip_str(&plain).to_string()));
-    let document = Document { title: &title, styles: &STYLES, body: &body, scripts: &SCRIPTS };
+    let document = HtmlDocument { title: &title, styles: &STYLES, body: &body, scripts: &SCRIPTS };
     let mut file = Vec::new();
     document.write(&data, &mut file).expect("writing to memory cannot fail");
     String::from_utf8(file).expect("all parts are UTF-8")
 }
 
-impl<'a> Verdict<'a> {
+impl<'a> VerdictData<'a> {
     fn of(ending: &'a FinalVerdict) -> Self {
         Self { word: ending.word.name(), why: &ending.why }
     }
 }
 
-impl<'a> Scenario<'a> {
+impl<'a> ScenarioData<'a> {
     fn of(report: &'a ScenarioReport) -> Self {
         Self {
             path: &report.path,
-            verdict: Verdict::of(&report.ending),
+            verdict: VerdictData::of(&report.ending),
             ran: &report.ran,
             elapsed: spent(report.elapsed),
             text: strip_str(&report.summary).to_string(),

@@ -37,12 +37,12 @@ pub struct Sweep<'a> {
     exit_code: u8,
     fingerprint: String,
     simulated_ns: String,
-    properties: Vec<Property>,
+    properties: Vec<PropertyReport>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     measured: Vec<EstimateReport>,
     exercised: ActivityTotals,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    schedule: Vec<Decision<'a>>,
+    schedule: Vec<ScheduleEntryReport<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     coverage: Option<CoverageReport>,
     failures: Vec<PropertyFailures>,
@@ -60,7 +60,7 @@ struct SeedRange {
 }
 
 #[derive(Serialize)]
-struct Property {
+struct PropertyReport {
     name: &'static str,
     tense: &'static str,
     verdict: &'static str,
@@ -81,13 +81,13 @@ struct ActivityTotals {
     timers: u64,
     syncs: u64,
     faults: BTreeMap<&'static str, u64>,
-    messages: Messages,
-    requests: Requests,
+    messages: MessageCounts,
+    requests: RequestStatistics,
     points: BTreeMap<&'static str, HitCount>,
 }
 
 #[derive(Serialize)]
-struct Messages {
+struct MessageCounts {
     sent: u64,
     delivered: u64,
     lost: u64,
@@ -99,15 +99,15 @@ struct Messages {
 }
 
 #[derive(Serialize)]
-struct Requests {
+struct RequestStatistics {
     ok: u64,
     refused: u64,
     unknown: u64,
-    latency_ns: Option<Latency>,
+    latency_ns: Option<LatencyPercentiles>,
 }
 
 #[derive(Serialize)]
-struct Latency {
+struct LatencyPercentiles {
     p50: u64,
     p99: u64,
     max: u64,
@@ -119,7 +119,7 @@ struct HitCount {
     seeds: u64,
 }
 
-/// The coverage of the runs.
+/// The inputs that each role handled, the role transitions that occurred, and the items that were never exercised.
 #[derive(Serialize)]
 struct CoverageReport {
     handled: BTreeMap<&'static str, BTreeMap<String, HitCount>>,
@@ -127,7 +127,7 @@ struct CoverageReport {
     never: BTreeMap<&'static str, Vec<&'static str>>,
 }
 
-/// A role change.
+/// How often one input made nodes change from one role to another.
 #[derive(Serialize)]
 struct RoleTransition {
     from: &'static str,
@@ -137,9 +137,9 @@ struct RoleTransition {
     seeds: u64,
 }
 
-/// A decision of the scenario's schedule.
+/// An entry in the scenario's `schedule`, with the number of runs that applied it.
 #[derive(Serialize)]
-struct Decision<'a> {
+struct ScheduleEntryReport<'a> {
     line: usize,
     anchor: &'a str,
     runs: u64,
@@ -152,25 +152,25 @@ struct PropertyFailures {
     expected: bool,
     count: u64,
     seeds: Vec<String>,
-    signatures: Vec<Signature>,
+    signatures: Vec<FailureGroupReport>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    anomalies: Vec<Anomaly>,
+    anomalies: Vec<AnomalyReport>,
     first: Option<Violation>,
     replay: Option<String>,
 }
 
-/// The runs that violated one property with the same signature.
+/// A group of runs that violated a property in the same way, according to their failure signature.
 #[derive(Serialize)]
-struct Signature {
+struct FailureGroupReport {
     shape: String,
     count: u64,
     cheapest: Violation,
     replay: String,
 }
 
-/// The runs whose histories have the same anomaly.
+/// A group of runs whose histories show the same consistency anomaly.
 #[derive(Serialize)]
-struct Anomaly {
+struct AnomalyReport {
     name: String,
     count: u64,
     cheapest: Violation,
@@ -230,7 +230,7 @@ impl<'a> Sweep<'a> {
             exit_code: report.ending.word.exit_code(),
             fingerprint: hex(summary.fingerprint),
             simulated_ns: summary.simulated_ns.to_string(),
-            properties: property_results(summary).into_iter().map(Property::from).collect(),
+            properties: property_results(summary).into_iter().map(PropertyReport::from).collect(),
             measured: summary.estimates.iter().map(EstimateReport::of).collect(),
             exercised: ActivityTotals::new(summary),
             schedule: decisions(summary),
@@ -258,7 +258,7 @@ impl<'a> Sweep<'a> {
     }
 
     /// Adds the machine-dependent details.
-    pub fn here(self, report: &Report<'_>, session: &Session<'_>) -> Self {
+    pub fn with_session(self, report: &Report<'_>, session: &Session<'_>) -> Self {
         let summary = report.summary;
         let replay = summary.failures.keys().filter_map(|property| {
             let shown = summary.shown(property)?;
@@ -278,7 +278,7 @@ impl<'a> Sweep<'a> {
     }
 }
 
-impl From<PropertyResult> for Property {
+impl From<PropertyResult> for PropertyReport {
     fn from(row: PropertyResult) -> Self {
         let is_counted = matches!(row.tense, ExpectationKind::Sometimes | ExpectationKind::Often);
         Self {
@@ -312,7 +312,7 @@ impl ActivityTotals {
             timers: totals.timers,
             syncs: totals.syncs,
             faults: faults.filter(|(_, count)| *count > 0).collect(),
-            messages: Messages {
+            messages: MessageCounts {
                 sent: totals.sent,
                 delivered: totals.delivered,
                 lost: totals.lost,
@@ -322,11 +322,11 @@ impl ActivityTotals {
                 to_the_down: totals.to_the_down,
                 by_kind: kinds.collect(),
             },
-            requests: Requests {
+            requests: RequestStatistics {
                 ok: summary.latencies.count(),
                 refused: summary.refused,
                 unknown: summary.unknown,
-                latency_ns: latency(500).zip(latency(990)).map(|(p50, p99)| Latency {
+                latency_ns: latency(500).zip(latency(990)).map(|(p50, p99)| LatencyPercentiles {
                     p50,
                     p99,
                     max: summary.latencies.longest().as_nanos(),
@@ -359,17 +359,18 @@ impl CoverageReport {
 impl PropertyFailures {
     fn new(report: &Report<'_>, property: &'static str, failures: &Failures) -> Self {
         let first = failures.lowest.first();
-        let signature = |(shape, way): (&signature::Signature, &FailureGroup)| Signature {
-            shape: shape.to_string(),
-            count: way.count,
-            cheapest: Violation::new(&way.cheapest),
-            replay: report.replay_anywhere(way.cheapest.seed),
-        };
-        let anomaly = |(name, way): (&String, &FailureGroup)| Anomaly {
+        let signature =
+            |(shape, group): (&signature::Signature, &FailureGroup)| FailureGroupReport {
+                shape: shape.to_string(),
+                count: group.count,
+                cheapest: Violation::new(&group.cheapest),
+                replay: report.replay_anywhere(group.cheapest.seed),
+            };
+        let anomaly = |(name, group): (&String, &FailureGroup)| AnomalyReport {
             name: name.clone(),
-            count: way.count,
-            cheapest: Violation::new(&way.cheapest),
-            replay: report.replay_anywhere(way.cheapest.seed),
+            count: group.count,
+            cheapest: Violation::new(&group.cheapest),
+            replay: report.replay_anywhere(group.cheapest.seed),
         };
         Self {
             property,
@@ -384,9 +385,11 @@ impl PropertyFailures {
     }
 }
 
-fn decisions(summary: &Summary) -> Vec<Decision<'_>> {
+fn decisions(summary: &Summary) -> Vec<ScheduleEntryReport<'_>> {
     let decisions = summary.expectations.schedule.iter().zip(&summary.taken);
-    decisions.map(|((line, anchor), &runs)| Decision { line: *line, anchor, runs }).collect()
+    decisions
+        .map(|((line, anchor), &runs)| ScheduleEntryReport { line: *line, anchor, runs })
+        .collect()
 }
 
 impl<'a> UndecidedRuns<'a> {

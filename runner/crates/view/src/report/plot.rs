@@ -25,7 +25,7 @@ pub fn drawings(
     let mut drawings = vec![(format!("{measure}.svg"), values(matrix, rows, measure)?)];
     let has_lengths =
         |row: &Row<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
-    // With more lines than colours, the lines could not be told apart.
+    // Skip the distribution chart if it would have more lines than there are colours to distinguish them.
     if rows.len() <= COLOURS.len() && rows.iter().any(has_lengths) {
         drawings.push((format!("{measure}_within.svg"), within(matrix, rows, measure)?));
     }
@@ -34,7 +34,7 @@ pub fn drawings(
 
 /// Plots a quantity against the first matrix axis, with one line for each combination of the other axes.
 fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
-    let (places, lines) = lines(rows, measure);
+    let (categories, lines) = lines(rows, measure);
     let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
     let ends = |cell: &EstimateReport| [cell.value, cell.high, cell.law.map(|law| law.value)];
     let highest = cells().flat_map(ends).flatten().fold(0.0, f64::max);
@@ -48,7 +48,7 @@ fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
         page.fill(&WHITE)?;
         let top = if highest > 0.0 { highest * scale.factor * 1.05 } else { 1.0 };
         let mut chart =
-            beside_legend(&page).build_cartesian_2d(CategoryAxis(places.len()), 0.0..top)?;
+            beside_legend(&page).build_cartesian_2d(CategoryAxis(categories.len()), 0.0..top)?;
         let unit = if scale.unit.is_empty() { String::new() } else { format!(" ({})", scale.unit) };
         chart
             .configure_mesh()
@@ -57,43 +57,43 @@ fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
             .light_line_style(TRANSPARENT)
             .x_desc(matrix.axes.first().map_or("", String::as_str))
             .y_desc(format!("{measure}{unit}"))
-            .x_label_formatter(&|place| places[*place as usize].into())
+            .x_label_formatter(&|position| categories[*position as usize].into())
             .y_label_formatter(&|value| short(*value))
             .label_style(FONT)
             .axis_desc_style(FONT)
             .draw()?;
         for (line, colour) in lines.iter().zip(COLOURS.iter().cycle()) {
-            let at = |place: usize, value: f64| (place as f64, value * scale.factor);
+            let at = |position: usize, value: f64| (position as f64, value * scale.factor);
             let each = || line.cells.iter().copied();
-            let law = each().filter_map(|(place, cell)| Some(at(place, cell.law?.value)));
-            let measured = || each().filter_map(|(place, cell)| Some(at(place, cell.value?)));
+            let law = each().filter_map(|(position, cell)| Some(at(position, cell.law?.value)));
+            let measured = || each().filter_map(|(position, cell)| Some(at(position, cell.value?)));
             // The line shows the theoretical prediction if there is one, and otherwise connects the measurements.
             let drawn: Vec<_> = if source.is_some() { law.collect() } else { measured().collect() };
             chart.draw_series(LineSeries::new(drawn, colour.stroke_width(2)))?;
             chart.draw_series(measured().map(|at| Circle::new(at, 3, colour.filled())))?;
-            chart.draw_series(each().filter_map(|(place, cell)| {
-                let ends = [cell.low?, cell.value?, cell.high?].map(|value| at(place, value).1);
+            chart.draw_series(each().filter_map(|(position, cell)| {
+                let ends = [cell.low?, cell.value?, cell.high?].map(|value| at(position, value).1);
                 let [low, value, high] = ends;
-                Some(ErrorBar::new_vertical(place as f64, low, value, high, colour.filled(), 8))
+                Some(ErrorBar::new_vertical(position as f64, low, value, high, colour.filled(), 8))
             }))?;
         }
         let mut legend = Legend::on(&page);
         if matrix.axes.len() > 1 {
             legend.lines(&matrix.axes[1..], lines.iter().map(|line| line.name.as_str()))?;
         }
-        legend.say("measured, 95 %", Mark::Point)?;
-        source.map_or(Ok(()), |source| legend.say(source, Mark::Line(GREY)))?;
+        legend.add_entry("measured, 95 %", LegendSymbol::Point)?;
+        source.map_or(Ok(()), |source| legend.add_entry(source, LegendSymbol::Line(GREY)))?;
         page.present()?;
     }
     Ok(text)
 }
 
-/// The cumulative distribution of durations, with a line for each cell.
+/// Plots the cumulative distribution of a duration, with one line for each cell of the matrix.
 fn within(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
     let lines = || rows.iter().filter_map(|row| Some((row, &row.of(measure)?.within)));
     let lengths = || lines().flat_map(|(_, within)| within.iter().map(|(length, _)| *length));
     let ends = lengths().fold(f64::MAX, f64::min).max(1e-9)..lengths().fold(1e-9, f64::max);
-    // A narrow range contains too few powers of two to use as ticks.
+    // Use a smaller logarithm base for a narrow range, which would contain too few powers of two to use as ticks.
     let base = if ends.end < 8.0 * ends.start { 1.1 } else { 2.0 };
 
     let mut text = String::new();
@@ -129,55 +129,55 @@ fn within(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
     Ok(text)
 }
 
-/// The cells that differ only on the first axis.
-struct Line<'a> {
+/// One line in a chart. It connects the matrix cells that differ only in their value on the first axis.
+struct ChartLine<'a> {
     name: String,
     /// Each cell with the position of its value on the first axis.
     cells: Vec<(usize, &'a EstimateReport)>,
 }
 
-/// The values of the first axis, and the lines.
-fn lines<'a>(rows: &'a [Row<'_>], measure: &str) -> (Vec<&'a str>, Vec<Line<'a>>) {
-    let (mut places, mut lines): (Vec<&str>, Vec<Line<'_>>) = (Vec::new(), Vec::new());
+/// Groups the rows into chart lines. Returns the labels for the x axis, and the lines.
+fn lines<'a>(rows: &'a [Row<'_>], measure: &str) -> (Vec<&'a str>, Vec<ChartLine<'a>>) {
+    let (mut categories, mut lines): (Vec<&str>, Vec<ChartLine<'_>>) = (Vec::new(), Vec::new());
     for row in rows {
         let Some((value, others)) = row.cell.labels.split_first() else { continue };
         let Some(figures) = row.of(measure) else { continue };
-        let place = places.iter().position(|known| known == value).unwrap_or_else(|| {
-            places.push(value);
-            places.len() - 1
+        let position = categories.iter().position(|known| known == value).unwrap_or_else(|| {
+            categories.push(value);
+            categories.len() - 1
         });
-        let (name, cell) = (others.join(", "), (place, figures));
+        let (name, cell) = (others.join(", "), (position, figures));
         match lines.iter_mut().find(|line| line.name == name) {
             Some(line) => line.cells.push(cell),
-            None => lines.push(Line { name, cells: vec![cell] }),
+            None => lines.push(ChartLine { name, cells: vec![cell] }),
         }
     }
-    (places, lines)
+    (categories, lines)
 }
 
-type Page<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 
 /// A chart that leaves room for a legend at its right.
-fn beside_legend<'a, 'b>(page: &'a Page<'b>) -> ChartBuilder<'a, 'b, SVGBackend<'b>> {
+fn beside_legend<'a, 'b>(page: &'a Canvas<'b>) -> ChartBuilder<'a, 'b, SVGBackend<'b>> {
     let mut chart = ChartBuilder::on(page);
     chart.margin(16).margin_right(LEGEND).x_label_area_size(48).y_label_area_size(64);
     chart
 }
 
-/// The legend of colours and marks, from the top down.
+/// Draws a chart's legend, one entry at a time from top to bottom.
 struct Legend<'a, 'b> {
-    page: &'a Page<'b>,
+    page: &'a Canvas<'b>,
     y: i32,
 }
 
-enum Mark {
+enum LegendSymbol {
     None,
     Line(RGBColor),
     Point,
 }
 
 impl<'a, 'b> Legend<'a, 'b> {
-    const fn on(page: &'a Page<'b>) -> Self {
+    const fn on(page: &'a Canvas<'b>) -> Self {
         Self { page, y: 28 }
     }
 
@@ -187,24 +187,26 @@ impl<'a, 'b> Legend<'a, 'b> {
         axes: &[String],
         names: impl Iterator<Item = &'n str>,
     ) -> anyhow::Result<()> {
-        self.say(&axes.join(", "), Mark::None)?;
+        self.add_entry(&axes.join(", "), LegendSymbol::None)?;
         for (name, colour) in names.zip(COLOURS.iter().cycle()) {
-            self.say(name, Mark::Line(*colour))?;
+            self.add_entry(name, LegendSymbol::Line(*colour))?;
         }
         self.y += 22;
         Ok(())
     }
 
-    fn say(&mut self, what: &str, mark: Mark) -> anyhow::Result<()> {
+    fn add_entry(&mut self, what: &str, mark: LegendSymbol) -> anyhow::Result<()> {
         let (left, y) = (i32::try_from(SIZE.0 - LEGEND)? + 16, self.y);
-        let text = if matches!(mark, Mark::None) { left } else { left + 28 };
+        let text = if matches!(mark, LegendSymbol::None) { left } else { left + 28 };
         match mark {
-            Mark::None => {}
-            Mark::Line(colour) => {
+            LegendSymbol::None => {}
+            LegendSymbol::Line(colour) => {
                 let ends = vec![(left, y), (left + 20, y)];
                 self.page.draw(&PathElement::new(ends, colour.stroke_width(2)))?;
             }
-            Mark::Point => self.page.draw(&Circle::new((left + 10, y), 3, GREY.filled()))?,
+            LegendSymbol::Point => {
+                self.page.draw(&Circle::new((left + 10, y), 3, GREY.filled()))?
+            }
         }
         let style = FONT.into_text_style(self.page).pos(Pos::new(HPos::Left, VPos::Center));
         self.page.draw_text(what, &style, (text, y))?;
@@ -213,26 +215,26 @@ impl<'a, 'b> Legend<'a, 'b> {
     }
 }
 
-/// A number without trailing zeros.
+/// Formats a number with up to four decimals and no trailing zeros.
 fn short(value: f64) -> String {
     let text = format!("{value:.4}");
     text.trim_end_matches('0').trim_end_matches('.').into()
 }
 
-/// Equidistant positions for the values of the first axis.
+/// A chart axis with this many evenly spaced categories.
 struct CategoryAxis(usize);
 
 impl Ranged for CategoryAxis {
     type FormatOption = DefaultFormatting;
     type ValueType = f64;
 
-    fn map(&self, place: &f64, (from, to): (i32, i32)) -> i32 {
-        let share = (place + 0.5) / self.0 as f64;
+    fn map(&self, position: &f64, (from, to): (i32, i32)) -> i32 {
+        let share = (position + 0.5) / self.0 as f64;
         from + (share * f64::from(to - from)).round() as i32
     }
 
     fn key_points<Hint: KeyPointHint>(&self, _: Hint) -> Vec<f64> {
-        (0..self.0).map(|place| place as f64).collect()
+        (0..self.0).map(|position| position as f64).collect()
     }
 
     fn range(&self) -> Range<f64> {

@@ -2,7 +2,7 @@
 
 use sim_core::Duration;
 
-use super::html::Details;
+use super::html::SweepStatistics;
 use super::json::Sweep;
 use super::{FinalVerdict, Report, Session, VerdictKind, human};
 use sim_record::property_results::{groups, property_results};
@@ -11,7 +11,7 @@ use sim_text::words::{grouped, many};
 
 /// The result of a scenario.
 pub struct ScenarioReport {
-    /// The scenario's file as it was typed, or its name.
+    /// The scenario's path or built-in name, as the user typed it.
     pub path: String,
     /// The scenario's name, which is also the name of its results folder.
     pub name: String,
@@ -31,8 +31,8 @@ pub struct ScenarioReport {
     pub json: String,
     /// The expectations that were not met.
     pub broken: Vec<UnmetExpectation>,
-    /// The data for the HTML report. A matrix has none, so its `summary` is shown instead.
-    pub details: Option<Details>,
+    /// The statistics for the HTML report. This is `None` for a scenario matrix, whose text `summary` is shown instead.
+    pub details: Option<SweepStatistics>,
 }
 
 impl ScenarioReport {
@@ -45,7 +45,8 @@ impl ScenarioReport {
         seeds: String,
     ) -> serde_json::Result<Self> {
         let summary = report.summary;
-        let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, session))?;
+        let json =
+            serde_json::to_string_pretty(&Sweep::new(&report).with_session(&report, session))?;
         Ok(Self {
             path: report.path.into(),
             name: report.name.into(),
@@ -59,7 +60,7 @@ impl ScenarioReport {
             brief: human::brief(&report, session),
             json: json + "\n",
             broken: broken(&report, session, written),
-            details: Some(Details::of(&report, session)),
+            details: Some(SweepStatistics::of(&report, session)),
             ending: report.ending,
         })
     }

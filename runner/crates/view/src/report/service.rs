@@ -9,7 +9,7 @@ use sim_text::durations::rough;
 /// The totals from which the metrics are computed. They are integers so that the output is identical on every machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServiceMetrics {
-    /// Messages between nodes.
+    /// The number of messages sent between nodes.
     pub(crate) sent: u64,
     /// Requests that were answered.
     pub(crate) answered: u64,
@@ -20,9 +20,9 @@ pub struct ServiceMetrics {
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
     /// The median latency, or `None` if there were no replies.
-    pub(crate) half_within: Option<Duration>,
+    pub(crate) p50_latency: Option<Duration>,
     /// The 99th-percentile latency.
-    pub(crate) most_within: Option<Duration>,
+    pub(crate) p99_latency: Option<Duration>,
 }
 
 impl ServiceMetrics {
@@ -35,8 +35,8 @@ impl ServiceMetrics {
             unanswered: summary.refused + summary.unknown,
             served: summary.served,
             simulated_ns: summary.simulated_ns,
-            half_within: asked.permille(500),
-            most_within: asked.permille(990),
+            p50_latency: asked.permille(500),
+            p99_latency: asked.permille(990),
         }
     }
 
@@ -56,8 +56,8 @@ impl ServiceMetrics {
         let AvailabilitySamples { of, tenths } = self.served;
         [
             ratio(self.sent.into(), answered, 1).unwrap_or_else(none),
-            self.half_within.map_or_else(none, rough),
-            self.most_within.map_or_else(none, rough),
+            self.p50_latency.map_or_else(none, rough),
+            self.p99_latency.map_or_else(none, rough),
             ratio(answered * 1_000_000_000, self.simulated_ns, 1).unwrap_or_else(none),
             ratio(u128::from(tenths) * 100, of.into(), 1)
                 .map_or_else(none, |share| format!("{share}%")),
@@ -65,7 +65,7 @@ impl ServiceMetrics {
     }
 }
 
-/// A ratio with this many decimals, rounded; `None` if the divisor is zero.
+/// Formats `of / to`, rounded to the given number of decimals. Returns `None` if `to` is zero.
 pub(crate) fn ratio(of: u128, to: u128, decimals: u32) -> Option<String> {
     let size = 10u128.pow(decimals);
     let scaled = (of * size * 2 + to).checked_div(to * 2)?;
@@ -85,13 +85,13 @@ mod tests {
             unanswered: 1,
             served: AvailabilitySamples { of: 70, tenths: 69 },
             simulated_ns: 7_000_000_000,
-            half_within: ms(12),
-            most_within: ms(250),
+            p50_latency: ms(12),
+            p99_latency: ms(250),
         };
         assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "42.9", "98.6%"]);
         let served = AvailabilitySamples { tenths: 0, ..service.served };
         let silent =
-            ServiceMetrics { answered: 0, served, half_within: None, most_within: None, ..service };
+            ServiceMetrics { answered: 0, served, p50_latency: None, p99_latency: None, ..service };
         assert_eq!(silent.figures(), ["–", "–", "–", "0.0", "0.0%"]);
     }
 }

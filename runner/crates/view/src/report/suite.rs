@@ -12,7 +12,7 @@ use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many, wrapped};
 
-/// The scenarios of one `sim run`.
+/// The results of all the scenarios that one `sim run` command runs.
 pub struct Suite<'a> {
     /// The results so far.
     pub reports: &'a [ScenarioReport],
@@ -44,7 +44,7 @@ impl Suite<'_> {
         self.reports.iter().filter(|report| report.ending.word != VerdictKind::Passed)
     }
 
-    /// The numbers of scenarios and seeds, and the time: `12 scenarios, 6,000 seeds in 1min 02s`.
+    /// Summarises the size of the suite, as in `12 scenarios, 6,000 seeds in 1min 02s`.
     pub(crate) fn size(&self) -> String {
         let seeds = self.reports.iter().map(|report| report.seeds).sum();
         let scenarios = many(self.reports.len() as u64, "scenario");
@@ -79,7 +79,8 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let fits = 14 + path.chars().count() + 2 + ran.chars().count() <= WIDTH;
             let gap = if fits { " ".into() } else { format!("\n{:14}", "") };
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
-            // These two verdicts are not informative without their reasons.
+            // Print the full reasons for `Unmet` and `Inconclusive`, because those verdicts alone do not say what went
+            // wrong.
             let notes = match report.ending.word {
                 VerdictKind::Unmet | VerdictKind::Inconclusive => &report.ending.why,
                 _ => &report.ending.caveats,

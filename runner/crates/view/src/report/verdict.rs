@@ -21,7 +21,7 @@ pub struct FinalVerdict {
 }
 
 impl FinalVerdict {
-    /// The verdict of a sweep.
+    /// Determines the verdict from the results of all runs and of the optional determinism check.
     pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
         let mut ending = Self::of_the_runs(summary, determinism, interrupted);
         ending.caveats.extend(summary.warnings().iter().map(|text| format!("warning: {text}")));
@@ -41,7 +41,7 @@ impl FinalVerdict {
     ) -> Self {
         if interrupted {
             let broken = match summary.has_failed() {
-                true => broken(summary, false),
+                true => describe_violations(summary, false),
                 false => String::from("no violation so far"),
             };
             return Self::new(
@@ -51,7 +51,7 @@ impl FinalVerdict {
         }
         if let Some(difference) = determinism.and_then(|found| found.difference.as_ref()) {
             let mut why = vec![format!("two runs of seed {} differ", difference.seed)];
-            why.extend(summary.has_failed().then(|| broken(summary, false)));
+            why.extend(summary.has_failed().then(|| describe_violations(summary, false)));
             return Self::new(VerdictKind::Inconclusive, why);
         }
         match summary.conclusion() {
@@ -63,7 +63,9 @@ impl FinalVerdict {
                     caveats,
                 }
             }
-            Conclusion::Violated => Self::new(VerdictKind::Failed, vec![broken(summary, false)]),
+            Conclusion::Violated => {
+                Self::new(VerdictKind::Failed, vec![describe_violations(summary, false)])
+            }
             Conclusion::Unmet(why) => Self::new(VerdictKind::Unmet, why),
             Conclusion::Inconclusive(why) => Self::new(VerdictKind::Inconclusive, why),
         }
@@ -79,7 +81,7 @@ impl FinalVerdict {
             VerdictKind::Inconclusive,
             VerdictKind::Passed,
         ];
-        let came_to = |word: VerdictKind| {
+        let count_of = |word: VerdictKind| {
             endings.iter().filter(|verdict| verdict.word == word).count() as u64
         };
         let mut caveats: Vec<String> =
@@ -87,21 +89,21 @@ impl FinalVerdict {
         caveats.sort_unstable();
         caveats.dedup();
         let of = many(all as u64, of);
-        let word = WORST_FIRST.into_iter().find(|word| came_to(*word) > 0);
+        let word = WORST_FIRST.into_iter().find(|word| count_of(*word) > 0);
         let word = word.unwrap_or(VerdictKind::Inconclusive);
         let first = match word {
             VerdictKind::Passed if caveats.is_empty() => format!("all expectations met in {of}"),
             VerdictKind::Passed => format!("no failure in {of}"),
             VerdictKind::Interrupted => format!("during the {} of {of}", ordinal(endings.len())),
             VerdictKind::Unmet => {
-                format!("{} of {of} did not behave as expected", grouped(came_to(word)))
+                format!("{} of {of} did not behave as expected", grouped(count_of(word)))
             }
-            word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
+            word => format!("{} of {of} {}", grouped(count_of(word)), word.name()),
         };
         let others =
             WORST_FIRST.into_iter().filter(|other| *other != word && *other != VerdictKind::Passed);
-        let others = others.filter(|other| came_to(*other) > 0);
-        let others = others.map(|other| format!("{} {}", grouped(came_to(other)), other.name()));
+        let others = others.filter(|other| count_of(*other) > 0);
+        let others = others.map(|other| format!("{} {}", grouped(count_of(other)), other.name()));
         let mut why: Vec<String> = std::iter::once(first).chain(others).collect();
         if caveats.len() <= MAX_CAVEATS {
             why.extend_from_slice(&caveats);
@@ -132,7 +134,7 @@ pub enum VerdictKind {
 }
 
 impl VerdictKind {
-    /// The name in JSON.
+    /// Returns the verdict's name in JSON reports.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Passed => "passed",
@@ -170,16 +172,17 @@ fn ordinal(number: usize) -> String {
 }
 
 fn passed(summary: &Summary, is_complete: bool) -> String {
-    let (lessons, runs) = (broken(summary, true), many(summary.ran, "run"));
-    match (lessons.is_empty(), is_complete) {
-        (false, _) => format!("as expected, {lessons}"),
+    let (expected_violations, runs) =
+        (describe_violations(summary, true), many(summary.ran, "run"));
+    match (expected_violations.is_empty(), is_complete) {
+        (false, _) => format!("as expected, {expected_violations}"),
         (true, true) => format!("all expectations met in {runs}"),
         (true, false) => format!("no violation in {runs}"),
     }
 }
 
 /// Describes either the expected or the unexpected violations. Returns an empty string if there are none.
-fn broken(summary: &Summary, expected: bool) -> String {
+fn describe_violations(summary: &Summary, expected: bool) -> String {
     let failed = groups(summary);
     let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);
     let (names, counts): (Vec<&str>, Vec<u64>) =

@@ -1,4 +1,4 @@
-//! The figures that the HTML report shows about one sweep.
+//! The statistics that the HTML report shows for one scenario.
 
 use std::collections::BTreeMap;
 
@@ -12,12 +12,12 @@ use sim_record::property_results::{ExpectationKind, PropertyResult, groups, prop
 use sim_record::summary::over_time::{Interval, TimeSeries};
 use sim_record::summary::{Failure, Failures, Summary};
 
-/// The number of causes that are shown for each property. `summary.json` has all of them.
+/// The maximum number of failure groups to show for each property. `summary.json` lists all of them.
 const MAX_CAUSES: usize = 10;
 
-/// The figures of one sweep. Durations are in nanoseconds.
+/// The statistics over all runs of one scenario. Durations are in nanoseconds.
 #[derive(Serialize)]
-pub struct Details {
+pub struct SweepStatistics {
     protocol: &'static str,
     about: String,
     overrides: Vec<String>,
@@ -28,18 +28,19 @@ pub struct Details {
     p50: Option<u64>,
     p99: Option<u64>,
     violations: Vec<ViolatedProperty>,
-    properties: Vec<Property>,
-    /// `None` if some shards were written by a release that did not record it.
-    over_time: Option<Series>,
+    properties: Vec<PropertyRow>,
+    /// The metrics over simulated time, or `None` if the results were merged from an older version that did not record
+    /// them.
+    over_time: Option<ChartSeries>,
     /// The number of injected faults of each family.
     faults: Vec<(&'static str, u64)>,
     /// The number of runs that reached each coverage point.
     points: Vec<(&'static str, u64)>,
     /// The number of messages of each type that were sent.
     messages: Vec<(&'static str, u64)>,
-    /// With `--coverage`: a role, an input, and how often that role handled it.
+    /// How often nodes in each role handled each input, as `(role, input, count)`. This is empty without `--coverage`.
     handled: Vec<(&'static str, String, u64)>,
-    /// The items that no run exercised, grouped under headings.
+    /// The faults, messages, coverage points, roles and timers that never occurred, grouped under headings.
     never: Vec<(&'static str, Vec<&'static str>)>,
 }
 
@@ -49,12 +50,12 @@ struct ViolatedProperty {
     property: &'static str,
     is_expected: bool,
     runs: u64,
-    causes: Vec<Cause>,
+    causes: Vec<FailureGroupData>,
 }
 
 /// The runs that violated a property in the same way.
 #[derive(Serialize)]
-struct Cause {
+struct FailureGroupData {
     name: String,
     runs: u64,
     /// The violation in the shortest of these runs.
@@ -63,7 +64,7 @@ struct Cause {
 }
 
 #[derive(Serialize)]
-struct Property {
+struct PropertyRow {
     name: String,
     tense: &'static str,
     result: &'static str,
@@ -73,9 +74,9 @@ struct Property {
     undecided: u64,
 }
 
-/// A column for each figure, with a row for each interval of simulated time.
+/// Time series for the charts. Each vector has one entry per interval of simulated time.
 #[derive(Serialize)]
-struct Series {
+struct ChartSeries {
     width: u64,
     answered: Vec<u64>,
     unanswered: Vec<u64>,
@@ -85,7 +86,7 @@ struct Series {
     faults: BTreeMap<String, Vec<u128>>,
 }
 
-impl Details {
+impl SweepStatistics {
     pub(crate) fn of(report: &Report<'_>, session: &Session<'_>) -> Self {
         let summary = report.summary;
         let (words, totals) = (&summary.expectations.words, &summary.totals);
@@ -116,7 +117,7 @@ impl Details {
                 .iter()
                 .map(|result| property(result, summary))
                 .collect(),
-            over_time: summary.over_time().map(Series::of),
+            over_time: summary.over_time().map(ChartSeries::of),
             handled: handled.map(|((role, input), it)| (*role, input.clone(), it.times)).collect(),
             never: never(summary, &messages, &points),
             faults: occurring(&faults),
@@ -126,31 +127,32 @@ impl Details {
     }
 }
 
-/// The violations of a property by anomaly if their histories have one, and otherwise by signature.
+/// Groups the violations of a property by their consistency anomaly or, if they have none, by their failure signature.
 fn causes(
     report: &Report<'_>,
     session: &Session<'_>,
     property: &str,
     failures: &Failures,
-) -> Vec<Cause> {
+) -> Vec<FailureGroupData> {
     let cause = |name: String, runs, failure: &Failure| {
         let lines = human::example(failure);
         let lines = lines.iter().map(|line| line.strip_prefix("  ").unwrap_or(line));
         let example = lines.collect::<Vec<_>>().join("\n");
-        Cause { name, runs, example, replay: session.replay(report, failure.seed) }
+        FailureGroupData { name, runs, example, replay: session.replay(report, failure.seed) }
     };
     let anomalies = report.summary.anomalies(property).into_iter();
-    let mut ways: Vec<_> = anomalies.map(|(name, way)| (format!("anomaly: {name}"), way)).collect();
-    if ways.is_empty() {
-        ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
+    let mut by_cause: Vec<_> =
+        anomalies.map(|(name, group)| (format!("anomaly: {name}"), group)).collect();
+    if by_cause.is_empty() {
+        by_cause.extend(failures.ways().into_iter().map(|(it, group)| (it.in_words(), group)));
     }
-    let ways = ways.into_iter().take(MAX_CAUSES);
-    ways.map(|(name, way)| cause(name, way.count, &way.cheapest)).collect()
+    let by_cause = by_cause.into_iter().take(MAX_CAUSES);
+    by_cause.map(|(name, group)| cause(name, group.count, &group.cheapest)).collect()
 }
 
-fn property(result: &PropertyResult, summary: &Summary) -> Property {
+fn property(result: &PropertyResult, summary: &Summary) -> PropertyRow {
     let name = result.property;
-    Property {
+    PropertyRow {
         name: match (result.within, result.tense) {
             (Some(within), _) => format!("{name} within {within}"),
             (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(name)),
@@ -168,7 +170,7 @@ fn property(result: &PropertyResult, summary: &Summary) -> Property {
     }
 }
 
-/// The counts that are not zero, the largest first.
+/// Returns the non-zero counts in descending order.
 fn occurring(counts: &[(&'static str, u64)]) -> Vec<(&'static str, u64)> {
     let mut counts: Vec<_> = counts.iter().copied().filter(|(_, count)| *count > 0).collect();
     counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
@@ -212,7 +214,7 @@ fn never(
     never
 }
 
-impl Series {
+impl ChartSeries {
     fn of(over_time: &TimeSeries) -> Self {
         let intervals = over_time.intervals();
         let latencies = |permille| {

@@ -1,9 +1,9 @@
-//! Finds the conditions that a swarm never exercised, and that a pass therefore does not cover.
+//! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
 use sim_core::fault::Family;
 use sim_record::summary::Summary;
 
-/// The fault categories that most protocols should survive, with the families in each.
+/// The categories of faults that most protocols should survive, with the fault kinds in each.
 const FAULTS: [(&str, &[Family]); 4] = [
     ("partitions", &[Family::Partition, Family::Cut]),
     ("crashes", &[Family::Crash]),

@@ -1,0 +1,74 @@
+//! The sections of the terminal report that show which behaviour the runs did and did not exercise.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::untested::never_seen;
+use super::{INDENT, paragraph};
+use crate::report::Report;
+use sim_record::summary::Summary;
+use sim_scenario::Source;
+use sim_text::words::grouped;
+
+/// Formats the coverage: the inputs that each role handled, the role transitions, and anything that no run exercised.
+pub(super) fn coverage(summary: &Summary) -> Vec<String> {
+    let Some(coverage) = &summary.coverage else { return Vec::new() };
+    let words = &summary.expectations.words;
+    let roles: BTreeSet<&str> = coverage.handled.keys().map(|(role, _)| *role).collect();
+    // Sort the roles in declaration order, with undeclared ones last.
+    let order = |role: &&str| words.roles.iter().position(|known| known == role);
+    let mut roles: Vec<&str> = roles.into_iter().collect();
+    roles.sort_by_key(|role| order(role).unwrap_or(usize::MAX));
+    let what: BTreeSet<&str> = coverage.handled.keys().map(|(_, what)| what.as_str()).collect();
+    let mut lines = vec![String::new()];
+    let times = |role: &str, what: &str| {
+        let seen = coverage.handled.iter().find(|((by, it), _)| *by == role && it == what);
+        seen.map_or_else(|| String::from("-"), |(_, seen)| grouped(seen.times))
+    };
+    let column = |role: &str| {
+        let cells = what.iter().map(|what| times(role, what).len());
+        cells.chain([role.len()]).max().unwrap_or(0)
+    };
+    let widest = what.iter().map(|what| what.len()).max().unwrap_or(0).max(INDENT - 2);
+    let line = |label: &str, cells: &mut dyn Iterator<Item = (usize, String)>| {
+        let cells: String = cells.map(|(width, cell)| format!("  {cell:>width$}")).collect();
+        format!("{label:widest$}{cells}")
+    };
+    let heading = &mut roles.iter().map(|role| (column(role), String::from(*role)));
+    lines.push(line("handled by", heading));
+    for what in &what {
+        lines.push(line(what, &mut roles.iter().map(|role| (column(role), times(role, what)))));
+    }
+    let mut turns: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    for ((from, into, _), seen) in &coverage.turns {
+        *turns.entry((from, into)).or_default() += seen.times;
+    }
+    let turns: Vec<String> = turns
+        .into_iter()
+        .map(|((from, into), times)| format!("{from} -> {into} {}", grouped(times)))
+        .collect();
+    lines.extend(paragraph("transitions", &turns));
+    lines.extend(by_category("not covered", coverage.never(words, &summary.reached)));
+    lines
+}
+
+/// Lists the conditions that never occurred in a scenario with randomly generated faults (a swarm). Other scenarios are
+/// skipped, because they are deliberately narrow.
+pub(super) fn untested(report: &Report<'_>) -> Vec<String> {
+    if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
+        return Vec::new();
+    }
+    let mut lines = paragraph("not varied", report.prepared.unvaried());
+    lines.extend(by_category("never seen", never_seen(report.summary)));
+    lines
+}
+
+/// Formats non-empty lists of names under one label, starting each on a new line: `messages: Ping, Pong`.
+fn by_category(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (sort, words) in sorts {
+        let mut words: Vec<String> = words.into_iter().map(String::from).collect();
+        words[0] = format!("{sort}: {}", words[0]);
+        lines.extend(paragraph(std::mem::take(&mut label), &words));
+    }
+    lines
+}
