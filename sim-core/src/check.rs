@@ -35,7 +35,7 @@ pub use ExplorableInvariant as Remembers;
 #[doc(no_inline)]
 pub use Unhashed as Shortcut;
 
-/// One step of one process, as seen by a checker (rule 13).
+/// One call of a handler, as seen by a checker: the node's resulting state and the effects that took place.
 ///
 /// ```
 /// use sim_core::check::Step;
@@ -54,11 +54,11 @@ pub use Unhashed as Shortcut;
 pub struct Step<'a, P: Protocol> {
     /// The simulated time.
     pub time: Time,
-    /// The seat of the process.
+    /// The simulated machine on which the process runs.
     pub seat: Seat,
     /// The node that the process runs as.
     pub node: NodeId,
-    /// The number of earlier processes in this seat.
+    /// How many processes ran on this machine before the current one. Each restart increments this number.
     pub incarnation: u32,
     /// The process after the step, or `None` if it crashed mid-step. In that case only its durable writes and the
     /// messages it had already sent have any effect.
@@ -69,8 +69,8 @@ pub struct Step<'a, P: Protocol> {
 
 impl<'a, P: Protocol> Step<'a, P> {
     /// Returns the records written in this step. If the process crashed mid-step, only those before the last flush are
-    /// returned, since only they are certainly durable (rule 13). Any others that survive are recovered on restart, and
-    /// become visible in the first step of the new process.
+    /// returned, since only they are certainly durable (rule 13 in the crate docs). Any others that survive are
+    /// recovered on restart, and become visible in the first step of the new process.
     ///
     /// ```
     /// # use sim_core::check::Step;
@@ -180,13 +180,13 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 /// ```
 #[non_exhaustive]
 pub struct UpcomingStep<'a, P: Protocol> {
-    /// The seat of the process.
+    /// The simulated machine on which the process runs.
     pub seat: Seat,
     /// The node that the process runs as.
     pub node: NodeId,
     /// The process before the step.
     pub state: &'a P,
-    /// The input of the handler.
+    /// The event that the handler is about to process.
     pub cause: Cause<'a, P>,
     /// The cluster, with the configs that a process would get if it started now.
     pub cluster: &'a Cluster<P::Config>,
@@ -208,7 +208,7 @@ impl<P: Protocol> fmt::Debug for UpcomingStep<'_, P> {
 /// use sim_core::check::{Invariant, Step};
 /// # use sim_core::example::{Highest, asking};
 ///
-/// /// No number exceeds this one.
+/// /// Requires that no node's number exceeds a limit.
 /// struct AtMost(u64);
 ///
 /// impl Invariant<Highest> for AtMost {
@@ -255,7 +255,7 @@ pub trait Invariant<P: Protocol> {
     ///     }
     ///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
     ///         match step.replies().find(|(id, told)| **told < self.0[id]) {
-    ///             Some((id, told)) => Err(format!("{id} was told {told}")),
+    ///             Some((id, told)) => Err(format!("{id} returned {told}")),
     ///             None => Ok(()),
     ///         }
     ///     }
@@ -277,9 +277,9 @@ pub trait Invariant<P: Protocol> {
         false
     }
 
-    /// Observes the input of a step, and the process before it. [`observe`](Self::observe) follows
-    /// when the last effect of the step has taken place (rule 13), and other nodes may take steps
-    /// in between. An exhaustive search does not call this method.
+    /// Observes the input of a step, and the process before it. [`observe`](Self::observe) follows when the last effect
+    /// of the step has taken place (rule 13 in the crate docs), and other nodes may take steps in between. An
+    /// exhaustive search does not call this method.
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         let _ = step;
     }
@@ -352,7 +352,7 @@ impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> ExplorableInvariant<
 /// #[derive(Clone, Hash, Default)]
 /// struct Leaders {
 ///     by_term: Vec<u32>,
-///     /// Usually the next leader too.
+///     /// A cache of the last entry in `by_term`.
 ///     latest: Unhashed<Option<u32>>,
 /// }
 ///
@@ -391,7 +391,7 @@ impl<T> DerefMut for Unhashed<T> {
 /// use sim_core::{Duration, Simulation, Time};
 /// # use sim_core::example::{Highest, asking};
 ///
-/// /// Every node knows this number.
+/// /// Met once all three nodes have received `number`.
 /// struct Everywhere {
 ///     number: u64,
 ///     there: NodeSet,
@@ -427,7 +427,7 @@ impl<T> DerefMut for Unhashed<T> {
 /// }
 /// ```
 pub trait Goal<P: Protocol> {
-    /// Observes a step.
+    /// Called after each step of a node, so that the checker can update its view of the cluster.
     fn observe(&mut self, step: &Step<'_, P>);
 
     /// Called when a process crashes. A restart shows up as a step with a higher incarnation.
@@ -454,7 +454,7 @@ pub trait Goal<P: Protocol> {
     /// use sim_core::{Duration, NodeId, Seat, Simulation, Time};
     /// # use sim_core::example::{Highest, asking};
     ///
-    /// /// The first node knows a number, and must not forget it.
+    /// /// Met while n0 has a number in memory. A crash of n0 undoes it.
     /// #[derive(Default)]
     /// struct Remembered(Option<Time>);
     ///
@@ -527,7 +527,7 @@ pub trait Goal<P: Protocol> {
 ///         for operation in history.operations() {
 ///             match operation.outcome {
 ///                 Outcome::Ok(told) if told < operation.asked => {
-///                     return Judgement::Violated(format!("{} was told {told}", operation.id));
+///                     return Judgement::Violated(format!("{} returned {told}", operation.id));
 ///                 }
 ///                 _ => {}
 ///             }
@@ -541,7 +541,7 @@ pub trait Goal<P: Protocol> {
 /// history.invoke(id, 7, Time::ZERO);
 /// assert_eq!(NoLess.judge(&history), Judgement::Holds);
 /// history.complete(id.client, Outcome::Ok(3), Time::ZERO);
-/// assert_eq!(NoLess.judge(&history), Judgement::Violated("c1#1 was told 3".into()));
+/// assert_eq!(NoLess.judge(&history), Judgement::Violated("c1#1 returned 3".into()));
 /// ```
 pub trait Judge<O, R> {
     /// Checks the operations of one run.

@@ -48,7 +48,7 @@ pub use ValueStore as Terms;
 #[doc(no_inline)]
 pub use ValueStoreOf as TermsOf;
 
-/// A subject that can be configured from a scenario file and run on multiple threads.
+/// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
 ///
 /// ```
 /// use sim_core::engine::Runnable;
@@ -74,7 +74,7 @@ where
 {
 }
 
-/// The engine for one protocol.
+/// A type-erased handle to one protocol, through which a tool can describe, configure and simulate it.
 ///
 /// ```
 /// use sim_core::engine::{self, Engine};
@@ -91,7 +91,7 @@ pub trait Engine: Send + Sync {
     fn terms(&self) -> Box<dyn ValueStore + Send + Sync>;
 }
 
-/// Returns the engine for a subject. The generic code is instantiated in the calling crate.
+/// Returns the type-erased engine for the protocol `S`. The generic code is instantiated in the calling crate.
 ///
 /// ```
 /// use sim_core::engine;

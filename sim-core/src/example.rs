@@ -1,4 +1,4 @@
-//! Shared by the examples in the documentation. Not part of the public API.
+//! A small protocol and helpers that the documentation examples share. They are not part of the public API.
 
 mod highest;
 mod highest_number;

@@ -88,7 +88,7 @@ pub trait Explorable: Protocol + Clone + Eq + Hash {}
 
 impl<P: Protocol + Clone + Eq + Hash> Explorable for P {}
 
-/// A small cluster, its requests, and its invariants.
+/// The input of an exhaustive search: a small cluster, its client requests and the invariants to check.
 ///
 /// ```
 /// use sim_core::explore::Model;

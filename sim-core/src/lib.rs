@@ -4,9 +4,10 @@
 //! [`Simulation`] owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls
 //! the protocol's handlers.
 //!
-//! A *process* is one instance of the protocol, from its start until it crashes. It runs in a [`Seat`], the simulated
-//! machine whose disk and clocks outlive it. Each node has one seat, unless it is given a Byzantine twin. A *step* is
-//! one call to a handler, together with its effects.
+//! A *process* is one instance of the protocol, from its start until it crashes. It runs on a simulated *machine*,
+//! whose disk and clocks outlive it. Each node has one machine, unless it is given a Byzantine twin. Fields and methods
+//! call a machine a `seat`, and identify it by a [`Seat`]. A *step* is one call to a handler, together with its
+//! effects.
 //!
 //! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. This
 //! lets a trace print each effect under the event that caused it, an adversary rewrite the effects of a correct node,
@@ -46,7 +47,7 @@
 //!
 //! # The contract
 //!
-//! The code cites these rules by number ("rule 4"). `tests/engine/contract` has a test for each.
+//! Comments cite these rules by number ("rule 4 in the crate docs"). `tests/engine/contract` has a test for each.
 //!
 //! 1. A handler runs alone and to completion, at one instant of simulated time: no blocking, no
 //!    re-entrancy, no threads.
@@ -62,15 +63,15 @@
 //!    later deadline.
 //! 6. A process sees only its own clocks, which may be wrong. **Every random draw is keyed by its purpose**, so
 //!    removing one fault, message or draw does not affect any other. The keys are:
-//!    * the fate of a message: sender, receiver, time of sending, and position among the messages
-//!      from that sender to that receiver at that instant;
-//!    * a choice of a node: seat, incarnation, ordinal;
-//!    * the length of a timer: seat, incarnation, timer, and how often it was set;
-//!    * an fsync: seat, incarnation, ordinal;
-//!    * a site of [`buggify`](Context::buggify): seat, incarnation, site, time, position in the
-//!      step;
-//!    * the fault schedule: the family of the fault;
-//!    * a client: client, operation.
+//!    * for the loss and latency of a message: its sender, receiver and send time, and its position among the messages on
+//!      that link at that instant;
+//!    * for a node's random choice: the machine, its restart count and the number of earlier choices;
+//!    * for the duration of a timer: the machine, its restart count, the timer and how often it has been set;
+//!    * for the latency of an fsync: the machine, its restart count and the number of earlier fsyncs;
+//!    * for a [`buggify`](Context::buggify) site: the machine, its restart count, the site, the time and the position in
+//!      the step;
+//!    * for the fault schedule: the category of the fault;
+//!    * for a client's task: the client and the number of the operation.
 //!
 //!    A fault whose probability is zero draws nothing.
 //! 7. Events are totally ordered by (time, arrival), and no collection with an unspecified order is ever iterated.
@@ -78,11 +79,10 @@
 //!    order is drawn sequentially as events arrive, so it is exempt from rule 6.
 //! 8. Simulated quantities are integers: nanoseconds, parts per million. Distributions give the
 //!    same draws on every platform. Overflow checks are on in every profile.
-//! 9. The network may delay, drop, duplicate, reorder and cut messages, and may read a message's
-//!    *kind*. It never alters a message. An adversarial [`scheduler`] may read everything, and only
-//!    delays. Only an [`Adversary`](adversary::Adversary) alters messages, and only those that its
-//!    own seat sends. Only [`Context::sign`] makes a [`Signed`](signed::Signed) value, in the name
-//!    of its node.
+//! 9. The network may delay, drop, duplicate and reorder messages, and may read a message's *kind*, but never alters a
+//!    message. An adversarial [`scheduler`] may read everything, but can only add delays. Only an
+//!    [`Adversary`](adversary::Adversary) alters messages, and only those sent from its own machine. Only
+//!    [`Context::sign`] creates a [`Signed`](signed::Signed) value, and it always signs as the calling node.
 //! 10. The simulator does not depend on any protocol, and protocols do not use real files, clocks, threads or YAML.
 //! 11. The same build, environment and seed give the same fingerprint, regardless of thread count, profile or platform.
 //! 12. A step allocates nothing once the buffers are warm, unless the protocol does. After a caught

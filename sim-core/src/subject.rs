@@ -144,25 +144,25 @@ pub use InvocationOf as AskedOf;
 #[doc(no_inline)]
 pub use ResultOf as ToldOf;
 
-/// The config of a subject's nodes.
+/// The node configuration type of the [`Subject`] `S`.
 pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;
-/// The task of a subject's client.
+/// The client task type of the [`Subject`] `S`.
 pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Task;
-/// The type of the operations in a subject's history.
+/// The type of the operations in the client history of `S`.
 pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
-/// The type of the results in a subject's history.
+/// The type of the results in the client history of `S`.
 pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
-/// The [`Operations`] table for a subject's clients.
+/// The [`Operations`] table for the clients of `S`.
 pub type OperationsOf<S> = Operations<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
 
-/// A function that prepares an exhaustive search of a subject.
+/// A function that prepares an exhaustive search of the protocol `S`.
 pub type ExploreOf<S> = fn(Model<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
 
-/// An invariant of a subject.
+/// A boxed invariant checker for the protocol `S`.
 pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>;
-/// A liveness property of a subject.
+/// A boxed liveness checker for the protocol `S`.
 pub type GoalOf<S> = Box<dyn Goal<<S as Subject>::Protocol>>;
-/// A checker for a subject's histories.
+/// A boxed checker for the client histories of the protocol `S`.
 pub type JudgeOf<S> = Box<dyn Judge<InvocationOf<S>, ResultOf<S>>>;
 
 /// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
@@ -180,7 +180,7 @@ pub type JudgeOf<S> = Box<dyn Judge<InvocationOf<S>, ResultOf<S>>>;
 /// # assert!((HighestNumber::OPERATIONS.draw)(0, scope, id, &mut Key::new(1).draw()) < 10);
 /// ```
 pub trait Subject: 'static {
-    /// The protocol.
+    /// The state machine that runs on each node.
     type Protocol: Protocol;
     /// The client that sends requests to the protocol.
     type Client: Client<Self::Protocol>;
@@ -287,7 +287,7 @@ pub trait Subject: 'static {
     }
 }
 
-/// A property of a subject.
+/// A named property of a protocol, which scenarios can ask to have checked.
 ///
 /// ```
 /// use sim_core::check::{Invariant, Step};
@@ -476,7 +476,7 @@ pub enum Check<S: Subject + ?Sized> {
 /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
 ///
 /// const POINTS: [Point; 1] =
-///     [Point { name: "overtaken", about: "a node heard of a higher number than it told" }];
+///     [Point { name: "overtaken", about: "a node received a higher number than its own" }];
 ///
 /// cx.reached(POINTS[0].name);
 /// assert_eq!(cx.effects(), ["reached overtaken"]);

@@ -1,4 +1,5 @@
-//! Rule 12: once its buffers are warm, a step does not allocate, unless the protocol itself does.
+//! Tests that a step does not allocate once the engine's buffers have grown, unless the protocol itself does (rule 12
+//! in the crate docs).
 
 #![expect(unsafe_code, reason = "implementing GlobalAlloc requires unsafe")]
 
@@ -128,7 +129,7 @@ fn setup(nodes: u32, load: Load) -> Setup<Node, OneReply<Node>> {
         reorder: Chance::from_percent(1),
     };
     if let Load::PingPong = load {
-        // Each duplicate would start another endless exchange.
+        // Disable duplication, because each duplicate would start another endless exchange of messages.
         world.network.link.duplicate = Chance::NEVER;
     }
     world.disk.fsync = Duration::from_micros(200).into();

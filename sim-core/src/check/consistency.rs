@@ -107,7 +107,7 @@ pub enum Level {
 /// history.add(0, Fate::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
 /// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
 /// let holds = |keeps| history.judge_keeping(Level::Serializable, keeps, 1_000) == Verdict::Holds;
-/// // Serializability permits that, with sessions too. Strict serializability does not.
+/// // Serializability allows this stale read, even with session order, but strict serializability does not.
 /// assert_eq!([RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time].map(holds), [true, true, false]);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -152,7 +152,7 @@ pub enum Fate {
 /// ```
 /// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
 ///
-/// // A read of a list shows the order of all appends before it, so two reads can contradict.
+/// // A read of a list shows the order of all appends before it, so two reads can contradict each other.
 /// let mut history = Transactions::default();
 /// history.add(0, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 1 }]);
 /// history.add(1, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 2 }]);
@@ -182,14 +182,14 @@ pub enum Access<'a> {
     Write {
         /// The register that is written.
         object: u32,
-        /// The value.
+        /// The value that is written.
         value: u32,
     },
     /// Appends a value to a list. The value should be unique for that list.
     Append {
         /// The list that is appended to.
         object: u32,
-        /// The value.
+        /// The value that is appended.
         value: u32,
     },
 }
@@ -428,7 +428,7 @@ impl Transactions {
         if let Some(found) = cycle::lost_updates(versions).next() {
             return Verdict::Violated(found);
         }
-        // Keep searches short while inference can still add edges.
+        // Limit the early searches to a small budget, because inference may still add edges that make them easier.
         let short = effort.at_most(8 * u64::from(edges.count));
         // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
         let asked = (level, keeps);

@@ -4,24 +4,24 @@
 //! The problem is NP-complete (Gibbons & Korach, SIAM J. Comput. 1997), so a usable checker must prune its search. This
 //! one uses six techniques:
 //!
-//! * *One key at a time.* Linearizability is local (Herlihy & Wing, theorem 1): a history of many
-//!   independent objects is linearizable if and only if that of each object is. Horn & Kroening
-//!   (FORTE 2015) call it P-compositionality. `partition`.
-//! * *Just in time.* A depth-first search for an order (Wing & Gong, JPDC 1993) that walks from
-//!   return to return and remembers the configurations it has seen (Lowe, CCPE 2017). `search`.
-//! * *A read is placed as soon as it fits*, which loses no order. So reads cause no branching, and
-//!   the common history is ordered in one pass. `search`.
-//! * *An operation of unknown outcome is placed only where it makes a difference*, and a
-//!   configuration that spent fewer of them beats one that spent more. So the search need not know
-//!   which writes were seen, and written values need not be unique. `search`, `memo`, `relevant`.
-//! * *Writes that no operation can tell apart are interchangeable*: if one of them explains a
-//!   result, any of them does. `twins`.
-//! * *A violation is explained by a few operations*, not by a thousand. `trial` checks whether some
-//!   operations prove it, and `shrink` finds few that do. This also finds a violation long before
-//!   all orders have been tried.
+//! * *Each key is checked separately* (see `partition`). Linearizability is a local property (Herlihy & Wing, theorem
+//!   1): a history of independent objects is linearizable if and only if the history of each object is. Horn & Kroening
+//!   (FORTE 2015) call this P-compositionality.
+//! * *Operations are linearized just in time* (see `search`). A depth-first search (Wing & Gong, JPDC 1993) advances
+//!   from one return event to the next, and memoises the search states, or *configurations*, that it has visited (Lowe,
+//!   CCPE 2017).
+//! * *A read is linearized as soon as its result matches the state* (see `search`). This never rules out a valid order,
+//!   so reads cause no branching, and a typical history is checked in a single pass.
+//! * *An operation with an unknown outcome is only linearized where it affects another operation* (see `search`, `memo`
+//!   and `relevant`), and configurations that use fewer such operations are preferred. The search therefore does not
+//!   need to know which writes were observed, and written values need not be unique.
+//! * *Writes that no operation can distinguish are interchangeable* (see `twins`), so only one of them is tried.
+//! * *A violation is reduced to a few operations.* `trial` tests whether a subset of the operations proves the
+//!   violation, and `shrink` looks for a small subset that does. This often finds a violation long before all orders
+//!   have been tried.
 //!
-//! A refused operation certainly had no effect and is left out. An operation of unknown outcome (a
-//! timeout, or still open at the end) may take effect at any time from its invocation on, or never.
+//! A refused operation definitely had no effect, and is ignored. An operation with an unknown outcome (one that timed
+//! out, or was still pending at the end) may take effect at any time after its invocation, or never.
 //!
 //! The checker does not know the protocol, never reads a clock, and draws no random number: the
 //! verdict, the counterexample and the number of configurations explored are functions of the
@@ -57,7 +57,7 @@ use crate::observe::history::{History, Operation};
 
 /// A sequential specification: the effect of every operation when no other runs at the same time.
 ///
-/// It must be deterministic, and an operation must touch no key but its own.
+/// The model must be deterministic, and each operation must access exactly one key.
 ///
 /// ```
 #[doc = include_str!("../example/max_register.rs")]
@@ -75,26 +75,27 @@ pub trait Model {
     /// The state of one key.
     type State: Clone + Eq + Hash + fmt::Debug;
 
-    /// The key of an operation.
+    /// Returns the key that an operation accesses.
     fn key(operation: &Self::Operation) -> Self::Key;
 
     /// The initial state of a key.
     fn initial(key: &Self::Key) -> Self::State;
 
-    /// The state after an operation, and the result for its client.
+    /// Applies an operation to `state`, and returns the new state and the operation's result.
     fn apply(state: &Self::State, operation: &Self::Operation) -> (Self::State, Self::Result);
 
-    /// Whether an operation never changes any state. `false` for a read only costs time; `true` for
-    /// a write makes the verdict wrong.
+    /// Whether an operation is read-only. Returning `false` for a read only slows down the search, but returning `true`
+    /// for a write can make the verdict wrong.
     fn is_read(operation: &Self::Operation) -> bool {
         let _ = operation;
         false
     }
 
-    /// Whether an operation leaves the same state and returns the same result *whatever* the state
-    /// before was: true of a put, false of a compare-and-set. Such an operation hides all writes
-    /// just before it, so the search need not consider which of them it saw. A wrong `false` only
-    /// costs time; a wrong `true` makes the verdict wrong.
+    /// Whether an operation is a blind write, meaning that neither the new state nor the result depends on the previous
+    /// state. A put is a blind write, but a compare-and-set is not. The search can ignore the order of the writes
+    /// immediately before such an operation.
+    ///
+    /// Wrongly returning `false` only slows down the search, but wrongly returning `true` can make the verdict wrong.
     ///
     /// ```
     /// #[derive(PartialEq, Debug)]
@@ -112,7 +113,7 @@ pub trait Model {
     ///     matches!(operation, Operation::Put(_))
     /// }
     /// assert!(is_read(&Operation::Get) && overwrites(&Operation::Put(7)));
-    /// assert!(!overwrites(&Operation::CompareAndSet(7, 8)), "it tells what was there");
+    /// assert!(!overwrites(&Operation::CompareAndSet(7, 8)), "its result depends on the previous state");
     /// ```
     fn overwrites(operation: &Self::Operation) -> bool {
         let _ = operation;
@@ -140,7 +141,7 @@ pub trait Model {
 /// # let setup = asking(&[7, 3]);
 /// run.restart(setup);
 /// run.run();
-/// let Verdict::Violated(found) = checker.check(run.history()) else { panic!("n1 says 3") };
+/// let Verdict::Violated(found) = checker.check(run.history()) else { panic!("n1 returns 3") };
 /// assert_eq!((&*found.stuck.asked, &*found.stuck.told), ("3", "3"));
 /// ```
 pub struct Checker<M: Model> {
@@ -149,13 +150,13 @@ pub struct Checker<M: Model> {
     plan: Plan,
     search: Search<M::State>,
     trials: Buffers<M::State>,
-    /// The keys that are not decided yet, by their indexes in the partition.
+    /// The indexes in `partition` of the keys that have no verdict yet.
     open: Vec<usize>,
 }
 
 impl<M: Model> Checker<M> {
-    /// Creates a checker that gives up on a key after exploring `budget` configurations. Each costs a few hundred bytes
-    /// and up to a few microseconds.
+    /// Creates a checker that gives up on a key after visiting `budget` search states (configurations). Each state
+    /// takes a few hundred bytes and up to a few microseconds.
     #[must_use]
     pub fn new(budget: u64) -> Self {
         Self {
@@ -170,9 +171,8 @@ impl<M: Model> Checker<M> {
 
     /// Checks a history. A violation on one key takes precedence over an unfinished search on another.
     ///
-    /// The keys are searched in rounds, each with a larger part of the budget for every undecided
-    /// key. So a violation that is easy to find does not wait until the budget of a hard key is
-    /// spent.
+    /// The keys are searched in rounds, and the budget per key grows in each round. An obvious violation on one key is
+    /// therefore found without waiting for a long search on another.
     pub fn check(&mut self, history: &History<M::Operation, M::Result>) -> Verdict {
         self.check_while(history, &|| true)
     }
@@ -185,7 +185,7 @@ impl<M: Model> Checker<M> {
     /// use sim_core::history::History;
     /// # use sim_core::example::MaxRegister;
     ///
-    /// // A caller would look at a clock.
+    /// // This callback counts its calls. A real one would check a wall-clock deadline.
     /// let asked = std::cell::Cell::new(0);
     /// let goes_on = || asked.replace(asked.get() + 1) < 1_000;
     /// let verdict = Checker::<MaxRegister>::new(u64::MAX).check_while(&History::default(), &goes_on);
@@ -226,7 +226,7 @@ impl<M: Model> Checker<M> {
             if budget == self.budget || !goes_on() {
                 break Verdict::Unknown { explored: explored + given_up };
             }
-            // The last key can have the whole budget at once.
+            // If only one key is left, there is no other key to delay, so use the full budget.
             budget = match open.len() {
                 1 => self.budget,
                 _ => self.budget.min(budget.saturating_mul(GROWTH)),
@@ -254,7 +254,7 @@ impl<M: Model> Checker<M> {
         })
     }
 
-    /// Builds the counterexample for a key whose search was stuck.
+    /// Builds the counterexample for a key whose operations could not be linearized.
     fn explain(
         &mut self,
         place: usize,
@@ -330,13 +330,13 @@ impl<M: Model> fmt::Debug for Checker<M> {
 /// }
 /// let within = |budget| Checker::<MaxRegister>::new(budget).check(&history);
 /// assert_eq!(within(100), Verdict::Linearizable);
-/// assert!(matches!(within(1), Verdict::Unknown { .. }), "a search that gives up knows nothing");
+/// assert!(matches!(within(1), Verdict::Unknown { .. }), "the budget is too small");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
     /// There is an order of all operations that is consistent with both the model and real time.
     Linearizable,
-    /// No such order exists.
+    /// No order of the operations is consistent with both the model and real time.
     Violated(Counterexample),
     /// The budget ran out on some key before the answer was found, and no other key is violated.
     Unknown {

@@ -13,11 +13,11 @@ pub mod isolation {
     /// A transaction isolation level.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum Level {
-        /// [`consistency::Level::Snapshot`].
+        /// Snapshot isolation, as defined by [`consistency::Level::Snapshot`].
         Snapshot,
         /// Snapshot isolation with real-time order ([`RequiredOrder::Time`]).
         StrongSnapshot,
-        /// [`consistency::Level::Serializable`].
+        /// Serializability, as defined by [`consistency::Level::Serializable`].
         Serializable,
         /// Serializability with real-time order ([`RequiredOrder::Time`]).
         StrictSerializable,

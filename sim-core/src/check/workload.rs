@@ -172,25 +172,25 @@ pub enum Anomaly {
     },
     /// Two messages have the same offset.
     SameOffset {
-        /// The partition.
+        /// The partition that contains both messages.
         key: u32,
-        /// The offset.
+        /// The offset that the messages share.
         offset: u64,
-        /// The messages.
+        /// The two conflicting messages.
         values: [u32; 2],
     },
     /// A message has several offsets.
     SeveralOffsets {
-        /// The partition.
+        /// The partition that contains the message.
         key: u32,
-        /// The message.
+        /// The duplicated message.
         value: u32,
         /// Two of the message's offsets.
         offsets: [u64; 2],
     },
     /// A consumer skipped messages or moved backwards, within a poll or between two polls.
     Polled {
-        /// The partition.
+        /// The partition that was polled.
         key: u32,
         /// The message that was polled before the jump.
         from: u32,
@@ -201,7 +201,7 @@ pub enum Anomaly {
     },
     /// A producer's messages are stored in a different order than it sent them.
     SentBack {
-        /// The partition.
+        /// The partition that both messages were sent to.
         key: u32,
         /// The message that was sent first.
         from: u32,
@@ -210,39 +210,39 @@ pub enum Anomaly {
     },
     /// A message was polled even though the send failed.
     Aborted {
-        /// The partition.
+        /// The partition that was polled.
         key: u32,
-        /// The message.
+        /// The message whose send failed.
         value: u32,
     },
     /// A transaction polled its own message before committing.
     Uncommitted {
-        /// The partition.
+        /// The partition that was polled.
         key: u32,
-        /// The message.
+        /// The uncommitted message.
         value: u32,
     },
     /// A message was skipped by all consumers, although later ones of its partition were polled.
     Skipped {
-        /// The partition.
+        /// The partition that the message was sent to.
         key: u32,
-        /// The message.
+        /// The message that was skipped.
         value: u32,
     },
     /// A message was acknowledged and never polled.
     Unseen {
-        /// The partition.
+        /// The partition that the message was sent to.
         key: u32,
-        /// The message.
+        /// The message that was never polled.
         value: u32,
     },
     /// Sends and polls form a dependency cycle, or a message was polled before it was sent.
     Circle,
     /// A reply does not repeat its request.
     WrongEcho {
-        /// The request.
+        /// The value that was sent.
         request: u32,
-        /// The reply.
+        /// The value that was returned.
         reply: u32,
     },
 }

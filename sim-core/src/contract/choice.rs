@@ -29,8 +29,8 @@ pub struct Choice {
     pub picked: u64,
 }
 
-/// The random stream behind a process's choices, keyed by (seat, incarnation, ordinal). It is stored with the seat
-/// between steps.
+/// The random stream from which a process draws its choices. Each value depends only on the seed, the machine, its
+/// restart count and the position in the stream. The machine stores the stream between steps.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stream {
     key: Key,
@@ -50,7 +50,7 @@ pub(crate) struct Choices {
 enum Source {
     /// Choices are random.
     Drawn,
-    /// Choices are random, but a decider may override them.
+    /// Choices are random, but the run's `Decider` may override them, for example to replay a schedule.
     Decided { seat: Seat, decider: SharedDecider },
     /// Choices follow `picks`, and are zero once it is exhausted.
     Scripted { picks: Vec<u64>, next: usize },
@@ -171,7 +171,8 @@ impl Choices {
         fires
     }
 
-    /// Lets the decider override a duration that the process has drawn itself, like the length of a timer.
+    /// Lets the run's `Decider` override a duration that the process sampled itself, in the same way as a timer's
+    /// duration.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
         let Source::Decided { seat, decider } = &self.source else { return drawn };
         decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)
@@ -184,7 +185,8 @@ impl Choices {
                 let drawn = self.stream.next().word();
                 decider.borrow_mut().entropy(*seat, drawn)
             }
-            // An exhaustive search cannot enumerate all values. It detects this case by the bound `u64::MAX`.
+            // An exhaustive search cannot enumerate all possible seeds. Recording a choice with `u64::MAX` alternatives
+            // lets it detect and report this case.
             Source::Scripted { .. } => self.below(u64::MAX),
         }
     }

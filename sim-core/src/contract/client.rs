@@ -69,7 +69,7 @@ use crate::values::time::{Duration, Time};
 ///     }
 ///
 ///     fn on_timer(&mut self, cx: &mut ClientContext<Highest, Self>) {
-///         self.operations += 1; // what comes from now on answers nothing
+///         self.operations += 1; // ignore late replies to the abandoned operation
 ///         cx.complete(Outcome::Unknown);
 ///     }
 /// }
@@ -130,7 +130,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
 ///     retry: Duration::from_millis(250),
 /// };
 /// let client: OneReply<Highest> = Client::new(&setup);
-/// // The clients begin with different nodes: the fifth with the second node.
+/// // Clients are assigned to nodes round-robin, so client 4 starts with n1.
 /// assert!(format!("{client:?}").contains("target: n1"));
 /// ```
 #[derive(Clone, Debug)]
@@ -147,7 +147,7 @@ pub struct ClientSetup {
     pub retry: Duration,
 }
 
-/// The answer of a node to a request.
+/// A node's response to a client request: either a reply or a redirect.
 ///
 /// ```
 /// use sim_core::client::Answer;
@@ -166,14 +166,14 @@ pub struct ClientSetup {
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Answer<R> {
-    /// The reply.
+    /// The node executed the request and returned this result.
     Reply(R),
     /// A redirect: this node did not execute the request and never will. It may name the node to
     /// ask instead.
     Redirect(Option<NodeId>),
 }
 
-/// The context of a client's handler: it reads the time, and records actions.
+/// The interface through which a client's handlers read the time, send requests and record operations.
 ///
 /// ```
 /// # use sim_core::client::{Answer, Client, ClientContext, ClientSetup, Scripted};
@@ -317,8 +317,8 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for ClientContext<P, C> {
     }
 }
 
-/// The usual client: one request, one reply. It sends the request to the presumed leader, follows
-/// redirects, retries with another node when no answer arrives, and gives up after its timeout.
+/// The default client, for which each operation is one request and one reply. It sends the request to the presumed
+/// leader, follows redirects, retries with another node if there is no response, and gives up after its timeout.
 ///
 /// All attempts carry the same [`RequestId`]. When the client gives up, the outcome is *refused* if
 /// every attempt was answered by a redirect, which guarantees that the request was not executed.
@@ -352,7 +352,8 @@ struct PendingRequest<P: Protocol> {
     gives_up: Time,
     /// The number of attempts without an answer: each may still take effect.
     unanswered: u32,
-    /// The number of redirects followed since the last pause: two nodes may redirect to each other.
+    /// The number of redirects followed since the last backoff. It is limited because two nodes may redirect to each
+    /// other.
     hops: u32,
     /// Whether the client is backing off before a retry, rather than waiting for an answer.
     pausing: bool,
@@ -453,7 +454,7 @@ impl<P: Protocol<Reply: PartialEq>> OneReply<P> {
     }
 }
 
-/// The client of a protocol without requests.
+/// A client that does nothing, for protocols that take no requests.
 ///
 /// ```
 /// use sim_core::client::NoClient;
@@ -495,7 +496,7 @@ impl<P: Protocol> Client<P> for NoClient {
     fn on_timer(&mut self, _: &mut ClientContext<P, Self>) {}
 }
 
-/// One line of a script: a task at a fixed time, and its expected outcome.
+/// A client task that is submitted at a fixed time, with its expected outcome.
 ///
 /// ```
 /// use sim_core::check::builtin;
@@ -511,7 +512,7 @@ impl<P: Protocol> Client<P> for NoClient {
 /// });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// // By then `n2` knows 7, so the expectation is wrong:
+/// // After 50 ms, `n2` has received 7, so it does not return the expected 3.
 /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::SCRIPT));
 /// ```
 #[derive(Clone, Debug)]
@@ -521,7 +522,7 @@ pub struct Scripted<T, R> {
     /// The node that the client is co-located with. The client reaches it directly, and other nodes over that node's
     /// links.
     pub through: NodeId,
-    /// The task.
+    /// The task that the client performs.
     pub task: T,
     /// The expected outcome, if there is one.
     pub expect: Option<Expected<R>>,
@@ -535,19 +536,19 @@ pub struct Scripted<T, R> {
 ///
 /// assert!(Expected::Value(7).is_met_by(&Outcome::Ok(7)));
 /// assert!(!Expected::Value(7).is_met_by(&Outcome::Ok(8)));
-/// // It may or may not have taken effect: not acknowledged, but not refused either.
+/// // An operation with an unknown outcome was neither acknowledged nor refused.
 /// assert!(Expected::<u64>::NotOk.is_met_by(&Outcome::Unknown));
 /// assert!(!Expected::<u64>::Refused.is_met_by(&Outcome::Unknown));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Expected<R> {
-    /// Answered, with any result.
+    /// The operation succeeds, with any result.
     Ok,
-    /// Refused, so the operation definitely had no effect.
+    /// The operation is refused, so it definitely has no effect.
     Refused,
-    /// Refused or unknown, but not acknowledged.
+    /// The operation is not acknowledged: it is refused, or its outcome is unknown.
     NotOk,
-    /// Answered with this result.
+    /// The operation succeeds with this result.
     Value(R),
 }
 

@@ -44,7 +44,7 @@ pub struct Context<P: Protocol> {
     now: Time,
     wall: Time,
     choices: Choices,
-    /// The `buggify` sites that are currently enabled.
+    /// The names of the fault injection sites that are currently enabled (see [`buggify`](Self::buggify)).
     armed: Vec<&'static str>,
     effects: Vec<Effect<P>>,
     /// The source location that recorded each effect. Only collected in traced runs.
@@ -60,7 +60,7 @@ pub struct Context<P: Protocol> {
 /// A location in the source code.
 pub(crate) type Line = &'static Location<'static>;
 
-/// Identity and clocks.
+/// Methods that return the node's identity and read its clocks.
 impl<P: Protocol> Context<P> {
     /// The ID of this node.
     #[must_use]
@@ -68,7 +68,7 @@ impl<P: Protocol> Context<P> {
         self.me
     }
 
-    /// Every other node.
+    /// Returns the IDs of all nodes except this one.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -83,7 +83,7 @@ impl<P: Protocol> Context<P> {
         Peers::new(self.me, self.nodes)
     }
 
-    /// The node's monotonic clock, which may run fast or slow (rule 6).
+    /// The node's monotonic clock, which may run fast or slow (rule 6 in the crate docs).
     #[must_use]
     pub const fn now(&self) -> Time {
         self.now
@@ -171,7 +171,7 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Effects.
+/// Methods that record effects. The engine applies the effects in order after the handler returns.
 impl<P: Protocol> Context<P> {
     /// Sends a message to one node.
     #[inline]
@@ -255,7 +255,7 @@ impl<P: Protocol> Context<P> {
     /// cx.write(7);
     /// cx.write(8);
     /// cx.sync(Tag(2));
-    /// cx.broadcast(8); // leaves at once, whatever becomes of the disk
+    /// cx.broadcast(8); // sent immediately, without waiting for the sync
     /// assert_eq!(cx.effects(), ["write 7", "write 8", "sync 2", "-> * 8"]);
     /// ```
     #[track_caller]
@@ -263,8 +263,8 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Sync { tag });
     }
 
-    /// Waits until all earlier writes are durable. Later effects and the node's inputs wait as
-    /// well. If the disk fails, the process crashes (rule 3).
+    /// Waits until all earlier writes are durable. Later effects and the node's inputs wait as well. If the disk fails,
+    /// the process crashes (rule 3 in the crate docs).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -272,7 +272,7 @@ impl<P: Protocol> Context<P> {
     /// cx.write(7);
     /// cx.write(8);
     /// cx.flush();
-    /// cx.broadcast(8); // leaves when both are durable
+    /// cx.broadcast(8); // sent once both writes are durable
     /// assert_eq!(cx.effects(), ["write 7", "write 8", "flush", "-> * 8"]);
     /// ```
     #[inline]
@@ -296,8 +296,8 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Reply { request, reply });
     }
 
-    /// Redirects a client: this node did not execute the request and never will, and `to` may.
-    /// After this call the attempt must have no effect.
+    /// Tells a client that this node has not executed the request and never will, and suggests trying `to` instead. The
+    /// node must ensure that this attempt has no effect.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, RequestId, example::Highest, id::ClientId};
@@ -313,7 +313,7 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Redirect { request, to });
     }
 
-    /// Signs a value, as this node (rule 9).
+    /// Signs a value, as this node (rule 9 in the crate docs).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -325,7 +325,8 @@ impl<P: Protocol> Context<P> {
         Signed::new(self.me, value)
     }
 
-    /// Notes that the run reached a coverage point. A sweep reports the points that no run reached.
+    /// Records that execution reached the named coverage point. A sweep over many seeds reports the points that were
+    /// never reached.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -415,7 +416,7 @@ impl<P: Protocol> Context<P> {
 
 /// Methods for engines and adversaries.
 impl<P: Protocol> Context<P> {
-    /// A context for the processes of a cluster of this size.
+    /// Creates a context for node `me` in a cluster of `nodes` nodes.
     pub(crate) fn new(me: NodeId, nodes: u32) -> Self {
         Self {
             me,
@@ -540,7 +541,7 @@ impl<P: Protocol> Context<P> {
     ///
     /// cx.persist(7);
     /// cx.broadcast(7);
-    /// // A disk that acknowledges writes and drops them.
+    /// // Simulate a node that skips its disk writes.
     /// cx.effects_mut().retain(|effect| !matches!(effect, Effect::Write { .. } | Effect::Flush));
     /// assert_eq!(cx.effects(), ["-> * 7"]);
     /// ```
@@ -566,7 +567,7 @@ impl<P: Protocol> Context<P> {
 }
 
 /// Methods for tests, which call a handler without an engine. They are behind a feature because a node that could
-/// create a context could forge other nodes' signatures (rule 9).
+/// create a context could forge other nodes' signatures (rule 9 in the crate docs).
 #[cfg(any(test, feature = "testing"))]
 impl<P: Protocol> Context<P> {
     /// Creates a standalone context, so that a test can call a handler and inspect its effects.

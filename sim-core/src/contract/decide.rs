@@ -2,7 +2,7 @@
 //!
 //! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`Decider`], which
 //! can record or replace it. Without a decider, this costs one branch per decision. Two kinds are not passed on: clock
-//! errors, which can be fixed in the settings, and the order of simultaneous events (rule 7).
+//! errors, which can be fixed in the settings, and the order of simultaneous events (rule 7 in the crate docs).
 
 use std::cell::{RefCell, RefMut};
 use std::fmt;
@@ -28,7 +28,7 @@ use crate::values::time::Duration;
 /// let schedule = Rc::new(RefCell::new(Schedule::new(&[])));
 /// setup.decider = Some(schedule.clone());
 /// Simulation::new(setup).run();
-/// // The run has one reference, and this is the other.
+/// // The caller keeps its own reference, so it can inspect the decider after the run.
 /// assert!(schedule.borrow().taken().is_empty());
 /// ```
 pub type SharedDecider = Rc<RefCell<dyn Decider>>;
@@ -44,7 +44,7 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// use sim_core::{Fate, Seat, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// /// Drops all messages from nodes to this seat.
+/// /// Drops all messages that other nodes send to one machine.
 /// struct Deaf(Seat);
 ///
 /// impl Decider for Deaf {
@@ -75,7 +75,7 @@ pub trait Decider {
         drawn
     }
 
-    /// The latency of an fsync.
+    /// Decides the latency of an fsync.
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
         let _ = seat;
         drawn
@@ -87,14 +87,14 @@ pub trait Decider {
         drawn
     }
 
-    /// The seed of a process's raw generator.
+    /// Decides the seed of the generator that [`Context::entropy`](crate::Context::entropy) returns.
     fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
         let _ = seat;
         drawn
     }
 
-    /// Decides whether an unscheduled crash interrupts a step. `drawn` is the crash that a trap has requested, if any.
-    /// Called after the handler has returned, but before any of its effects is applied.
+    /// Decides whether an unscheduled crash interrupts a step. `drawn` is the crash that an event-triggered fault has
+    /// requested, if any. Called after the handler has returned, but before any of its effects is applied.
     fn crash(
         &mut self,
         step: &PendingStep<'_>,
@@ -104,7 +104,7 @@ pub trait Decider {
         drawn
     }
 
-    /// Decides the random key that determines whether a triggered trap fires, and the details of its fault.
+    /// Decides the random key that determines whether an event-triggered fault (a trap) fires, and what it does.
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
         let _ = trap;
         drawn
@@ -123,7 +123,7 @@ pub trait Decider {
         drawn
     }
 
-    /// The time until a client gets its next task.
+    /// Decides how long a client waits for its next task.
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
         let _ = client;
         drawn
@@ -171,7 +171,7 @@ pub struct Sent {
     pub from: Endpoint,
     /// The receiver.
     pub to: Endpoint,
-    /// The kind of content.
+    /// Whether this is a message between nodes, a request or a reply.
     pub what: TrafficKind,
 }
 
@@ -233,18 +233,18 @@ pub use self::TrafficKind as Parcel;
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7), "but it was on disk");
 /// ```
 pub struct PendingStep<'a> {
-    /// The seat of the process.
+    /// The simulated machine on which the process runs.
     pub seat: Seat,
-    /// The input of the handler.
+    /// The kind of event that the handler processed.
     pub cause: StepCause<'a>,
-    /// The number of effects.
+    /// The number of effects that the handler recorded.
     pub effects: usize,
 }
 
 /// The former name of [`PendingStep`], kept for backward compatibility.
 pub use self::PendingStep as StepBegun;
 
-/// The input of a handler, without its contents.
+/// The kind of event that caused a step, without its payload.
 ///
 /// ```
 /// use sim_core::decide::StepCause;
@@ -279,7 +279,7 @@ pub enum StepCause<'a> {
 /// use sim_core::schedule::{Chosen, StepName};
 /// # use sim_core::Seat;
 ///
-/// // The write takes place, the flush does not.
+/// // Crash after the first effect (the write), before the flush.
 /// let crash = MidStepCrash { after: 1, lasting: Some(Duration::from_millis(5)) };
 /// let chosen = Chosen::Crash { seat: Seat(0), step: StepName::Request, nth: 1, crash };
 /// # use {sim_core::{Simulation, schedule::Schedule, fault::Family}, std::{cell::RefCell, rc::Rc}};
@@ -317,7 +317,7 @@ pub struct MidStepCrash {
 /// #     kind: FaultKind::Crash { seats: vec![Seat(0)], mid_step: false },
 /// # });
 ///
-/// /// All disks keep all writes, synced or not.
+/// /// Makes every write survive a crash, even if it was not synced.
 /// struct Lucky;
 ///
 /// impl Decider for Lucky {
@@ -350,7 +350,7 @@ impl SurvivingWrites {
     pub const NOTHING: Self = Self { kept: 0, torn: false };
 }
 
-/// The decider's value if there is a decider, otherwise the drawn one.
+/// Lets the decider override a randomly drawn value. Returns `drawn` unchanged if there is no decider.
 pub(crate) fn ask<T>(
     decider: Option<&SharedDecider>,
     drawn: T,

@@ -55,8 +55,8 @@
 //! crashes all work as they do for a state machine.
 //!
 //! - Tasks run in the order in which they were woken. Nothing depends on threads or real time.
-//! - A crash drops all tasks at their current `.await` (rule 4). The restarted process begins at the top of
-//!   [`run`](Program::run), and reads the durable records with [`Node::recover`].
+//! - A crash drops all tasks at their current `.await` (rule 4 in the crate docs). The restarted process begins at the
+//!   top of [`run`](Program::run), and reads the durable records with [`Node::recover`].
 //! - Disk syncs do not block the node. After `node.write(record)`, it is only safe to reply once `node.sync().await`
 //!   has succeeded.
 //! - All sleeps share one timer, [`Sleep`], which is set to the earliest deadline.
@@ -185,7 +185,7 @@ pub trait Program: Sized + 'static {
 /// use sim_core::check::{Invariant, Step};
 /// use sim_core::process::{Process, Program};
 ///
-/// /// The number that a node publishes never falls.
+/// /// Requires that the number which a node publishes never decreases.
 /// #[derive(Clone, Default, Hash)]
 /// struct NeverFalls(Vec<u64>);
 ///
@@ -313,7 +313,7 @@ impl<A: Program> Protocol for Process<A> {
     }
 }
 
-/// A crash drops every task at its current `.await` (rule 4).
+/// A crash drops every task at its current `.await` (rule 4 in the crate docs).
 impl<A: Program> Drop for Process<A> {
     fn drop(&mut self) {
         self.shared.end();

@@ -14,8 +14,8 @@ pub use RecoveredEntry as Found;
 /// One process of a distributed algorithm, as a pure state machine. Its inputs arrive through these
 /// methods, and its effects leave through the context. There is no other way in or out.
 ///
-/// A value of this type lives until its node crashes (rule 4). Handlers *record* effects in order, and the simulator
-/// applies them afterwards (rule 2).
+/// A value of this type lives until its node crashes (rule 4 in the crate docs). Handlers *record* effects in order,
+/// and the simulator applies them afterwards (rule 2 in the crate docs).
 ///
 /// This is `Highest`, the protocol used throughout this crate's examples:
 ///
@@ -79,7 +79,8 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
         let _ = cx;
     }
 
-    /// Handles a message. `from` is always the real sender, because the network cannot forge it (rule 9).
+    /// Handles a message. `from` is always the real sender, because the network cannot forge it (rule 9 in the crate
+    /// docs).
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Self::Message);
 
     /// Handles a timer that has fired. The timer does not repeat unless it is set again.
@@ -150,7 +151,7 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     }
 
     /// Returns the kind of a message, as an index into the names listed by the protocol's
-    /// [`Subject`](crate::subject::Subject). Counters and traps use this to avoid comparing strings.
+    /// [`Subject`](crate::subject::Subject). Counters and fault triggers use this to avoid comparing strings.
     fn kind(message: &Self::Message) -> Kind {
         let _ = message;
         Kind(0)
@@ -207,7 +208,7 @@ pub struct Kind(pub u8);
 /// # use sim_core::{Context, NodeId, example::Highest};
 /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
 ///
-/// // The length of the log that is durable when this sync is over.
+/// // Tag the sync with the log length that will be durable when it completes.
 /// let length = 12;
 /// cx.sync(Tag(length));
 /// assert_eq!(cx.effects(), ["sync 12"]);

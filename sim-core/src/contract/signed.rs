@@ -1,4 +1,4 @@
-//! Signatures that cannot be forged (rule 9).
+//! Signatures that cannot be forged (rule 9 in the crate docs).
 
 use std::fmt;
 use std::ops::Deref;
@@ -33,7 +33,7 @@ impl<T> Signed<T> {
         Self { by, value }
     }
 
-    /// The signer.
+    /// Returns the node that signed the value.
     #[must_use]
     pub const fn by(&self) -> NodeId {
         self.by

@@ -1,4 +1,4 @@
-//! Randomly generated requests that a script can repeat without parsing them.
+//! Encodes randomly generated requests as script lines, so that they can be replayed without a parser.
 //!
 //! `sim shrink` writes the requests of a run into a script. That needs a parser that accepts what `Debug` prints, which
 //! is not the case if `Debug` is derived. Such a request is written with the arguments of
@@ -14,7 +14,7 @@ use crate::subject::{Operations, Scope};
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::{Draw, Key};
 
-/// The text between a request and its arguments.
+/// The separator between a printed request and the generator arguments that reproduce it.
 const MARK: &str = " [drawn ";
 
 /// The arguments from which a request was generated.

@@ -144,7 +144,7 @@ pub enum Unit {
 }
 
 impl Facts {
-    /// Collects the metadata of a subject.
+    /// Collects the metadata that the protocol `S` declares.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
         let mut properties = Vec::new();

@@ -82,10 +82,11 @@ pub struct Plan {
     pub on_task: Option<OnTask>,
     /// Called with each randomly generated task, before [`on_task`](Self::on_task).
     pub on_draw: Option<OnDraw>,
-    /// Whether a request that arrives while its client is busy begins when the client is free
-    /// ([`begin_when_free`](crate::Simulation::begin_when_free)).
+    /// Whether a request that arrives while its client is busy is timed from when the client becomes free. See
+    /// [`begin_when_free`](crate::Simulation::begin_when_free).
     pub begins_when_free: bool,
-    /// Whether a reply is swapped for another one ([`swap_a_reply`](crate::Simulation::swap_a_reply)).
+    /// Whether to replace one reply with a different one, to test that a checker notices. See
+    /// [`swap_a_reply`](crate::Simulation::swap_a_reply).
     pub swaps_a_reply: bool,
     /// Tasks at fixed times, and their expected results.
     pub script: Vec<Scripted<TaskId, ResultId>>,
@@ -156,7 +157,7 @@ pub type OnDraw = Rc<dyn Fn(String)>;
 /// use sim_core::engine::RequiredProperty;
 ///
 /// let settles = RequiredProperty { property: "settles", within: Some(Duration::from_secs(4)) };
-/// assert!(settles.within.is_some(), "a liveness goal has a time");
+/// assert!(settles.within.is_some(), "a liveness property has a deadline");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct RequiredProperty {

@@ -75,9 +75,9 @@ pub trait Simulator {
     fn counters(&self) -> &Counters;
     /// Returns the time at which each coverage point was first reached, in the same order as in [`Counters`].
     fn first_reached(&self) -> &[Time];
-    /// The status of a seat.
+    /// Returns the status of a machine, such as up, paused or down.
     fn status(&self, seat: Seat) -> Status;
-    /// The role of the process in a seat, if there is one.
+    /// Returns the role of the process on a machine, or `None` if no process is running there.
     fn role(&self, seat: Seat) -> Option<&'static str>;
 
     /// Calls `show` with each client operation, in invocation order.
@@ -86,8 +86,7 @@ pub trait Simulator {
     fn waiting(&self) -> Vec<Time> {
         Vec::new()
     }
-    /// Returns the kind of request whose reply was swapped, if the plan asked for a swap and a different reply was
-    /// available.
+    /// If [`Plan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
     fn swapped(&self) -> Option<&str> {
         None
     }
@@ -103,7 +102,7 @@ pub trait Simulator {
     fn quantity(&self, name: &str) -> Option<QuantityValue>;
 }
 
-/// One operation of a client.
+/// A type-erased view of one client operation in the history.
 ///
 /// ```
 /// use sim_core::engine::{self, Plan, Simulator};
@@ -152,7 +151,7 @@ pub enum QuantityValue {
     Lengths(Vec<Duration>),
 }
 
-/// The implementation of [`Simulator`] for the subject `S`.
+/// The implementation of [`Simulator`] for the protocol `S`.
 pub(super) struct SimulatorOf<'a, S: Subject> {
     terms: &'a ValueStoreOf<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,

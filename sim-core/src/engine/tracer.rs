@@ -27,7 +27,7 @@ use crate::values::time::Time;
 /// use sim_core::{Cluster, Duration, NodeId, Protocol};
 /// # use sim_core::example::Highest;
 ///
-/// /// Nodes that log `{"heard": 7}` when they hear of a number.
+/// /// Nodes that log `{"heard": 7}` when they receive a number.
 /// #[derive(Default)]
 /// struct LoggedNodes(BTreeMap<NodeId, Highest>);
 ///
@@ -95,7 +95,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
     ) -> Vec<Self::Event>;
 }
 
-/// Creates a tracer for a subject. Use this as the value of [`Subject::TRACER`].
+/// Creates a checker for the event logs of other implementations of `S`. Use this as the value of [`Subject::TRACER`].
 ///
 /// ```
 /// # use std::collections::BTreeMap;
@@ -143,7 +143,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 ///
 /// # Panics
 ///
-/// If a name in [`TracedNodes::JUDGES`] is not an invariant of the subject.
+/// If a name in [`TracedNodes::JUDGES`] is not one of the protocol's invariants.
 #[must_use]
 pub fn tracer<S: Runnable, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);

@@ -76,8 +76,8 @@ pub trait ValueStore {
         world: &World,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)>;
-    /// An exhaustive search that checks these properties: invariants, properties of the history,
-    /// and [`script`](crate::check::builtin::SCRIPT). `None` if the protocol does not support it.
+    /// Prepares an exhaustive search that checks the named properties, which can be invariants, history properties or
+    /// [`script`](crate::check::builtin::SCRIPT). Returns `None` if the protocol cannot be searched exhaustively.
     fn exploration(
         &self,
         cluster: &Cluster<ConfigId>,
@@ -89,7 +89,7 @@ pub trait ValueStore {
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 
-/// The implementation of [`ValueStore`] for the subject `S`.
+/// The implementation of [`ValueStore`] for the protocol `S`.
 ///
 /// ```
 /// use sim_core::engine::{ValueStore, ValueStoreOf};

@@ -2,8 +2,9 @@
 //! that work on every protocol.
 //!
 //! A Byzantine node runs the correct process, which gives it plausible messages to send, and rewrites the effects of
-//! each step. It has its own random stream, so corrupting a node does not affect any other random decision (rule 6).
-//! Properties only make guarantees about correct nodes, so they ignore a node once it has become Byzantine.
+//! each step. It has its own random stream, so corrupting a node does not affect any other random decision (rule 6 in
+//! the crate docs). Properties only make guarantees about correct nodes, so they ignore a node once it has become
+//! Byzantine.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -25,7 +26,8 @@ pub use ByzantineBehaviour as How;
 /// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
 ///
 /// An adversary may change, drop, repeat or add effects, or hold them back until a later step. It has its own state and
-/// random stream, so it does not affect the random choices of correct nodes. It cannot sign as another node (rule 9).
+/// random stream, so it does not affect the random choices of correct nodes. It cannot sign as another node (rule 9 in
+/// the crate docs).
 ///
 /// ```
 /// use sim_core::adversary::Adversary;
@@ -89,7 +91,8 @@ pub type Forge<P> =
 pub struct Attack {
     /// How the node misbehaves.
     pub how: ByzantineBehaviour,
-    /// The nodes to attack, or `None` for all of them. Twins and amnesia always affect all nodes.
+    /// The nodes to attack, or `None` for all of them. [`ByzantineBehaviour::Twins`] and
+    /// [`ByzantineBehaviour::Amnesia`] always affect all nodes.
     pub towards: Option<NodeSet>,
 }
 

@@ -1,4 +1,4 @@
-//! A node's clocks, which may be wrong (rule 6). Only checkers see true time.
+//! A node's monotonic and wall clocks, which can drift, jump and stop. Only checkers see the true simulated time.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ const MILLION: i128 = 1_000_000;
 pub(crate) struct Clock {
     drift_ppm: i32,
     offset_nanos: i64,
-    /// Whether the clock never had an error: then both clocks show true time.
+    /// Whether the clock has never drifted, jumped or stopped. If so, it can return the simulated time unchanged.
     is_right: bool,
     /// When the clock resumes after its most recent stop.
     resumes_at: Time,
@@ -21,7 +21,7 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
-    /// A clock with this error.
+    /// Creates a clock with the given offset and drift.
     pub(crate) const fn off_by(error: ClockError) -> Self {
         Self {
             drift_ppm: error.drift_ppm,
@@ -76,7 +76,7 @@ impl Clock {
     fn now(&self, time: Time) -> Time {
         // A stopped clock shows the value from which it will resume.
         let ran = time.max(self.resumes_at).as_nanos() - self.stopped_for.as_nanos();
-        // 128-bit division is slow, and only very long runs need it.
+        // Use 64-bit arithmetic where it cannot overflow. 128-bit division is slow, and only very long runs need it.
         if let Some(scaled) =
             i64::try_from(ran).ok().and_then(|ran| ran.checked_mul(self.drift_ppm.into()))
         {
@@ -145,21 +145,21 @@ fn nanos_since_zero(nanos: i128) -> Time {
 /// clocks.drift_ppm = (150_000, 150_000);
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// // In 100 ms, a timer of 10 ms fires 8 times by the slow clock, and 11 times by a fast one.
+/// // In 100 ms, a 10 ms timer fires 8 times on the slow node, and 11 times on each of the two fast ones.
 /// assert_eq!(run.counters().timers, 8 + 11 + 11);
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct ClockSettings {
-    /// How far a wall clock is ahead or behind. Drawn for each seat within this range, with a
-    /// random sign.
+    /// The range of wall clock offsets. Each machine gets a random offset from this range, either ahead or behind.
     pub skew: (Duration, Duration),
-    /// How much faster or slower a clock runs, in parts per million. Drawn likewise.
+    /// The range of clock drift, in parts per million. Each machine gets a random drift from this range, either fast or
+    /// slow.
     pub drift_ppm: (u32, u32),
-    /// Seats whose clock error is fixed, not drawn.
+    /// The machines whose offset and drift are set explicitly instead of at random.
     pub fixed: BTreeMap<Seat, ClockError>,
 }
 
-/// The error of one clock.
+/// How a machine's clock deviates from the true time: its initial offset and its drift.
 ///
 /// ```
 /// use sim_core::world::ClockError;

@@ -1,5 +1,5 @@
-//! A disk: durable data, buffered writes, and the writes that survive a crash. It holds a log of
-//! typed records, or files.
+//! A simulated disk, which buffers writes until they are synced and decides which of them survive a crash. It stores
+//! either a log of typed records or a set of files.
 
 mod log;
 mod settings;
@@ -24,14 +24,14 @@ pub(crate) struct Disk<P: Protocol> {
     volume: Volume,
     /// Writes that are not yet synced, oldest first.
     buffered: Vec<BufferedWrite<P::Record>>,
-    /// The number of this process's writes that have left the buffer, durable or lost. A sync
-    /// covers all writes up to a number.
+    /// The number of writes that have left the buffer, either by becoming durable or by being lost. Writes are numbered
+    /// in sequence, so the first buffered write has the next number.
     settled: u64,
     /// The active faults, each with its index in the fault schedule.
     faults: Vec<(u32, DiskFault)>,
 }
 
-/// Hashes only the part that the disk uses.
+/// Hashes either the log or the files, depending on which of them the protocol uses.
 impl<P: Protocol> Hash for Disk<P> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         match P::DISK.files {
@@ -51,7 +51,7 @@ pub(crate) struct UnsyncedWrites {
     pub(crate) writes: u64,
     /// Whether the first lost write can be torn.
     pub(crate) may_tear: bool,
-    /// Whether the disk had room for any of them.
+    /// Whether the disk has free space. If it does not, none of the writes survive.
     pub(crate) has_room: bool,
 }
 
@@ -84,8 +84,8 @@ impl<P: Protocol> Disk<P> {
         self.faults.clear();
     }
 
-    /// Stores the [initial records](Protocol::initial_disk) of a node, and returns what its first
-    /// process finds if there are any.
+    /// Stores a node's [initial records](Protocol::initial_disk) durably. Returns the contents from which its first
+    /// process recovers, or `None` if there are no initial records.
     pub(crate) fn install(
         &mut self,
         node: NodeId,
@@ -147,7 +147,7 @@ impl<P: Protocol> Disk<P> {
         !self.faults.is_empty()
     }
 
-    /// The fsync latency under the current faults, given the usual one.
+    /// Returns the fsync latency, which is `usual` unless a fault is slowing down the disk.
     #[inline]
     pub(crate) fn fsync(&self, usual: Delay) -> Delay {
         if self.faults.is_empty() { usual } else { self.slowed(usual) }
@@ -236,8 +236,7 @@ impl<P: Protocol> Disk<P> {
         self.buffered.is_empty()
     }
 
-    /// The number of buffered writes that a sync covers, given the number of the last write at its
-    /// start.
+    /// Returns how many of the buffered writes have a sequence number of at most `upto`.
     fn covered(&self, upto: u64) -> usize {
         let count = usize::try_from(upto.saturating_sub(self.settled))
             .expect("an index into the disk fits in a usize");
@@ -249,8 +248,8 @@ impl<P: Protocol> Disk<P> {
         self.pass(self.covered(upto), |_| SurvivingWrites::ALL, None);
     }
 
-    /// Applies a failed sync: the writes that it covered are lost for good, except those that `leave` keeps. Returns
-    /// whether it covered any.
+    /// Handles a failed sync of the first `upto` writes. `leave` selects the writes that become durable anyway, and the
+    /// rest are lost permanently. Returns `true` if any write was affected.
     pub(crate) fn fail(
         &mut self,
         upto: u64,
@@ -266,7 +265,7 @@ impl<P: Protocol> Disk<P> {
         covered > 0
     }
 
-    /// Removes this many writes from the buffer; `leave` decides which of them become durable.
+    /// Removes the oldest `count` writes from the buffer. `leave` selects which of them become durable.
     #[inline(always)]
     fn pass(
         &mut self,
@@ -287,7 +286,7 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// The process crashed: `leave` decides which unsynced writes survive.
+    /// Handles a crash of the machine. `leave` selects which unsynced writes survive.
     pub(crate) fn crash(
         &mut self,
         mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
@@ -311,9 +310,9 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// The process was killed, and the operating system keeps its cache. A log has no cache that a
-    /// protocol could see, and what a process reads from it is durable. So its writes become
-    /// durable, as if the next process synced the log before reading it, unless that sync fails.
+    /// Handles a process being killed while its machine keeps running. File writes stay in the page cache. A log has no
+    /// visible cache, so its writes become durable instead, as if the next process had synced the log before reading
+    /// it. That sync can fail like any other.
     pub(crate) fn kill(&mut self, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         let written = self.written();
         match P::DISK.files {
@@ -328,7 +327,7 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Whether a killed process has left changes in the cache.
+    /// Whether the page cache holds unsynced changes, such as those left by a killed process.
     pub(crate) fn has_cache(&self) -> bool {
         P::DISK.files.is_some() && self.volume.is_dirty()
     }
@@ -402,7 +401,7 @@ mod tests {
             assert_eq!(left, (0..3).take(left.len()).collect::<Vec<_>>());
             seen[left.len()] = true;
         }
-        assert_eq!(seen, [true; 4], "every length of prefix comes about");
+        assert_eq!(seen, [true; 4], "every prefix length occurs");
     }
 
     #[test]

@@ -67,28 +67,28 @@ pub enum FaultKind {
     },
     /// No message passes in one direction; the other direction stays open.
     Cut {
-        /// The senders.
+        /// The endpoints whose outgoing messages are dropped.
         from: Vec<Endpoint>,
-        /// The receivers.
+        /// The endpoints that those messages no longer reach.
         to: Vec<Endpoint>,
     },
     /// Messages are held back, and arrive when the fault ends.
     Clog {
-        /// The senders.
+        /// The endpoints whose outgoing messages are held back.
         from: Vec<Endpoint>,
-        /// The receivers.
+        /// The destinations for which messages are held back.
         to: Vec<Endpoint>,
     },
     /// Overrides the settings of some links.
     Link {
-        /// The senders.
+        /// The sending ends of the affected links.
         from: Vec<Endpoint>,
-        /// The receivers.
+        /// The receiving ends of the affected links.
         to: Vec<Endpoint>,
         /// The new settings.
         link: LinkSettings,
     },
-    /// Processes crash and lose their volatile state (rule 4). They restart when the fault ends.
+    /// Processes crash and lose their volatile state (rule 4 in the crate docs). They restart when the fault ends.
     Crash {
         /// The processes to crash.
         seats: Vec<Seat>,
@@ -152,17 +152,17 @@ pub enum FaultKind {
     },
     /// Enables a legal but unusual code path in the protocol. See [`Context::buggify`](crate::Context::buggify).
     Buggify {
-        /// The name of the site, as declared by the subject.
+        /// The name of the fault injection site, as declared by the protocol.
         site: &'static str,
     },
     /// Nodes are Byzantine until the fault ends. Properties ignore them for the rest of the run.
     Corrupt {
-        /// The affected nodes, each identified by its first seat.
+        /// The nodes that become Byzantine, each identified by its primary machine.
         seats: Vec<Seat>,
         /// How the nodes misbehave, and towards whom.
         lie: Attack,
     },
-    /// Ends all partitions, cuts, clogs and link overrides.
+    /// Ends all `Partition`, `Cut`, `Clog` and `Link` faults.
     Heal,
 }
 
@@ -222,7 +222,7 @@ impl FaultKind {
         }
     }
 
-    /// The nodes that have a twin during the fault.
+    /// Returns the nodes that this fault makes run as two processes with one identity.
     pub(crate) fn doubles(&self) -> &[Seat] {
         match self {
             Self::Corrupt { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
@@ -243,7 +243,7 @@ impl FaultKind {
         self.family().has_an_end()
     }
 
-    /// The targets of the fault.
+    /// Returns the nodes, links or code site that the fault affects.
     #[must_use]
     pub fn targets(&self) -> Targets<'_> {
         match self {
@@ -273,8 +273,8 @@ impl FaultKind {
         if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
-    /// Replaces each targeted seat with the seats that `by` returns for it. An upgrade keeps its seat, and a kill uses
-    /// only the first replacement, if there is one.
+    /// Replaces each targeted machine with the machines that `by` returns for it. An upgrade keeps its target, and a
+    /// kill uses only the first replacement, if there is one.
     pub fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
@@ -304,7 +304,7 @@ impl FaultKind {
                 *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
             }
             Self::Upgrade { seat, to: KILL } => *seat = by(*seat).first().copied().unwrap_or(*seat),
-            // A config belongs to one node, so its seat is not replaced.
+            // An upgrade keeps its target, because its new config was written for that specific node.
             Self::Upgrade { .. } | Self::Buggify { .. } | Self::Heal => {}
         }
     }
@@ -325,9 +325,9 @@ pub enum Targets<'a> {
     Sides(&'a [Vec<Endpoint>]),
     /// The links in one direction.
     Link {
-        /// The senders.
+        /// The sending ends of the links.
         from: &'a [Endpoint],
-        /// The receivers.
+        /// The receiving ends of the links.
         to: &'a [Endpoint],
     },
     /// The processes, clocks or disks of these nodes.
@@ -360,26 +360,26 @@ pub enum Outage {
 ///
 /// let heal = FaultKind::Heal.family();
 /// assert_eq!((heal, heal.name()), (Family::Heal, "heal"));
-/// // Counters use this order.
+/// // Each category's discriminant is its index in the fault counters.
 /// assert!((0..).zip(Family::ALL).all(|(place, family)| family as usize == place));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Family {
-    /// A partition.
+    /// The network is split into groups that cannot reach each other.
     Partition,
-    /// A one-way cut.
+    /// A link drops all messages in one direction.
     Cut,
     /// A link that holds back its messages.
     Clog,
     /// A change to a link's settings.
     Link,
-    /// A crash.
+    /// A process crashes or is killed, and loses its volatile state.
     Crash,
-    /// A restart.
+    /// A crashed process is restarted.
     Restart,
-    /// An upgrade.
+    /// A process is restarted with a new configuration.
     Upgrade,
-    /// A pause.
+    /// A process is suspended, and its inputs are queued.
     Pause,
     /// A paused process resuming.
     Resume,
@@ -387,7 +387,7 @@ pub enum Family {
     Start,
     /// A node leaving the cluster.
     Leave,
-    /// A clock jump.
+    /// A wall clock jumps forwards or backwards.
     Jump,
     /// A stopped clock.
     ClockStops,
@@ -401,22 +401,22 @@ pub enum Family {
     DiskRots,
     /// A disk that lost all data.
     DiskForgets,
-    /// An enabled `buggify` site.
+    /// A rarely taken code path is enabled (see [`Context::buggify`](crate::Context::buggify)).
     Buggify,
     /// A Byzantine node.
     Corrupt,
     /// The end of all network faults.
     Heal,
-    /// A message dropped by a trap.
+    /// A single message is dropped by an event-triggered fault.
     Drop,
-    /// A message delayed by a trap.
+    /// A single message is delayed by an event-triggered fault.
     Delay,
-    /// A message duplicated by a trap.
+    /// A single message is duplicated by an event-triggered fault.
     Copy,
 }
 
 impl Family {
-    /// All families, in the order of the counters.
+    /// All fault categories, in the order in which the fault counters are indexed.
     pub const ALL: [Self; 24] = [
         Self::Partition,
         Self::Cut,

@@ -1,7 +1,8 @@
-//! The network: which messages arrive, and when.
+//! The simulated network, which decides whether and when each message arrives.
 //!
-//! The network identifies endpoints by number and never reads a payload (rule 9). What happens to a message depends
-//! only on its link, the time of sending, and its position among the messages on that link at that instant (rule 6).
+//! The network identifies endpoints by number and never reads a payload (rule 9 in the crate docs). What happens to a
+//! message depends only on its link, the time of sending, and its position among the messages on that link at that
+//! instant (rule 6 in the crate docs).
 
 mod positions;
 mod settings;
@@ -44,7 +45,8 @@ const DUPLICATE: u64 = 2;
 const COPY: u64 = 3;
 const REORDER: u64 = 4;
 
-/// Links between this many ports are looked up in a table. Those of larger clusters are checked against each fault.
+/// The number of endpoints that the table of blocked links covers. A link to or from any other endpoint is checked
+/// against each active fault instead.
 const TABLED_PORTS: u32 = u32::BITS;
 
 pub(crate) struct Network {
@@ -58,10 +60,10 @@ pub(crate) struct Network {
     calm: bool,
     /// Whether every link that is not cut has the default settings and unlimited capacity.
     plain: bool,
-    /// Whether something outside the network, such as a trap or a trace, needs to see every message.
+    /// Whether a fault trigger, a trace or another component outside the network needs to see every message.
     inspected: bool,
     disturbances: Vec<NetworkFault>,
-    /// For each of the first ports, a bitset of the first ports to which its link is cut or clogged.
+    /// A bit matrix over the first `TABLED_PORTS` endpoints, marking the links that drop or hold back their messages.
     blocked: [u32; TABLED_PORTS as usize],
     /// The queues of links and nodes, if their capacity is limited.
     lanes: Option<Box<TrafficQueues>>,
@@ -142,7 +144,7 @@ impl Network {
         self.update_fast_paths();
     }
 
-    /// Sets limits for links and nodes.
+    /// Sets the capacity limits of links and nodes, such as bandwidth and processing time.
     pub(crate) fn limit(&mut self, traffic: Traffic) {
         self.lanes = (traffic != Traffic::default()).then(|| Box::new(TrafficQueues::new(traffic)));
         self.update_fast_paths();
@@ -180,7 +182,8 @@ impl Network {
         }
     }
 
-    /// Samples the latency of a message if it can take the fast path. `place` comes from [`Positions`].
+    /// Samples the latency of a message, or returns `None` if the fast path is disabled. `place` identifies the message
+    /// among those sent at this instant (see [`Positions`]).
     #[inline(always)]
     pub(crate) fn fast_path_delay(&self, place: u64, now: Time) -> Option<Duration> {
         if !self.calm {
@@ -399,7 +402,8 @@ impl NetworkFault {
     }
 }
 
-/// The random key of a link. It differs from those of the link's messages, whose positions start at one.
+/// Returns the random key for decisions about a whole link. It uses position zero, so it cannot collide with the key of
+/// a message, whose position is at least one.
 const fn key_of(network: Key, link: Link) -> Key {
     network.about(positions::place(link.from, link.to, 0))
 }
@@ -424,7 +428,7 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
     member[port] |= with;
 }
 
-/// Returns `true` with the given probability. A probability of zero uses no random number (rule 6).
+/// Returns `true` with the given probability. A probability of zero uses no random number (rule 6 in the crate docs).
 #[inline(always)]
 fn happens(message: Key, what: u64, chance: Chance) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)

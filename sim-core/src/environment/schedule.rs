@@ -1,8 +1,8 @@
 //! Schedules, which override individual random decisions in a run.
 //!
 //! Each override applies to the nth occurrence of some event, such as `A -> B AppendEntries #3`. All other decisions
-//! stay random, and are unaffected (rule 6). An override goes unused if its event never occurs or leaves nothing to
-//! decide, which [`Schedule::taken`] reports.
+//! stay random, and are unaffected (rule 6 in the crate docs). An override goes unused if its event never occurs or
+//! leaves nothing to decide, which [`Schedule::taken`] reports.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -57,7 +57,7 @@ pub enum ScheduledDecision {
     },
     /// Sets the duration of a timer.
     Timer {
-        /// The seat of the process.
+        /// The machine whose process sets the timer.
         seat: Seat,
         /// The timer, as printed by `Debug`.
         timer: String,
@@ -68,7 +68,7 @@ pub enum ScheduledDecision {
     },
     /// Sets the outcome of a process's random choice.
     Choice {
-        /// The seat of the process.
+        /// The machine whose process makes the choice.
         seat: Seat,
         /// Which of the process's choices to override.
         nth: u64,
@@ -77,16 +77,16 @@ pub enum ScheduledDecision {
     },
     /// Sets the latency of an fsync.
     Sync {
-        /// The seat that owns the disk.
+        /// The machine that the disk belongs to.
         seat: Seat,
         /// Which of the disk's syncs and flushes to override.
         nth: u64,
-        /// The latency.
+        /// How long the fsync takes.
         is: Duration,
     },
     /// Decides which writes survive a crash or a failed sync.
     Left {
-        /// The seat that owns the disk.
+        /// The machine that the disk belongs to.
         seat: Seat,
         /// Which possible loss of data to override. Each part of a file that can be lost independently counts
         /// separately.
@@ -96,7 +96,7 @@ pub enum ScheduledDecision {
     },
     /// A crash in the middle of a step.
     Crash {
-        /// The seat of the process.
+        /// The machine whose process crashes.
         seat: Seat,
         /// The kind of step.
         step: StepName,
@@ -107,7 +107,7 @@ pub enum ScheduledDecision {
     },
     /// Sets when a workload client's next task arrives.
     Gap {
-        /// The client.
+        /// The client that receives the task.
         client: ClientId,
         /// Which of the client's tasks to override.
         nth: u64,
@@ -127,7 +127,7 @@ pub enum ScheduledDecision {
 /// # use {sim_core::{Simulation, schedule::Schedule}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// // The second message from n0 to n1 arrives as drawn, and once more after 5 ms.
+/// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
 /// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
 /// let sent = Sent { from, to, what: TrafficKind::Message(Kind(0)) };
 /// let fate = ScheduledFate::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
@@ -172,13 +172,13 @@ pub enum ScheduledFate {
 pub enum StepName {
     /// The process starts.
     Start,
-    /// A message of this kind.
+    /// A message of this kind arrives.
     Message(Kind),
-    /// A timer with this `Debug` output.
+    /// The timer with this `Debug` output fires.
     Timer(String),
-    /// A request.
+    /// A client request arrives.
     Request,
-    /// A sync has ended.
+    /// A disk sync completes.
     Disk,
 }
 
@@ -281,7 +281,7 @@ impl Schedule {
         schedule
     }
 
-    /// Cancels every delay of a task that the schedule does not list.
+    /// Disables random delays of async tasks, so that only the delays listed in the schedule take place.
     #[doc(hidden)]
     pub const fn fix_task_delays(&mut self) {
         self.fixes_task_delays = true;

@@ -124,7 +124,8 @@ pub struct Swarm {
     /// Whether clients use a random subset of their operations. Each is kept with probability `keep_each`. If the
     /// subset turns out empty, all operations are used.
     pub some_operations: bool,
-    /// The `buggify` sites. Each is enabled in a quarter of the runs.
+    /// The protocol's [`buggify`](crate::Context::buggify) sites, which guard rarely taken code paths. Each is enabled
+    /// in a quarter of the runs.
     pub sites: Vec<&'static str>,
     /// The fraction of runs in which only a bare majority of the nodes works after the fault phase. The other nodes
     /// fail permanently.
@@ -464,7 +465,7 @@ mod tests {
             both += u32::from(crash && parted);
             none += u32::from(!crash && !parted);
         }
-        // 500 ± 16, and 250 ± 14 (one sigma).
+        // The expected counts are 500 and 250, with standard deviations of 16 and 14. Allow four standard deviations.
         assert!((436..564).contains(&crashes), "{crashes} of 1,000 seeds crash nodes");
         assert!((194..306).contains(&both), "{both} of 1,000 seeds do both");
         assert!((194..306).contains(&none), "{none} of 1,000 seeds do neither");
@@ -551,7 +552,8 @@ mod tests {
             let which = [[40, 0, 60], [40, 0, 0], [0, 0, 60]].iter().position(|one| *one == *mix);
             count[which.expect("the mix is one of the listed subsets")] += 1;
         }
-        // 500, 250 and 250, each within four sigma: if neither is kept, both are used.
+        // Expect 500, 250 and 250, within four standard deviations. The full mix is twice as likely, because it is also
+        // used when neither operation is selected.
         assert!((437..563).contains(&count[0]), "{count:?}");
         assert!(count[1..].iter().all(|count| (195..305).contains(count)), "{count:?}");
     }
@@ -576,7 +578,7 @@ mod tests {
             let early: Vec<&Fault> = world.faults.iter().filter(|fault| !late(fault)).collect();
             assert_eq!(early, whole.faults.iter().collect::<Vec<_>>(), "nothing else changes");
         }
-        // 300 ± 14 (one sigma).
+        // The expected count is 300, with a standard deviation of 14.
         assert!((240..360).contains(&seeds), "{seeds} of 1,000 seeds");
     }
 

@@ -1,4 +1,4 @@
-//! Traps: faults that wait for the protocol to do something.
+//! Traps, which inject a fault when a specific protocol event occurs.
 //!
 //! A scheduled fault hits a critical moment only by chance. A trap is triggered by the moment itself: a node takes a
 //! role, reaches a coverage point, sends a message, begins a step, or completes a flush. Traps work with any protocol,
@@ -6,7 +6,7 @@
 //!
 //! The effect of a trap is bounded. It is only armed for an interval, by the end of which all its faults have ended. It
 //! fires a limited number of times, with a pause after each. Its random numbers are keyed by its index and the number
-//! of occurrences so far (rule 6). Each fault that it causes is added to the fault schedule.
+//! of occurrences so far (rule 6 in the crate docs). Each fault that it causes is added to the fault schedule.
 
 use crate::contract::protocol::Kind;
 use crate::environment::fault::{Family, FaultKind};
@@ -16,7 +16,7 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// A fault that waits for the protocol to do something.
+/// A rule that injects a fault when a specific protocol event occurs, such as a node becoming leader.
 ///
 /// ```
 /// use sim_core::fault::{Family, FaultKind};
@@ -25,7 +25,7 @@ use crate::values::time::{Duration, Time};
 /// use sim_core::{Duration, Seat, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// // The sender of the third message crashes a millisecond later, for ever.
+/// // The sender of the third message crashes a millisecond later, and never restarts.
 /// let crash = FaultKind::Crash { seats: vec![IT], mid_step: false };
 /// let trap = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(crash), Time::MAX);
 /// let after = Duration::from_millis(1).into();
@@ -38,28 +38,28 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Trap {
-    /// The trigger.
+    /// The event that triggers the fault.
     pub when: Trigger,
-    /// Which occurrence of the trigger fires the trap, counting from one while it is armed; `None` for every
-    /// occurrence. With a role, `Some(0)` means the node that has the role when the trap is armed, or else the next to
-    /// take it.
+    /// Which occurrence of the trigger causes the fault, counting from 1 at time `from`, or `None` for every
+    /// occurrence. For a role trigger, `Some(0)` selects the node that already has the role at `from`, or else the next
+    /// node to take it.
     pub nth: Option<u64>,
-    /// When the trap is armed.
+    /// The time from which the trigger is active.
     pub from: Time,
-    /// When the trap expires. All its faults end by then, except permanent ones.
+    /// The time at which the trigger expires. All faults that it caused end by then, except permanent ones.
     pub until: Time,
-    /// The probability that the trap fires when it is triggered.
+    /// The probability that an occurrence of the trigger causes the fault.
     pub chance: Chance,
-    /// The maximum number of times that the trap fires.
+    /// The maximum number of times that the fault is injected.
     pub times: u32,
     /// The minimum time between two firings.
     pub rest: Duration,
-    /// The delay from the occurrence to the fault. At least a nanosecond, so that the fault comes
-    /// after everything that the protocol does at that instant.
+    /// The delay between the trigger and the fault. It is rounded up to one nanosecond, so that the fault follows
+    /// everything that the protocol does at the instant of the trigger.
     pub after: Delay,
     /// The duration of the fault; `None` if it is permanent or instantaneous.
     pub lasting: Option<Delay>,
-    /// The effect of the trap.
+    /// The action to take when the trigger occurs.
     pub blow: TrapAction,
 }
 
@@ -111,19 +111,19 @@ pub const MOST_TIMES: u32 = 10_000;
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trigger {
-    /// A node takes this role. A process that starts takes its first role.
+    /// A node enters this role. Starting in the role counts as entering it.
     Role(&'static str),
     /// A node reaches a coverage point.
     Reached(&'static str),
     /// A node sends a message of this kind. This occurs once per receiver.
     Message(Kind),
-    /// A node begins a step of this name.
+    /// A node starts to handle this kind of input.
     Step(StepName),
     /// A flush has completed, but the effects that were waiting for it have not been applied yet.
     Persisted,
 }
 
-/// What a trap does when it fires.
+/// The action that an event-triggered fault (a [`Trap`]) takes when it fires.
 ///
 /// ```
 /// use sim_core::protocol::Kind;
@@ -140,7 +140,7 @@ pub enum Trigger {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TrapAction {
-    /// A fault. Its seats may be [`IT`], [`RECEIVER`], [`another`] and [`REST`].
+    /// Injects a fault. Its targets may include the placeholders [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
     /// Crashes the node during the same step: right after the triggering effect, or at a random point if the trigger
     /// was the step itself.
@@ -221,7 +221,7 @@ pub const fn another(number: u32) -> Seat {
     Seat(REST.0 - 1 - number)
 }
 
-/// The largest number of random nodes in a fault.
+/// The maximum number of randomly chosen nodes that one fault can target.
 pub const MOST_OTHERS: u32 = 1_000;
 
 const fn is_placeholder(seat: Seat) -> bool {
@@ -232,14 +232,14 @@ const fn is_placeholder(seat: Seat) -> bool {
 pub(crate) struct TrapTargets {
     pub(crate) it: Seat,
     pub(crate) receiver: Option<Seat>,
-    /// The number of seats.
+    /// The number of machines in the cluster.
     pub(crate) seats: u32,
 }
 
 impl TrapTargets {
     /// Replaces the placeholders in a fault. Returns `None` if there are too few nodes to choose from.
     pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut Draw) -> Option<FaultKind> {
-        // The triggering node is never drawn.
+        // Exclude the triggering node from the random choice.
         let mut named = vec![self.it];
         let mut others = 0;
         kind.clone().replace_seats(&mut |seat| {

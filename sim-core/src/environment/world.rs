@@ -28,10 +28,10 @@ pub use crate::values::id::Endpoint;
 /// ```
 #[derive(Clone, Debug)]
 pub struct World {
-    /// The number of nodes, including those that are down. Node `n` has seat `n`.
+    /// The number of nodes, including those that are down. Node `n` runs on machine `n`.
     pub nodes: u32,
-    /// Nodes that run as two processes with one identity. The extra seats are numbered after the regular ones, in this
-    /// order.
+    /// Nodes that run as two processes with one identity. The extra machines are numbered after the regular ones, in
+    /// this order.
     pub twins: Vec<NodeId>,
     /// Nodes that are not up until a [`Start`](crate::fault::FaultKind::Start).
     pub late: Vec<NodeId>,
@@ -57,7 +57,8 @@ pub struct World {
     pub end: Time,
     /// Coverage points that end the run early. The run stops at the simulated time at which any of them is reached.
     pub until: Vec<&'static str>,
-    /// Whether simultaneous events run in a random order derived from the seed, rather than in arrival order (rule 7).
+    /// Whether simultaneous events run in a random order derived from the seed, rather than in arrival order (rule 7 in
+    /// the crate docs).
     pub seeded_ties: bool,
     /// Limits that stop a runaway simulation.
     pub limits: Limits,
@@ -92,20 +93,21 @@ impl World {
         self.faults[number as usize].clone()
     }
 
-    /// The number of seats: one for each node, and one more for each twin.
+    /// Returns the number of simulated machines: one for each node, plus one for each Byzantine twin.
     ///
     /// # Panics
     ///
-    /// If the number of seats does not fit in a `u32`.
+    /// If the number of machines does not fit in a `u32`.
     #[must_use]
     pub fn seats(&self) -> u32 {
         self.nodes + u32::try_from(self.twins.len()).expect("fewer than 2³² twins")
     }
 
-    /// Returns the node that a seat runs as.
+    /// Returns the ID of the node that runs on a machine.
     ///
     /// # Panics
-    /// If there is no such seat.
+    ///
+    /// If there is no such machine.
     #[must_use]
     pub fn identity(&self, seat: Seat) -> NodeId {
         match seat.0.checked_sub(self.nodes) {
@@ -114,7 +116,7 @@ impl World {
         }
     }
 
-    /// The seats of a node: its own, and one for each twin.
+    /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
     ///
     /// ```
     /// use sim_core::{NodeId, Seat, Time, world::World};
@@ -128,7 +130,7 @@ impl World {
         std::iter::once(Seat(node.0)).chain(twins.map(|(seat, _)| Seat(seat)))
     }
 
-    /// Adds a second seat for each node that has a twins fault, unless it already has one.
+    /// Adds a second machine for each node that a fault gives a Byzantine twin, unless it already has one.
     ///
     /// ```
     /// use sim_core::adversary::{ByzantineBehaviour, Attack};
@@ -152,7 +154,7 @@ impl World {
         }
     }
 
-    /// Returns the skew and drift of a seat's clock in the run with the given random keys.
+    /// Returns the skew and drift of a machine's clock in the run with the given random keys.
     ///
     /// ```
     /// use sim_core::rng::Keys;
@@ -173,8 +175,8 @@ impl World {
         })
     }
 
-    /// The last instant within the run at which a scheduled fault begins or ends, or a trap may
-    /// still act.
+    /// Returns the last time within the run at which a scheduled fault begins or ends, or a triggered fault can be
+    /// active.
     ///
     /// ```
     /// use sim_core::fault::{Fault, FaultKind};
@@ -189,7 +191,7 @@ impl World {
     #[must_use]
     pub fn last_fault(&self) -> Time {
         let turns = self.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
-        // A trap's faults end one nanosecond before the trap expires.
+        // Triggered faults end one nanosecond before their trigger expires.
         let over = |trap: &Trap| Time::from_nanos(trap.until.as_nanos().saturating_sub(1));
         let traps = self.traps.iter().map(|trap| over(trap).min(self.end));
         turns.filter(|&at| at <= self.end).chain(traps).max().unwrap_or(Time::ZERO)
@@ -213,7 +215,7 @@ impl World {
 /// setup.world.limits = Limits { events_at_one_instant: 2, ..Limits::default() };
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// // Three nodes start at once.
+/// // Three nodes start at the same instant, which exceeds the limit.
 /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_RUNAWAY));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

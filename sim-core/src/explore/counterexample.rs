@@ -40,7 +40,7 @@ use crate::values::time::{Duration, Time};
 /// # let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
 /// # let StopReason::Violated(counterexample) = found.ending else { panic!("{found:?}") };
 ///
-/// // No node may send anything, and the first timer makes a node send.
+/// // The invariant forbids sending, so it is violated as soon as a timer causes a broadcast.
 /// let Counterexample { property, message, decisions, .. } = *counterexample;
 /// assert_eq!((property, &*message), ("silent", "it spoke"));
 /// assert_eq!(decisions.len(), 1, "that timer fires earlier");
@@ -72,7 +72,7 @@ const BEAT: Duration = Counterexample::BEAT;
 #[derive(Default)]
 pub(super) struct CounterexampleBuilder {
     now: Time,
-    /// Whether anything has happened besides the start of nodes.
+    /// Whether the path has taken any step other than starting a node.
     has_begun: bool,
     messages: Vec<SentMessage>,
     timers: Vec<Timer>,
@@ -305,7 +305,8 @@ impl CounterexampleBuilder {
 }
 
 impl SentMessage {
-    /// Returns the override for this message, or `None` if the default latency of one `BEAT` is right.
+    /// Returns the schedule entry that reproduces this message's delivery, or `None` if the default latency already
+    /// does.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let after = |arrives: Time| Some(arrives.since(self.at));
         let fate = match (self.arrives, self.copy.flatten()) {
@@ -321,7 +322,8 @@ impl SentMessage {
 }
 
 impl Timer {
-    /// Returns the override for this timer, or `None` if it should not fire and cannot do so anyway.
+    /// Returns the schedule entry that makes this timer fire at the right time or not at all. Returns `None` if the
+    /// timer should not fire, and is too long to do so anyway.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let over = self.over.unwrap_or(end);
         if !self.fires && self.at.saturating_add(self.shortest) > over {

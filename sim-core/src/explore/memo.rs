@@ -49,7 +49,7 @@ pub(super) enum CheckResult {
 pub(super) struct HashTerms {
     pub(super) memories: Vec<Box<[u64]>>,
     pub(super) locals: Vec<Box<[u64]>>,
-    /// Each message, followed by its duplicate.
+    /// Two entries per message: one for the original and one for its duplicate.
     pub(super) in_flight: Vec<Box<[u64]>>,
 }
 

@@ -112,7 +112,8 @@ pub(super) struct CrashOutcomes {
 }
 
 impl CrashOutcomes {
-    /// Any number of writes may survive, and the first lost one may be torn.
+    /// Selects outcome number `picked` from all possible ones: any prefix of the writes may survive, and the first lost
+    /// write may be torn.
     fn of(lost: UnsyncedWrites, picked: u64) -> Self {
         let kept = (0..=lost.writes).map(|kept| SurvivingWrites { kept, torn: false });
         let torn = (0..lost.writes).map(|kept| SurvivingWrites { kept, torn: true });
@@ -122,7 +123,7 @@ impl CrashOutcomes {
     }
 }
 
-/// One handler call, as seen by the invariants (rule 13).
+/// One handler call, as seen by the invariants (rule 13 in the crate docs).
 pub(super) struct HandlerCall<P: Protocol> {
     pub(super) node: NodeId,
     pub(super) incarnation: u32,

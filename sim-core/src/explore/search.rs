@@ -124,7 +124,8 @@ struct Expander<'a> {
     state: &'a [u32],
     number: u32,
     hash: u64,
-    /// The state's hash under each renaming, excluding the budget. Empty if there is no symmetry.
+    /// The state's hash under each permutation of interchangeable nodes, excluding the budget. Empty if there is no
+    /// symmetry.
     hashes: PermutationHashes,
     left: u64,
     expansion: &'a mut Expansion,
@@ -140,7 +141,7 @@ impl SharedView<'_> {
         fixed.chain(in_flight).fold(0, u64::wrapping_add)
     }
 
-    /// The hashes of a state under all renamings, without the budget.
+    /// Returns a state's hash under each permutation of interchangeable nodes, excluding the budget.
     fn hashes(&self, state: &[u32]) -> PermutationHashes {
         let (mut hashes, parts) = (PermutationHashes::of_nothing(self.namings), &self.memo.parts);
         if !hashes.is_empty() {
@@ -264,7 +265,7 @@ impl Expander<'_> {
         }
         let sent = memo.sent(outcome);
         if outcome.local == local && sent.is_empty() && remembered == 0 {
-            // The step changes nothing, so any continuation is possible without it.
+            // Skip a step that changes nothing, since it cannot make any new state reachable.
             return;
         }
         let index = self.view.nodes.start + usize::from(step.node);
@@ -348,8 +349,8 @@ impl Expander<'_> {
         }
     }
 
-    /// Nodes start in order. Until the last one has started, nodes differ by whether they are up,
-    /// so they are not interchangeable.
+    /// Whether every node has started at least once after `step`. Nodes start in a fixed order, so symmetry reduction
+    /// only applies from then on.
     fn have_all_been_up(&self, step: Move) -> bool {
         let last = self.view.nodes.end - 1;
         let is_its = self.view.nodes.start + usize::from(step.node) == last;

@@ -98,7 +98,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     /// For each node, the script lines of its client, with their indexes in the full script.
     scripts: Vec<Vec<(usize, C::Task)>>,
     clients: Vec<Option<ClientId>>,
-    /// All renamings of the nodes.
+    /// All permutations of the interchangeable nodes, for symmetry reduction.
     names: Vec<Names>,
     budget: Budget,
     locals: Interner<NodeState<P, C>>,

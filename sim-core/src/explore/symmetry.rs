@@ -83,7 +83,7 @@ impl PermutationHashes {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_sub(*part));
     }
 
-    /// A hash that is equal for all states that differ only in names.
+    /// Returns the minimum hash, which is the same for all states that differ only by a permutation of the nodes.
     pub(super) fn least(&self) -> u64 {
         self.0.iter().copied().min().unwrap_or_default()
     }

@@ -42,9 +42,9 @@ pub use Observer as Follower;
 #[non_exhaustive]
 #[derive(Debug)]
 pub enum Event<'a> {
-    /// A handler was called. All effects from this seat belong to that call, until the seat's next `Input` event.
+    /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
     Input {
-        /// The seat of the process.
+        /// The machine whose process handles the input.
         seat: Seat,
         /// The handler's input.
         input: Input<'a>,
@@ -53,9 +53,9 @@ pub enum Event<'a> {
     },
     /// An effect took place.
     Effect {
-        /// The seat of the process.
+        /// The machine whose process recorded the effect.
         seat: Seat,
-        /// The effect.
+        /// The effect that was applied.
         effect: Effect<'a>,
     },
     /// The network decided what happens to the message or reply that was just sent.
@@ -67,12 +67,12 @@ pub enum Event<'a> {
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
-        /// The seat of the process.
+        /// The machine whose disk was flushed.
         seat: Seat,
     },
     /// A step is complete.
     Stepped {
-        /// The seat of the process.
+        /// The machine whose process took the step.
         seat: Seat,
         /// The process, after the step.
         process: Process<'a>,
@@ -83,31 +83,31 @@ pub enum Event<'a> {
         to: Endpoint,
         /// The sender.
         from: Endpoint,
-        /// The reason.
+        /// Why the message was not delivered.
         why: Undelivered,
     },
     /// A fault begins.
     FaultBegins {
-        /// The fault.
+        /// The fault that is being injected.
         fault: &'a Fault,
     },
     /// A fault ends.
     FaultEnds {
-        /// The fault.
+        /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// A process triggered a trap, which injects a fault.
+    /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
     Sprung {
-        /// The seat of the process.
+        /// The machine on which the trigger occurred.
         seat: Seat,
         /// The fault that will begin.
         fault: &'a Fault,
     },
-    /// A trap tampers with the message that is being sent.
+    /// An event-triggered fault drops, delays or duplicates the message that is being sent.
     Tampered,
     /// A Byzantine node deviates from its protocol.
     Lied {
-        /// The seat of the process.
+        /// The machine on which the Byzantine node runs.
         seat: Seat,
         /// The effects that the process recorded.
         honest: &'a [Effect<'a>],
@@ -116,14 +116,14 @@ pub enum Event<'a> {
     },
     /// A process crashed.
     Crashed {
-        /// The seat of the process.
+        /// The machine whose process crashed.
         seat: Seat,
         /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash, or a sync that failed, lost writes that were not yet durable.
     DiskLost {
-        /// The seat that owns the disk.
+        /// The machine that the disk belongs to.
         seat: Seat,
         /// The lost or torn writes, formatted as text.
         writes: &'a [String],
@@ -132,7 +132,7 @@ pub enum Event<'a> {
     Invoked {
         /// The request ID.
         id: RequestId,
-        /// The operation.
+        /// The operation that the client invoked.
         asked: &'a dyn Debug,
     },
     /// A client sends a request.
@@ -146,27 +146,27 @@ pub enum Event<'a> {
     },
     /// A client gets an answer.
     Answered {
-        /// The client.
+        /// The client that receives the answer.
         client: ClientId,
         /// The node that answers.
         from: NodeId,
         /// The request ID.
         id: RequestId,
-        /// The answer.
+        /// The reply or redirect.
         answer: Answer<&'a dyn Debug>,
     },
     /// A client's operation completed.
     Completed {
         /// The request ID.
         id: RequestId,
-        /// The operation.
+        /// The operation that the client had invoked.
         asked: &'a dyn Debug,
         /// The outcome that the client observed.
         outcome: Outcome<&'a dyn Debug>,
     },
     /// A property is violated.
     Violated {
-        /// The violation.
+        /// The violated property and an explanation.
         violation: &'a Violation,
     },
 }
@@ -187,11 +187,11 @@ pub enum Input<'a> {
         /// The records recovered from disk, if this is a restart.
         found: Option<&'a dyn Records>,
     },
-    /// A message.
+    /// A message arrives from another node.
     Message {
         /// The sender.
         from: Seat,
-        /// The message.
+        /// The message that was received.
         message: Message<'a>,
     },
     /// A timer fired.
@@ -203,7 +203,7 @@ pub enum Input<'a> {
     Request {
         /// The request ID.
         id: RequestId,
-        /// The request.
+        /// The contents of the request.
         request: &'a dyn Debug,
     },
     /// A sync completed.
@@ -227,7 +227,7 @@ pub enum Effect<'a> {
     Send {
         /// The receivers.
         to: &'a Destination,
-        /// The message.
+        /// The message to send.
         message: Message<'a>,
     },
     /// A timer is set.
@@ -244,12 +244,12 @@ pub enum Effect<'a> {
     },
     /// A record is written.
     Write {
-        /// The record.
+        /// The record that is appended to the disk.
         record: &'a dyn Debug,
     },
     /// The contents of the disk are replaced with these records.
     Checkpoint {
-        /// The records.
+        /// The new contents of the disk, oldest first.
         records: &'a dyn Records,
     },
     /// A sync begins.
@@ -263,7 +263,7 @@ pub enum Effect<'a> {
     Reply {
         /// The request that is answered.
         request: RequestId,
-        /// The answer.
+        /// The result that is sent to the client.
         reply: &'a dyn Debug,
     },
     /// A client is redirected.

@@ -9,13 +9,13 @@ pub use crate::values::outcome::Outcome;
 use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
 
-/// A point in a history. Events of one instant are ordered by their occurrence.
+/// The timestamp of an invocation or completion. A sequence number orders events that have the same simulated time.
 ///
 /// ```
 /// use sim_core::history::Moment;
 /// use sim_core::Time;
 ///
-/// // Two events of one instant, in order of occurrence.
+/// // Events with the same time are ordered by their sequence numbers.
 /// let (invoked, ended) =
 ///     (Moment { time: Time::ZERO, order: 1 }, Moment { time: Time::ZERO, order: 2 });
 /// assert!(invoked < ended);
@@ -28,7 +28,7 @@ pub struct Moment {
     pub order: u64,
 }
 
-/// One operation of one client.
+/// An entry in a history: a client operation with its start and end times and its outcome.
 ///
 /// ```
 /// use sim_core::history::Operation;
@@ -41,15 +41,15 @@ pub struct Moment {
 ///     Some(operation.ended?.time.since(operation.invoked.time))
 /// }
 /// let operation = &run.history().operations()[0];
-/// assert_eq!(took(operation), Some(Duration::ZERO), "its client sits beside the node it asks");
+/// assert_eq!(took(operation), Some(Duration::ZERO), "the client is co-located with its node");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Operation<O, R> {
     /// The ID of the request.
     pub id: RequestId,
-    /// The operation.
+    /// The operation that the client invoked.
     pub asked: O,
-    /// When it was invoked.
+    /// When the operation was invoked.
     pub invoked: Moment,
     /// When the client got the result or gave up; `None` if it was still waiting at the end of the
     /// run.
@@ -75,7 +75,7 @@ pub struct Operation<O, R> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct History<O, R> {
     operations: Vec<Operation<O, R>>,
-    /// The pending operation of each client: a client has one at a time.
+    /// The index of each client's pending operation, if any. A client has at most one operation in progress.
     open: Vec<Option<usize>>,
     moments: u64,
     faults_ended: Option<Time>,

@@ -1,4 +1,4 @@
-//! A run as its observers see it: its events, its history and its violations.
+//! The observable output of a run: its events, its client history and any property violation.
 
 pub mod events;
 pub mod history;

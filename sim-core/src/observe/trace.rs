@@ -158,7 +158,7 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// use sim_core::{Protocol, Seat};
 /// # use sim_core::{client::OneReply, example::Highest};
 ///
-/// /// The process that an event concerns, if it is a single one.
+/// /// Returns the machine on which an event occurred, if any.
 /// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<Seat> {
 ///     match what {
 ///         TraceEvent::Input { seat, .. }
@@ -175,20 +175,20 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// assert_eq!(whose(&crash), Some(Seat(1)));
 /// ```
 pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
-    /// A handler was called. All effects from this seat belong to that call, until the seat's next `Input` event.
+    /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
     Input {
-        /// The seat of the process.
+        /// The machine whose process handles the input.
         seat: Seat,
-        /// The input.
+        /// The input that is passed to the handler.
         cause: Cause<'a, P>,
         /// The process, before the step.
         state: &'a P,
     },
     /// An effect took place.
     Effect {
-        /// The seat of the process.
+        /// The machine whose process recorded the effect.
         seat: Seat,
-        /// The effect.
+        /// The effect that was applied.
         effect: &'a Effect<P>,
     },
     /// The network decided what happens to the message or reply that was just sent.
@@ -200,12 +200,12 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
-        /// The seat of the process.
+        /// The machine whose disk was flushed.
         seat: Seat,
     },
     /// A step is complete.
     Stepped {
-        /// The seat of the process.
+        /// The machine whose process took the step.
         seat: Seat,
         /// The process, after the step.
         state: &'a P,
@@ -216,31 +216,31 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         to: Endpoint,
         /// The sender.
         from: Endpoint,
-        /// The reason.
+        /// Why the message was not delivered.
         why: Undelivered,
     },
     /// A fault begins.
     FaultBegins {
-        /// The fault.
+        /// The fault that is being injected.
         fault: &'a Fault,
     },
     /// A fault ends.
     FaultEnds {
-        /// The fault.
+        /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// A process triggered a trap, which injects a fault.
+    /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
     Sprung {
-        /// The seat of the process.
+        /// The machine on which the trigger occurred.
         seat: Seat,
         /// The fault that will begin.
         fault: &'a Fault,
     },
-    /// A trap tampers with the message that is being sent.
+    /// An event-triggered fault drops, delays or duplicates the message that is being sent.
     Tampered,
     /// A Byzantine node deviates from its protocol.
     Lied {
-        /// The seat of the process.
+        /// The machine on which the Byzantine node runs.
         seat: Seat,
         /// The effects that the process recorded.
         honest: &'a [Effect<P>],
@@ -249,14 +249,14 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     },
     /// A process crashed.
     Crashed {
-        /// The seat of the process.
+        /// The machine whose process crashed.
         seat: Seat,
         /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash or a failed sync lost writes that were not yet durable.
     DiskLost {
-        /// The seat that owns the disk.
+        /// The machine that the disk belongs to.
         seat: Seat,
         /// The lost or torn writes (records or file system calls), formatted as text.
         writes: &'a [String],
@@ -265,7 +265,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     Invoked {
         /// The request ID.
         id: RequestId,
-        /// The operation.
+        /// The operation that the client invoked.
         asked: &'a C::Asked,
     },
     /// A client sends a request.
@@ -279,27 +279,27 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     },
     /// A client gets an answer.
     Answered {
-        /// The client.
+        /// The client that receives the answer.
         client: ClientId,
         /// The node that answered.
         from: NodeId,
         /// The request ID.
         id: RequestId,
-        /// The answer.
+        /// The reply or redirect.
         answer: &'a Answer<P::Reply>,
     },
     /// A client's operation completed.
     Completed {
         /// The request ID.
         id: RequestId,
-        /// The operation.
+        /// The operation that the client had invoked.
         asked: &'a C::Asked,
         /// The outcome that the client observed.
         outcome: &'a Outcome<C::Told>,
     },
     /// A property is violated.
     Violated {
-        /// The violation.
+        /// The violated property and an explanation.
         violation: &'a Violation,
     },
 }
@@ -330,23 +330,23 @@ pub enum Cause<'a, P: Protocol> {
         /// The records recovered from disk, if this is a restart.
         found: Option<&'a Recovered<P::Record>>,
     },
-    /// A message.
+    /// A message arrives from another node.
     Message {
         /// The sender.
         from: Seat,
-        /// The message.
+        /// The message that was received.
         message: &'a P::Message,
     },
-    /// A timer.
+    /// A timer fires.
     Timer {
         /// The timer that fired.
         timer: P::Timer,
     },
-    /// A request.
+    /// A client request arrives.
     Request {
         /// The request ID.
         id: RequestId,
-        /// The request.
+        /// The contents of the request.
         request: &'a P::Request,
     },
     /// A sync completed.
@@ -377,7 +377,7 @@ pub enum Undelivered {
     Cut,
     /// The receiver is down.
     Down,
-    /// The link is clogged: the message arrives when the clog ends.
+    /// A fault is holding back the link's messages. The message arrives when that fault ends.
     Held,
     /// An adversarial scheduler delays the message.
     PutOff {

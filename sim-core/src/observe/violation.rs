@@ -21,12 +21,12 @@ use crate::values::time::Time;
 pub struct Violation {
     /// The property's name.
     pub property: &'static str,
-    /// The simulated time.
+    /// The simulated time at which the violation was detected.
     pub time: Time,
     /// The number of the event at which the violation was detected.
     pub event: u64,
-    /// The seat whose step caused the violation, if any.
+    /// The machine whose step caused the violation, if any.
     pub seat: Option<Seat>,
-    /// An explanation.
+    /// A human-readable explanation of what went wrong.
     pub message: String,
 }

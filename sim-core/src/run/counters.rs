@@ -22,9 +22,9 @@ use crate::environment::fault::Family;
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Counters {
-    /// Processed events.
+    /// The number of events that were processed.
     pub events: u64,
-    /// Handler calls.
+    /// The number of calls to the nodes' handlers.
     pub steps: u64,
     /// Messages sent between nodes, counted once per receiver.
     pub sent: u64,
@@ -36,17 +36,18 @@ pub struct Counters {
     pub cut: u64,
     /// Duplicated messages.
     pub duplicated: u64,
-    /// Messages, requests and replies that a clog or a scheduler held back.
+    /// Messages, requests and replies that were held back by a link fault or an adversarial scheduler.
     pub held: u64,
     /// Messages and requests whose receiver was down.
     pub to_the_down: u64,
     /// Timers that expired.
     pub timers: u64,
-    /// Syncs and flushes.
+    /// The number of disk syncs and flushes.
     pub syncs: u64,
-    /// How many times each trap fired, by index. Trailing zeros are omitted.
+    /// How many times each event-triggered fault fired, indexed like [`World::traps`](crate::world::World::traps).
+    /// Trailing zeros are omitted.
     pub sprung: Vec<u64>,
-    /// Faults that occurred, by family.
+    /// The number of faults that occurred in each category, indexed by [`Family`].
     pub faults: [u64; Family::ALL.len()],
     /// Steps that were interrupted by a crash.
     pub cut_steps: u64,

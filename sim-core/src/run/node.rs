@@ -1,4 +1,4 @@
-//! The engine's state for one [`Seat`]: a process with its disk, clocks, timers and queued inputs.
+//! The engine's state for one simulated machine: a process with its disk, clocks, timers and queued inputs.
 
 use std::collections::VecDeque;
 
@@ -25,6 +25,7 @@ pub(crate) struct UnscheduledCrash {
     pub(crate) over: Time,
 }
 
+/// One simulated machine, and the process that is currently running on it.
 pub(crate) struct Node<P: Protocol> {
     pub(crate) identity: NodeId,
     pub(crate) status: Status,

@@ -1,4 +1,4 @@
-//! The event queue, ordered by (time, arrival) (rule 7).
+//! The event queue, which orders events by time and breaks ties by insertion order.
 //!
 //! The events are stored in a slab, and a [`LadderQueue`] orders their integer keys, so sorting moves only sixteen bytes per
 //! event. Events cannot be cancelled: an obsolete event is ignored when it reaches the front.
@@ -56,7 +56,7 @@ impl<E> Queue<E> {
         self.ties = ties;
     }
 
-    /// Allocates an arrival number, which is random if ties are shuffled.
+    /// Allocates the number that breaks ties between simultaneous events. It is sequential, unless ties are shuffled.
     #[inline(always)]
     pub(crate) fn arrive(&mut self) -> Arrival {
         let first = self.arrive_first();
@@ -71,7 +71,7 @@ impl<E> Queue<E> {
 
     /// Allocates a sequential arrival number, which sorts before all random ones.
     pub(crate) fn arrive_first(&mut self) -> Arrival {
-        // The assertion below rules out an overflow.
+        // This cannot wrap, because the assertion below fails long before the counter overflows.
         self.arrivals = self.arrivals.wrapping_add(1);
         assert!(self.arrivals < FIRST_ARRIVALS, "the run has queued more than 2³⁹ events");
         Arrival(self.arrivals)
@@ -160,7 +160,7 @@ impl<E> Queue<E> {
             None => grow(&mut self.slab),
         };
         let Slot::Free { next } = *slot else { unreachable!("the free list only has free slots") };
-        // A free slot has nothing to drop.
+        // Skip the drop code for the old value, since a free slot owns nothing.
         std::mem::forget(std::mem::replace(slot, Slot::Occupied(event())));
         self.free = next;
         index

@@ -15,7 +15,7 @@ pub type DelayPredicate<P> = fn(&Due<'_, P>) -> bool;
 /// The former name of [`DelayPredicate`], kept for backward compatibility.
 pub use self::DelayPredicate as PutsOff;
 
-/// A message that is about to be delivered, with access to the state of all nodes (rule 9).
+/// A message that is about to be delivered, with access to the state of all nodes (rule 9 in the crate docs).
 ///
 /// ```
 /// use sim_core::scheduler::{Due, DelayPredicate};
@@ -43,7 +43,7 @@ pub struct Due<'a, P: Protocol> {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// The message.
+    /// The message that is about to be delivered.
     pub message: &'a P::Message,
     pub(crate) nodes: &'a [Node<P>],
 }

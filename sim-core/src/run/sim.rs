@@ -1,8 +1,8 @@
 //! The simulation: one run, from its first event to its last.
 //!
 //! A [`Simulation`] owns the clock, the event queue, the network, the nodes and the clients, and calls the protocol's
-//! handlers. It can be restarted to reuse its buffers for many runs (rule 12). It uses no threads or real clocks, and
-//! is independent of any particular protocol (rule 10).
+//! handlers. It can be restarted to reuse its buffers for many runs (rule 12 in the crate docs). It uses no threads or
+//! real clocks, and is independent of any particular protocol (rule 10 in the crate docs).
 
 mod clients;
 mod corrupt;
@@ -77,18 +77,18 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     script: Vec<Scripted<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
     /// The context that handlers run in. Each step takes it out, so that the recorded effects can be applied without
-    /// copying them. It stays `None` if a step panics (rule 12).
+    /// copying them. It stays `None` if a step panics (rule 12 in the crate docs).
     cx: Option<Box<Context<P>>>,
     /// Unused effect buffers, kept to avoid allocations.
     spare: Vec<Vec<Effect<P>>>,
-    /// Messages that a clog holds back, oldest first.
+    /// The messages that link faults are holding back, oldest first.
     held: Vec<(Link, Event<P>)>,
     properties: Properties<P>,
     trace: Option<Box<dyn Trace<P, C>>>,
     forgeries: Vec<(&'static str, Forge<P>)>,
     /// The adversarial scheduler and the delay that it imposes, if one is configured.
     scheduler: Option<(DelayPredicate<P>, Duration)>,
-    /// The input of the current step, if there is a decider or a trap.
+    /// The kind of input that caused the current step. Only recorded if a `Decider` or a fault trigger needs it.
     cause: Option<unplanned::InputKind<P::Timer>>,
 }
 
@@ -142,7 +142,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Creates a simulation that is ready to process its first event.
     ///
     /// # Panics
-    /// If the cluster does not have one config for each node of the world.
+    ///
+    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`.
     #[must_use]
     pub fn new(mut setup: Setup<P, C>) -> Self {
         let reseeds = take(&mut setup.reseeds);
@@ -168,8 +169,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     ///
     /// # Panics
-    /// If the cluster does not have one config for each node of the world, or if the world names an
-    /// unknown scheduler.
+    ///
+    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the network
+    /// settings name an unknown scheduler.
     pub fn restart(&mut self, mut setup: Setup<P, C>) {
         let reseeds = take(&mut setup.reseeds);
         let mut next = Self::without_buffers(setup);
@@ -209,7 +211,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Takes over the buffers of an earlier run, unless it panicked (rule 12).
+    /// Takes over the buffers of an earlier run, unless it panicked (rule 12 in the crate docs).
     /// [`prepare`](Self::prepare) empties them.
     fn reuse_buffers(&mut self, last: &mut Self) {
         if last.state.poisoned {
@@ -275,7 +277,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.update_hooks();
     }
 
-    /// The kind of request whose reply was swapped, if a swap has happened.
+    /// If [`swap_a_reply`](Self::swap_a_reply) has replaced a reply, returns the kind of request that it answered.
     #[must_use]
     pub fn swapped(&self) -> Option<&str> {
         self.state.swap.as_ref()?.done()
@@ -294,7 +296,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// use sim_core::Simulation;
     /// # let mut setup = sim_core::example::asking(&[]);
     ///
-    /// setup.workload = Some(std::rc::Rc::new(|_, _| panic!("what shall I ask?")));
+    /// setup.workload = Some(std::rc::Rc::new(|_, _| panic!("the workload has a bug")));
     /// setup.world.clients.count = 1;
     /// let mut run = Simulation::new(setup);
     /// run.run();
@@ -357,7 +359,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// # run.run();
     ///
     /// let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-    /// let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
+    /// let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
     /// let violation = run.violation_at_end("linearizable", found.to_string());
     /// assert_eq!(violation.time, Time::ZERO + Duration::from_millis(100));
     /// ```
@@ -405,13 +407,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.firsts
     }
 
-    /// The hash over all events so far (rule 11).
+    /// The hash over all events so far (rule 11 in the crate docs).
     #[must_use]
     pub const fn fingerprint(&self) -> u64 {
         self.state.fingerprint.value()
     }
 
-    /// The process in a seat, if there is one.
+    /// Returns the process on a machine, or `None` if no process is running there.
     ///
     /// ```
     /// # use sim_core::{Seat, Simulation, example::asking};
@@ -422,23 +424,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     ///
     /// # Panics
-    /// If the world has no such seat.
+    ///
+    /// If there is no such machine.
     #[must_use]
     pub fn process(&self, seat: Seat) -> Option<&P> {
         self.nodes[seat.index()].process.as_ref()
     }
 
-    /// The processes that are up or paused, in the order of their seats.
+    /// Iterates over the processes that are running or paused, ordered by machine.
     pub fn processes(&self) -> impl Iterator<Item = &P> {
         self.nodes[..self.state.world.seats() as usize]
             .iter()
             .filter_map(|node| node.process.as_ref())
     }
 
-    /// The status of a seat.
+    /// Returns the status of a machine, such as up, paused or down.
     ///
     /// # Panics
-    /// If the world has no such seat.
+    ///
+    /// If there is no such machine.
     #[must_use]
     pub fn status(&self, seat: Seat) -> Status {
         self.nodes[seat.index()].status
@@ -503,7 +507,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     /// # use sim_core::{Duration, Seat, Simulation, Time, example::asking};
     /// # let mut run = Simulation::new(asking(&[7]));
-    /// // Until `n2` has received 7:
+    /// // Step through the run until `n2` has received 7.
     /// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) {
     ///     assert!(run.next_event(), "the run is over");
     /// }
@@ -650,8 +654,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     fn count_event(&mut self) -> bool {
         count(&mut self.state.counters.events);
-        // Wraps only if the limit is `u32::MAX`: otherwise the run ends at the first event beyond
-        // it.
+        // This can only wrap if the limit is `u32::MAX`. With any lower limit, the run stops as soon as it is exceeded.
         self.state.at_this_instant = self.state.at_this_instant.wrapping_add(1);
         let limits = &self.state.world.limits;
         let within = self.state.at_this_instant <= limits.events_at_one_instant
@@ -668,10 +671,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.violate(builtin::NO_RUNAWAY, None, message);
     }
 
-    /// Adds an event to the fingerprint (rule 11).
+    /// Adds an event to the fingerprint (rule 11 in the crate docs).
     #[inline]
     fn absorb(&mut self, what: FingerprintTag, who: u32, content: u64) {
-        // An odd factor spreads `who` over all bits, so that it cannot cancel a small `content`.
+        // Multiplying by an odd constant spreads the tag and ID over all bits, so that a small `content` cannot cancel
+        // them out in the XOR.
         let place = ((what as u64) << 32 | u64::from(who)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         self.state.fingerprint.absorb_both(self.state.now.as_nanos(), place ^ content);
     }
@@ -689,7 +693,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.violation = Some(violation);
     }
 
-    /// Reports to the trace, if there is one.
+    /// Passes an event to the attached trace. The event is only constructed if there is a trace.
     #[inline]
     fn emit<'a>(&mut self, what: impl FnOnce() -> TraceEvent<'a, P, C>)
     where

@@ -1,4 +1,4 @@
-//! The named timers of one process (rule 5).
+//! The named timers of one process (rule 5 in the crate docs).
 //!
 //! Postponing a timer only updates its deadline: its existing queue entry is queued again when it reaches the front.
 //! The arrival number is allocated when the timer is set, so this does not affect the order of ties. Arrival numbers
@@ -21,7 +21,7 @@ pub(crate) struct Timers<T> {
     by_name: TimerIndex,
 }
 
-/// Pairs of a name's hash and a slot. Its methods are not generic, so that the tree is compiled once.
+/// Maps the hash of a timer's name to its slot. This type is not generic, so the B-tree code is compiled only once.
 struct TimerIndex(BTreeSet<(u64, u32)>);
 
 impl TimerIndex {
@@ -139,7 +139,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         slot.map_or(TimerEntryAction::Stale, |slot| slot.expiry.surface(due))
     }
 
-    /// The timer that fires, unless it was cancelled or set again while the node was busy.
+    /// Fires the timer in a slot and returns its name, or `None` if it was cancelled or reset while the node was busy.
     pub(crate) fn fire(&mut self, slot: u32, due: Deadline) -> Option<T> {
         let slot = self.slots.get_mut(slot as usize)?;
         slot.expiry.fire(due).then_some(slot.timer)

@@ -23,25 +23,25 @@ use crate::values::time::Duration;
 pub struct FaultModel {
     /// One bit for each tolerated [`Hazard`].
     hazards: u32,
-    /// See [`cluster_sizes`](Self::cluster_sizes).
+    /// The cluster sizes to test. Set by [`cluster_sizes`](Self::cluster_sizes).
     pub sizes: &'static [u32],
-    /// See [`survives`](Self::survives).
+    /// The nodes that may fail permanently. Set by [`survives`](Self::survives).
     pub deaths: PermanentFailures,
-    /// See [`configured`](Self::configured).
+    /// Config values that replace the defaults during testing. Set by [`configured`](Self::configured).
     pub config: &'static [(&'static str, &'static str)],
-    /// See [`varies`](Self::varies).
+    /// Config keys with alternative values to test. Set by [`varies`](Self::varies).
     pub settings: &'static [(&'static str, &'static [&'static str])],
-    /// See [`may_not_answer`](Self::may_not_answer).
+    /// The operations that may go unanswered. Set by [`may_not_answer`](Self::may_not_answer).
     pub unanswered: &'static [&'static str],
-    /// See [`does_not_guarantee`](Self::does_not_guarantee).
+    /// The properties that the protocol does not guarantee. Set by [`does_not_guarantee`](Self::does_not_guarantee).
     pub unguaranteed: &'static [&'static str],
-    /// See [`latency_up_to`](Self::latency_up_to).
+    /// The maximum normal message latency. Set by [`latency_up_to`](Self::latency_up_to).
     pub latency: Duration,
-    /// See [`recovers_within`](Self::recovers_within).
+    /// The time allowed for recovery after the last fault. Set by [`recovers_within`](Self::recovers_within).
     pub recovery: Option<Duration>,
-    /// See [`answers_within`](Self::answers_within).
+    /// The time that a healthy cluster may take to answer. Set by [`answers_within`](Self::answers_within).
     pub timeout: Option<Duration>,
-    /// See [`starts_within`](Self::starts_within).
+    /// The time that a node takes to start up. Set by [`starts_within`](Self::starts_within).
     pub startup: Duration,
 }
 
@@ -131,13 +131,13 @@ impl FaultModel {
         self.hazards & bits(&[hazard]) != 0
     }
 
-    /// The protocol also tolerates these faults.
+    /// Adds to the kinds of faults that the protocol tolerates.
     #[must_use]
     pub const fn with(self, hazards: &[Hazard]) -> Self {
         Self { hazards: self.hazards | bits(hazards), ..self }
     }
 
-    /// The protocol does not tolerate these faults.
+    /// Declares that the protocol does not tolerate these kinds of faults.
     #[must_use]
     pub const fn without(self, hazards: &[Hazard]) -> Self {
         Self { hazards: self.hazards & !bits(hazards), ..self }
@@ -149,7 +149,7 @@ impl FaultModel {
         Self { sizes, ..self }
     }
 
-    /// The nodes that may stay down forever. By default there are none.
+    /// Sets which nodes may stay down forever. By default, all nodes must recover.
     #[must_use]
     pub const fn survives(self, deaths: PermanentFailures) -> Self {
         Self { deaths, ..self }

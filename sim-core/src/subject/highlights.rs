@@ -1,4 +1,4 @@
-//! The parts of a process's state that matter most to a reader.
+//! Lets a protocol select the parts of a node's state that the HTML view displays.
 
 use std::fmt::Debug;
 use std::ops::RangeInclusive;

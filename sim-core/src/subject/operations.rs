@@ -45,7 +45,7 @@ pub struct Operations<Task, Asked, Told> {
 }
 
 impl<Task, Asked, Told> Operations<Task, Asked, Told> {
-    /// No operations.
+    /// The table for a protocol that has no client operations.
     pub const NONE: Self = Self {
         names: &[],
         orders: 0,
@@ -70,7 +70,7 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
 /// use sim_core::rng::Key;
 /// use sim_core::subject::Scope;
 ///
-/// // A task for one of the keys, each equally likely.
+/// // Pick one of the keys uniformly at random.
 /// let scope = Scope { keys: 5, nodes: 3 };
 /// let key = Key::new(1).draw().below(u64::from(scope.keys));
 /// assert!(key < 5);

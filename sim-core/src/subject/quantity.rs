@@ -6,7 +6,7 @@ use crate::environment::world::World;
 use crate::run::sim::Simulation;
 use crate::values::time::Duration;
 
-/// A run of a subject.
+/// The [`Simulation`] type for the protocol and client of `S`.
 pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>;
 
 /// A quantity that a scenario can measure: `measure: [NAME]`.

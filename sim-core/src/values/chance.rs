@@ -1,8 +1,8 @@
 //! Probabilities and distributions of delays.
 //!
-//! Parameters are integers: parts per million and nanoseconds. Only the exponential and the
-//! log-normal distribution need a logarithm. It comes from `libm`, whose software routines give the
-//! same bits on every platform (rule 8).
+//! Parameters are integers: parts per million and nanoseconds. Only the exponential and the log-normal distribution
+//! need a logarithm. It comes from `libm`, whose software routines give the same bits on every platform (rule 8 in the
+//! crate docs).
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -39,7 +39,8 @@ impl Chance {
     /// A probability in whole percent.
     ///
     /// # Panics
-    /// Above 100.
+    ///
+    /// If `percent` is greater than 100.
     #[must_use]
     pub const fn from_percent(percent: u32) -> Self {
         assert!(percent <= 100, "a probability cannot exceed 100%");
@@ -52,7 +53,7 @@ impl Chance {
         self.0
     }
 
-    /// Whether the probability is zero, in which case no random number is needed (rule 6).
+    /// Whether the probability is zero, in which case no random number is needed (rule 6 in the crate docs).
     #[must_use]
     pub const fn is_never(self) -> bool {
         self.0 == 0
@@ -177,7 +178,7 @@ impl Delay {
         }
     }
 
-    /// Not inlined: a call is cheap compared to these distributions.
+    /// Samples any distribution. This is not inlined, because a call costs little compared with computing a logarithm.
     #[inline(never)]
     fn draw_other(&self, draw: &mut Draw) -> Duration {
         match *self {
@@ -231,7 +232,7 @@ fn exponential(draw: &mut Draw, mean: Duration) -> Duration {
     scale(mean, -libm::log(unit(draw)))
 }
 
-/// Box & Muller (1958) gives the normal deviate, its exponential the log-normal one.
+/// Samples a log-normal duration, by exponentiating a normal sample from the Box–Muller transform (1958).
 #[expect(clippy::float_arithmetic, reason = "logarithms; libm's are the same everywhere")]
 fn log_normal(draw: &mut Draw, median: Duration, p99: Duration) -> Duration {
     /// The 99th percentile of the standard normal distribution.
@@ -243,7 +244,7 @@ fn log_normal(draw: &mut Draw, median: Duration, p99: Duration) -> Duration {
     scale(median, libm::exp(sigma * normal))
 }
 
-/// A number in (0, 1], in steps of 2⁻⁵³, so its logarithm is finite.
+/// Returns a uniformly random number in (0, 1], in steps of 2⁻⁵³. Zero is excluded so that the logarithm is finite.
 #[expect(clippy::float_arithmetic, reason = "53 bits fit exactly")]
 fn unit(draw: &mut Draw) -> f64 {
     const STEP: f64 = 1.0 / (1u64 << 53) as f64;
@@ -285,10 +286,10 @@ mod tests {
         const N: usize = 40_000;
         let draws = drawn(Delay::exponential(TEN_MS), 2, N);
         let mean = draws.iter().sum::<u64>() / N as u64;
-        // The mean of 40,000 draws: 10 ms ± 0.05 ms (one sigma).
+        // The mean of 40,000 samples should be 10 ms, with a standard deviation of 0.05 ms.
         assert!((9_800_000..10_200_000).contains(&mean), "mean {mean} ns");
         let long = draws.iter().filter(|&&nanos| nanos > 10_000_000).count();
-        // e⁻¹ of 40,000: 14,715 ± 96 (one sigma).
+        // A fraction 1/e of the samples should exceed the mean. That is 14,715, with a standard deviation of 96.
         assert!((14_300..15_130).contains(&long), "{long} draws beyond the mean");
     }
 
@@ -299,7 +300,7 @@ mod tests {
         let draws = drawn(Delay::LogNormal { median: MS, p99: TEN_MS, max }, 3, N);
         let above_median = draws.iter().filter(|&&nanos| nanos > MS.as_nanos()).count();
         let above_p99 = draws.iter().filter(|&&nanos| nanos > TEN_MS.as_nanos()).count();
-        // 20,000 ± 100 and 400 ± 20 (one sigma).
+        // The expected counts are 20,000 and 400, with standard deviations of 100 and 20.
         assert!((19_600..20_400).contains(&above_median), "{above_median} above the median");
         assert!((320..480).contains(&above_p99), "{above_p99} above the 99th percentile");
         assert_eq!(draws.iter().max(), Some(&max.as_nanos()), "the tail is cut at the cap");

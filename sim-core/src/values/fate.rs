@@ -20,13 +20,13 @@ use crate::values::time::Duration;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
-    /// The link is cut.
+    /// The message is dropped, because a partition or another fault blocks its link.
     Cut,
-    /// The message is dropped.
+    /// The message is lost in transit.
     Lost,
     /// The message is delivered.
     Arrives {
-        /// The latency.
+        /// The time from sending to delivery.
         after: Duration,
         /// The latency of a duplicate, if there is one.
         copy: Option<Duration>,

@@ -1,7 +1,7 @@
-//! The fingerprint of a run, and the hasher of message contents (rule 11).
+//! Deterministic hashing, for message contents and for the fingerprint that identifies a run.
 //!
-//! Widths and byte order are fixed, so a fingerprint is the same on every platform. The hashers of
-//! the standard library do not guarantee that. Not for hash tables with untrusted keys.
+//! Integer widths and byte order are fixed, so hashes are the same on every platform, which the standard library's
+//! hashers do not guarantee. These hashes are not suitable for hash tables with untrusted keys.
 
 mod names;
 mod size;
@@ -38,19 +38,19 @@ impl Default for Fingerprint {
 }
 
 impl Fingerprint {
-    /// Adds a word.
+    /// Mixes a 64-bit word into the hash.
     #[inline]
     pub const fn absorb(&mut self, word: u64) {
         self.0 = step(self.0, word);
     }
 
-    /// Adds two words with a single multiplication.
+    /// Mixes two words into the hash with a single multiplication.
     #[inline]
     pub const fn absorb_both(&mut self, one: u64, other: u64) {
         self.0 = fold(self.0 ^ one, other ^ MULTIPLIER);
     }
 
-    /// Continues from an earlier value.
+    /// Creates a fingerprint that resumes from a previously saved [`value`](Self::value).
     #[must_use]
     pub const fn from_value(value: u64) -> Self {
         Self(value)
@@ -65,9 +65,9 @@ impl Fingerprint {
 
 /// Hashes the content of a message, record or request, through its derived [`Hash`].
 ///
-/// Integers have the same hash on every machine, and lengths count as 64 bits. Slices of integers
-/// are hashed in the platform's memory layout. So they have the same hash on all little-endian
-/// machines with one pointer width and, except for `usize`, with any.
+/// Integers hash identically on every platform, and lengths are hashed as 64-bit values. Slices of integers are hashed
+/// by their memory layout, so their hashes agree on all little-endian platforms, except that slices of `usize` also
+/// depend on the pointer width.
 ///
 /// ```
 /// use std::hash::{Hash, Hasher};
@@ -168,7 +168,8 @@ impl Hasher for ContentHasher {
     fn write_i64(&mut self, value: i64) {
         self.write_u64(value.cast_unsigned());
     }
-    /// The standard library hashes the discriminant of an enum this way.
+    /// Derived `Hash` implementations write enum discriminants as `isize`, so this must not depend on the pointer
+    /// width.
     #[inline]
     fn write_isize(&mut self, value: isize) {
         self.write_i64(value as i64);
@@ -180,7 +181,7 @@ const fn step(state: u64, word: u64) -> u64 {
     fold(state ^ word, MULTIPLIER)
 }
 
-/// Both halves of the product, combined by XOR.
+/// Multiplies two words, and XORs the upper and lower halves of the 128-bit product.
 #[inline]
 const fn fold(one: u64, other: u64) -> u64 {
     let product = one as u128 * other as u128;

@@ -52,8 +52,11 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// Identifies a slot in which a process runs. Normally each node has one seat, but Byzantine twins are two seats that
-/// share one [`NodeId`]. Protocols never see seats.
+/// Identifies a simulated machine, which has a disk and clocks and runs one process at a time. Fields and methods refer
+/// to a machine as a `seat`.
+///
+/// Normally each node has one machine, but Byzantine twins are two machines that share one [`NodeId`]. Protocols only
+/// see node IDs.
 ///
 /// ```
 /// use sim_core::{NodeId, Seat, Time, world::World};
@@ -68,7 +71,7 @@ impl fmt::Display for NodeId {
 pub struct Seat(pub u32);
 
 impl Seat {
-    /// Returns the seat as an index into a per-seat table.
+    /// Returns the ID as an index into a per-machine table.
     #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
@@ -83,7 +86,7 @@ impl Hash for Seat {
     }
 }
 
-/// A client process, outside the cluster. Printed `c1`, `c2`, …, counted from one.
+/// Identifies a client. The index starts at zero, but clients are displayed as `c1`, `c2` and so on.
 ///
 /// ```
 /// use sim_core::id::ClientId;
@@ -113,8 +116,7 @@ impl fmt::Display for ClientId {
     }
 }
 
-/// One request of one client. A retry carries the same number, so that a server can recognise it.
-/// Printed `c1#7`.
+/// Identifies a client request, and is displayed as `c1#7`. A retry has the same ID, so that a server can recognise it.
 ///
 /// ```
 /// use std::collections::BTreeMap;
@@ -129,7 +131,7 @@ impl fmt::Display for ClientId {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId {
-    /// The client.
+    /// The client that sent the request.
     pub client: ClientId,
     /// The client's sequence number for this request, starting at one.
     pub number: u32,
@@ -147,8 +149,8 @@ impl fmt::Display for RequestId {
     }
 }
 
-/// Every node of the cluster but one. A small value that borrows nothing, so a handler can iterate
-/// over it while it sends.
+/// All nodes in the cluster except the current one. This type borrows nothing, so a handler can send messages while
+/// iterating over it.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -310,7 +312,7 @@ impl NodeSet {
                 if let Some(bits) = self.high.get_mut(word) {
                     *bits &= !bit;
                 }
-                // No trailing zero words: equal sets must compare equal, whatever they held before.
+                // Trim trailing zero words, so that sets with the same members compare equal.
                 while self.high.last() == Some(&0) {
                     self.high.pop();
                 }
@@ -425,7 +427,7 @@ impl fmt::Debug for NodeSet {
     }
 }
 
-/// One end of a link.
+/// A sender or receiver on the simulated network.
 ///
 /// ```
 /// use sim_core::id::ClientId;
@@ -441,9 +443,9 @@ impl fmt::Debug for NodeSet {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Endpoint {
-    /// A process of the cluster.
+    /// A machine in the cluster.
     Seat(Seat),
-    /// A client.
+    /// A client outside the cluster.
     Client(ClientId),
 }
 

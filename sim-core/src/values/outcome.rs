@@ -12,7 +12,7 @@ use std::fmt;
 ///     !matches!(outcome, Outcome::Refused)
 /// }
 /// assert!(may_count(&Outcome::Ok(7)));
-/// assert!(may_count(&Outcome::<u64>::Unknown), "a timeout says nothing");
+/// assert!(may_count(&Outcome::<u64>::Unknown), "an operation that timed out may still take effect");
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Outcome<R> {

@@ -1,9 +1,9 @@
-//! Randomness, keyed by its purpose (rule 6).
+//! Deterministic random numbers, with an independent stream for each decision.
 //!
-//! ChaCha8 expands the seed into one [`Key`] for each kind of draw. From there on, a draw is a pure
-//! function of its key and of the thing it decides. There is no shared generator whose state one
-//! draw could change for the next. So removing a message, a fault or a draw changes no other, which
-//! makes it possible to shrink runs and to compare neighbouring ones.
+//! ChaCha8 expands the seed into one [`Key`] per category of decisions. Each random value is then a pure function of
+//! that key and of what is being decided, so there is no shared generator state. Removing a message or a fault
+//! therefore does not affect any other random decision, which makes it possible to shrink runs and to compare similar
+//! ones.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
@@ -48,7 +48,7 @@ impl Key {
         Self(fold(key ^ one, other) ^ other)
     }
 
-    /// The key as a plain number, which [`new`](Self::new) turns back into it.
+    /// Returns the key as a plain number. This is the inverse of [`new`](Self::new).
     #[must_use]
     pub const fn word(self) -> u64 {
         self.0
@@ -86,7 +86,7 @@ impl Draw {
         Key(self.state)
     }
 
-    /// The next 64 bits.
+    /// Returns 64 random bits.
     #[inline]
     pub const fn word(&mut self) -> u64 {
         self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);
@@ -164,27 +164,27 @@ fn reversed_range(from: Duration, to: Duration) -> ! {
 /// let keys = Keys::new(42);
 /// assert_eq!(keys, Keys::new(42));
 /// assert_ne!(keys, Keys::new(43));
-/// assert_ne!(keys.network, keys.disks, "what a disk draws says nothing of the network");
+/// assert_ne!(keys.network, keys.disks, "each category has its own key");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Keys {
-    /// Message loss, latency, duplication and reordering.
+    /// The key for message loss, latency, duplication and reordering.
     pub network: Key,
-    /// The choices of nodes, and the delays of their timers.
+    /// The key for the nodes' random choices and timer durations.
     pub nodes: Key,
-    /// Fsync latencies, and the writes that survive a crash.
+    /// The key for fsync latencies, and for which writes survive a crash.
     pub disks: Key,
-    /// Clock errors.
+    /// The key for clock offsets and drift.
     pub clocks: Key,
-    /// The times and contents of clients' tasks.
+    /// The key for the timing and contents of client tasks.
     pub clients: Key,
-    /// The fault schedule.
+    /// The key for generating the fault schedule.
     pub nemesis: Key,
-    /// The kinds of faults that exist in this run.
+    /// The key for choosing which kinds of faults are enabled in this run.
     pub swarm: Key,
-    /// The order of events at one instant, if the scenario asks for a random one.
+    /// The key for shuffling simultaneous events, if the scenario enables that.
     pub ties: Key,
-    /// The choices of Byzantine adversaries.
+    /// The key for the random choices of Byzantine adversaries.
     pub adversary: Key,
 }
 
@@ -233,8 +233,8 @@ const fn high(product: u128) -> u64 {
 mod tests {
     use super::*;
 
-    /// Golden values: rand_chacha's stream is that of a published cipher, and must not change with
-    /// an update.
+    /// Pins the output of `rand_chacha`. It implements a published cipher, so updating the crate must not change these
+    /// values.
     #[test]
     fn the_keys_of_a_seed_never_change() {
         let mut stream = ChaCha8Rng::seed_from_u64(42);
@@ -255,8 +255,8 @@ mod tests {
         assert_eq!(Key::new(1).about(2).about(3), Key(4_496_730_813_268_787_559));
     }
 
-    /// The number of differing bits, of 64,000, between the first draws of a thousand pairs of
-    /// keys.
+    /// Compares the first 64 random bits of 1,000 pairs of consecutive keys, and returns the total number of bits that
+    /// differ.
     fn differing(keys: impl Fn(u64) -> Key) -> u32 {
         let word = |what| keys(what).draw().word();
         (0..1_000).map(|what| (word(what) ^ word(what + 1)).count_ones()).sum()
@@ -275,7 +275,7 @@ mod tests {
             differing(|what| key.about(3).about(what)),
             differing(Key::new),
         ];
-        // 1,000 pairs of 64 fair coins: 32,000 ± 126 (one sigma); six sigmas either way.
+        // Half of the 64,000 bits should differ, with a standard deviation of 126. Allow six standard deviations.
         assert!(neighbours.iter().all(|bits| (31_240..32_760).contains(bits)), "{neighbours:?}");
     }
 
@@ -290,7 +290,7 @@ mod tests {
             for n in 0..60_000 {
                 seen[usize::try_from(about(key, n).draw().below(6)).unwrap()] += 1;
             }
-            // 10,000 ± 91 (one sigma); five sigmas either way.
+            // Each count should be 10,000, with a standard deviation of 91. Allow five standard deviations.
             assert!(seen.iter().all(|count| (9_544..10_456).contains(count)), "{seen:?}");
         }
     }
@@ -302,17 +302,18 @@ mod tests {
         for _ in 0..60_000 {
             seen[usize::try_from(draw.below(6)).unwrap()] += 1;
         }
-        // 10,000 ± 91 (one sigma); five sigmas either way.
+        // Each count should be 10,000, with a standard deviation of 91. Allow five standard deviations.
         assert!(seen.iter().all(|count| (9_544..10_456).contains(count)), "{seen:?}");
     }
 
     #[test]
     fn a_large_bound_is_drawn_without_bias() {
-        // Three quarters of the range: modulo reduction would give the lower third twice its share.
+        // The bound is three quarters of the `u64` range, so a plain modulo would make each value in the lowest third
+        // twice as likely as the others.
         let bound = 3 << 62;
         let mut draw = Key::new(5).draw();
         let low_third = (0..30_000).filter(|_| draw.below(bound) < 1 << 62).count();
-        // 10,000 ± 82 (one sigma).
+        // The expected count is 10,000, with a standard deviation of 82.
         assert!((9_590..10_410).contains(&low_third), "{low_third} of 30,000");
     }
 }

@@ -1,13 +1,13 @@
-//! Time and durations, in whole nanoseconds (rule 8).
+//! Time and durations, in whole nanoseconds (rule 8 in the crate docs).
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
 
-/// An instant: nanoseconds since the beginning of the run, by the simulated time or by a node's own
-/// clock.
+/// An instant, in nanoseconds since the start of the run. It represents either the true simulated time or a reading of
+/// a node's clock.
 ///
-/// Addition and subtraction panic on overflow, beyond 584 years (rule 8); [`since`](Self::since)
-/// and [`saturating_add`](Self::saturating_add) do not.
+/// Addition and subtraction panic on overflow, beyond 584 years (rule 8 in the crate docs); [`since`](Self::since) and
+/// [`saturating_add`](Self::saturating_add) do not.
 ///
 /// ```
 /// use sim_core::{Duration, Time};
@@ -15,7 +15,7 @@ use std::ops::{Add, AddAssign, Sub};
 /// let at = Time::ZERO + Duration::from_micros(16_313);
 /// assert_eq!(at.to_string(), "16.313ms");
 /// assert_eq!(at.since(Time::ZERO), Duration::from_micros(16_313));
-/// assert_eq!(Time::ZERO.since(at), Duration::ZERO, "no time has passed before");
+/// assert_eq!(Time::ZERO.since(at), Duration::ZERO, "the result saturates at zero");
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Time(u64);
@@ -23,8 +23,8 @@ pub struct Time(u64);
 /// A duration in nanoseconds. Parsed from a number with its unit, such as `50ms` or `1.5s`
 /// ([`units`](crate::units)).
 ///
-/// Addition and subtraction panic on overflow (rule 8); [`saturating_add`](Self::saturating_add)
-/// does not.
+/// Addition and subtraction panic on overflow (rule 8 in the crate docs); [`saturating_add`](Self::saturating_add) does
+/// not.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -39,7 +39,7 @@ pub struct Duration(u64);
 impl Time {
     /// The beginning of every run.
     pub const ZERO: Self = Self(0);
-    /// Later than all events.
+    /// The latest representable instant, which is used to mean "never".
     pub const MAX: Self = Self(u64::MAX);
 
     /// The instant this many nanoseconds after the beginning.
@@ -82,7 +82,8 @@ impl Duration {
     /// A duration in microseconds.
     ///
     /// # Panics
-    /// Above [`MAX`](Self::MAX).
+    ///
+    /// If the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros * 1_000)
@@ -91,7 +92,8 @@ impl Duration {
     /// A duration in milliseconds.
     ///
     /// # Panics
-    /// Above [`MAX`](Self::MAX).
+    ///
+    /// If the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_millis(millis: u64) -> Self {
         Self(millis * 1_000_000)
@@ -100,7 +102,8 @@ impl Duration {
     /// A duration in seconds.
     ///
     /// # Panics
-    /// Above [`MAX`](Self::MAX).
+    ///
+    /// If the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_secs(secs: u64) -> Self {
         Self(secs * 1_000_000_000)
@@ -162,8 +165,8 @@ impl Sub for Duration {
 /// The number of milliseconds from which an instant is printed as hours, minutes and seconds.
 const MINUTES_COUNT: u64 = 100_000;
 
-/// Prints milliseconds, or hours, minutes and seconds for late instants. Always with three
-/// decimals, because traces are read in columns: `16.313ms`, `1:20:37.402`.
+/// Formats the time in milliseconds (`16.313ms`) or, from 100 seconds onwards, as hours, minutes and seconds
+/// (`1:20:37.402`). There are always three decimals, so that the times in a trace line up.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let millis = self.0 / 1_000_000;

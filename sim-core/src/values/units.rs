@@ -46,7 +46,7 @@ impl fmt::Display for UnitError {
 
 impl std::error::Error for UnitError {}
 
-/// A rate: `50/s`, `30/min`, `1/2s`.
+/// A number of events per period of time, written as `50/s`, `30/min` or `1/2s`.
 ///
 /// ```
 /// use sim_core::units::Rate;

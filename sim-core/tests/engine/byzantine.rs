@@ -164,7 +164,7 @@ struct NoByzantineSteps(Vec<NodeId>, std::rc::Rc<std::cell::RefCell<Vec<NodeId>>
 impl Invariant<TestNode> for NoByzantineSteps {
     fn observe(&mut self, step: &sim_core::check::Step<'_, TestNode>) -> Result<(), String> {
         if self.0.contains(&step.node) {
-            return Err(format!("{} is judged", step.node));
+            return Err(format!("a step of {} was checked", step.node));
         }
         Ok(())
     }

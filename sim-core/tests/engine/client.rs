@@ -28,14 +28,14 @@ fn redirects(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// n0 redirects; the other nodes do not answer.
+/// A handler in which n0 redirects every request, and the other nodes never answer.
 fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if let (NodeId(0), Input::Request(id, _)) = (me.me, input) {
         cx.redirect(id, None);
     }
 }
 
-/// No node answers.
+/// A handler that ignores all inputs, so no request is ever answered.
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// A setup with `count` clients that send requests at this pace.
@@ -370,7 +370,7 @@ fn an_answer_after_it_was_due_is_a_violation() {
 fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
     let run = outage(true, 5_000);
     assert_eq!(run.violation(), None);
-    assert_eq!(run.judged_goals().count(), 0, "and the property does not count as judged");
+    assert_eq!(run.judged_goals().count(), 0, "and the property does not count as checked");
 }
 
 #[test]
@@ -411,7 +411,7 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
         missed.message,
         "not satisfied within 350ms of the last fault: no node has stored 1"
     );
-    assert_eq!(goal(500, false, 550), (None, 0), "not judged, because the run ended before");
+    assert_eq!(goal(500, false, 550), (None, 0), "not checked, because the run ended first");
     assert_eq!(goal(500, false, 650), (None, 1), "reached before it was due");
 }
 
@@ -432,7 +432,8 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     assert_eq!(judged(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
     assert_eq!(judged(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
     assert_eq!(judged(&cut, Some(300), 500, 2_000), None, "the cut ended");
-    // The run is too short to fit a second full window.
+    // When the run is short, the final period in which the property must hold shrinks to half the time since the last
+    // fault.
     assert_eq!(judged(&cut, None, 1_000, 2_000), lost("900ms"));
     assert_eq!(judged(&cut, None, 1_300, 1_700), lost("750ms"));
     let never =
@@ -468,8 +469,7 @@ fn a_goal_is_notified_of_crashes() {
 
 #[test]
 fn messages_between_clients_and_nodes_are_never_duplicated() {
-    // Otherwise one copy of a request could be redirected, and so refused, while the other takes
-    // effect.
+    // If a request could be duplicated, one copy might be refused with a redirect while the other took effect.
     let mut setup = with_clients(world(3, ms(1), 1_000), 3, CLOSED, answers);
     setup.world.network.link.duplicate = Chance::ALWAYS;
     let (run, log) = simulate(setup);

@@ -5,7 +5,7 @@ use sim_core::fault::FaultKind;
 use sim_core::world::{ClockError, World};
 use sim_core::{Context, Duration, Seat, Simulation};
 
-/// Records both of its clocks every 100 ms, when its timer fires.
+/// A handler that records the node's monotonic and wall clocks every 100 ms.
 fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if let Input::Start | Input::Timer(_) = input {
         me.memory.extend([cx.now().as_nanos(), cx.wall().as_nanos()]);
@@ -143,7 +143,7 @@ fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
         "{drawn:?}"
     );
     let ahead = drawn.iter().filter(|(skew, _)| *skew > 0).count();
-    // Expect 25 with σ = 3.5, and allow 4σ.
+    // Half of the 50 clocks should be ahead, with σ = 3.5. Allow 4σ.
     assert!((11..=39).contains(&ahead), "{ahead} of 50 are ahead");
     assert_eq!(drawn, errors(1));
     assert_ne!(drawn, errors(2));

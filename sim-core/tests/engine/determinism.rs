@@ -1,5 +1,5 @@
-//! Tests rule 11 in many random environments: a run is a pure function of the build, environment and seed, and does not
-//! affect later runs of the same `Simulation`.
+//! Tests determinism in many random environments: a run is a pure function of the build, environment and seed, and does
+//! not affect later runs of the same `Simulation`.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -239,7 +239,7 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
         assert_eq!(own.fingerprint(), straight.fingerprint(), "seed {seed}: reseeded with itself");
         let (other, otherwise) = reseeded(seed, &[Reseed { at: at(400), seed: seed + 1_000 }]);
         assert_ne!(other.fingerprint(), straight.fingerprint(), "seed {seed}");
-        // Compare only the scheduled faults, since traps add more during the run.
+        // Compare only the faults that were scheduled in advance, since triggered faults are appended during the run.
         let planned = drawn(seed).faults.len();
         let worlds = [&other, &straight].map(|run| {
             let mut world = run.world().clone();

@@ -1,4 +1,4 @@
-//! Disks: when records become durable, what survives a crash, and failing disks.
+//! Tests for disks: when records become durable, what survives a crash, and what happens when a disk fails.
 
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
@@ -106,7 +106,7 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
         run.process(Seat(0)).unwrap().found == [RecoveredEntry::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
-    // Expect 300 with σ = 14.5, and allow 5σ.
+    // 30% of the 1,000 crashes should tear the record, with σ = 14.5. Allow 5σ.
     assert!((227..=373).contains(&torn), "{torn} of 1,000");
 }
 

@@ -1,4 +1,4 @@
-//! Every public type, trait and free function has an example that runs.
+//! Checks that every public type, trait and free function has a runnable documentation example.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -192,7 +192,7 @@ fn a_process_crashes_between_any_two_effects() {
     assert_eq!(states, 3 + 3 + 2 + 1);
 }
 
-/// Each number is written by some node before it is sent.
+/// An invariant which requires that every number that was sent has also been written to disk.
 #[derive(Clone, Default, Hash)]
 struct SentIsWritten {
     durable: std::collections::BTreeSet<u32>,
@@ -213,7 +213,7 @@ impl Invariant<Node> for SentIsWritten {
     }
 }
 
-/// No node receives exactly these messages in this order.
+/// An invariant that is violated when a node has received exactly these messages, in this order.
 #[derive(Clone, Hash)]
 struct NeverReceived(Vec<u32>);
 

@@ -103,7 +103,7 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 #[test]
 fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
     let kill = |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(Seat(0)) };
-    // The crash would come after the end of the run.
+    // Schedule the crash after the end of the run, so that only the kill takes place.
     assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
     let any = all_found(&[], 50, &[]);
     assert_eq!(all_found(EVERYTHING, 50, &[kill(3)]), any, "the sync never ended");
@@ -134,7 +134,8 @@ fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
     assert_eq!(all_found(EVERYTHING, 50, &[rots]), [Some(rotten)].into());
 }
 
-/// No process finds the second sector without the first.
+/// An invariant that is violated if the write to the second sector survives a crash but the write to the first does
+/// not.
 #[derive(Clone, Hash)]
 struct InOrder;
 

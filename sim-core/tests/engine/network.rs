@@ -103,7 +103,7 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
 fn the_share_of_messages_lost_is_what_the_link_says() {
     let (received, counted) =
         stream(LinkSettings { loss: Chance::from_percent(20), ..LinkSettings::default() });
-    // Expect 8,000 with σ = 40, and allow 5σ.
+    // With 20% loss, 8,000 messages should arrive, with σ = 40. Allow 5σ.
     assert!((7_800..8_200).contains(&received.len()), "{} of 10,000", received.len());
     assert_eq!(counted.lost as usize + received.len(), 10_000);
     assert!(received.is_sorted());

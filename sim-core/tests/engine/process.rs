@@ -209,7 +209,8 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
             durable.clone_from(&process.state());
             assert!(run.next_event());
         }
-        // The two nodes write in lockstep.
+        // The two nodes write in lockstep, so more than two syncs per durable record means that the crash interrupted
+        // one.
         in_a_sync += u64::from(run.counters().syncs > durable.len() as u64 * 2);
         assert_eq!(ALIVE.get(), 2, "the tasks of the other node");
         while run.process(Seat(0)).is_none() {

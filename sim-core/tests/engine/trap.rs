@@ -56,7 +56,8 @@ fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
     let set = Trap::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
     let (after, lasting) = (ms(4).into(), Some(ms(5).into()));
     let (run, log) = trapped(&[Trap { after, lasting, times: 1, ..set }]);
-    // Sent at 10 ms, received at 11, durable at 13; the point is reached then.
+    // The message is sent at 10 ms and received at 11 ms. The coverage point is reached when the write is durable, at
+    // 13 ms.
     assert_eq!(log.when("s1! springs a trap"), [13_000]);
     assert_eq!((log.when("crash begins"), log.when("crash ends")), (vec![17_000], vec![22_000]));
     assert_eq!(run.counters().faults[Family::Crash as usize], 1);
@@ -78,7 +79,7 @@ fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
             trapped(&[Trap { nth: Some(1), ..Trap::set(when, TrapAction::CutStep, at(90)) }]);
         log.starting("s1! crashes")
     };
-    // A step that writes, waits for the disk, reaches the point, and answers.
+    // The step has four effects: a write, a flush, a coverage point and a message.
     assert_eq!(cut(Trigger::Persisted), ["s1! crashes after 2 of 4"]);
     assert_eq!(cut(Trigger::Reached("kept")), ["s1! crashes after 3 of 4"]);
     assert_eq!(cut(Trigger::Role("node")).len(), 0, "the first step of n1 has no effects");

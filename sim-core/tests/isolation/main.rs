@@ -1,4 +1,4 @@
-//! Tests the transaction checker at the four released isolation levels, using example histories and a reference
+//! Tests the transaction checker at the four levels of `check::isolation`, using example histories and a reference
 //! checker.
 //!
 //! The reference checker (`reference.rs`) follows the definitions literally, trying all orders of starts and commits

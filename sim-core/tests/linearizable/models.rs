@@ -1,4 +1,5 @@
-//! Sequential specifications: registers, with hints and without, and an append-only list.
+//! The sequential models used in these tests: registers (with and without the optional search hints) and an append-only
+//! list.
 
 use super::*;
 
@@ -80,8 +81,8 @@ impl Model for UnhintedRegisters {
     }
 }
 
-/// One append-only list: a put appends, and returns the length; a get returns the sum. Its state
-/// keeps all appends, and equal appends differ in their results.
+/// A single append-only list, in which a put appends and returns the new length, and a get returns the sum. Unlike a
+/// register, it never forgets a write, and identical writes return different results.
 pub(crate) struct List;
 
 impl Model for List {

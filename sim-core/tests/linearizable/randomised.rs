@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// Xorshift64* (Vigna 2016).
+/// The xorshift64* random number generator (Vigna 2016).
 struct Random(u64);
 
 impl Random {

@@ -64,7 +64,8 @@ pub(crate) fn linearizable<M: Model>(history: &History<M::Operation, M::Result>)
     orderable(&mut items, &BTreeMap::new())
 }
 
-/// Whether a window (positions in the history) is contradictory, as `Counterexample` defines it.
+/// Whether the operations at the indexes in `window` cannot be linearized, even with all others relaxed as described
+/// for `Counterexample::window`.
 pub(crate) fn contradictory<M: Model>(
     history: &History<M::Operation, M::Result>,
     key: &M::Key,

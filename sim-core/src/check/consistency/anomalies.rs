@@ -15,7 +15,7 @@ impl Transactions {
     /// ```
     /// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions};
     ///
-    /// // Two pairs of transactions each miss the write of the other one.
+    /// // There are two pairs of transactions. In each pair, neither sees the other's write.
     /// let mut history = Transactions::default();
     /// for (session, read, written) in [(0, 1, 0), (1, 0, 1), (2, 3, 2), (3, 2, 3)] {
     ///     let accesses =

@@ -9,6 +9,7 @@ use super::reads::Sources;
 /// The currently assumed writer for each ambiguous read.
 pub(super) struct Choices(Vec<Choice>);
 
+/// A read with several possible writers, and the one that is currently assumed.
 struct Choice {
     /// The index of the read.
     read: usize,

@@ -10,6 +10,7 @@ use super::{Anomaly, Dependency, Fate, Finding, Kind, RequiredOrder};
 use crate::check::rows::{Columns, Row};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
+/// An anomaly, together with the data needed to describe it in terms of the original operations.
 pub(super) struct Counterexample<'a> {
     pub(super) records: &'a [Record],
     pub(super) lists: &'a Lists<'a>,
@@ -109,8 +110,9 @@ impl<'a> Counterexample<'a> {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
-            // With no other witness, the order is known because the first appender's own read lacks the second append.
-            // For a cycle of two transactions, the next arm says this more directly.
+            // No third transaction read both appends. Their order is still known, because the first appender read the
+            // list and did not see the second append. The next arm explains this better if the cycle has only two
+            // transactions.
             (Kind::Overwrote, None) if self.found.cycle.len() > 2 => {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }

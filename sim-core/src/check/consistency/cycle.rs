@@ -158,13 +158,15 @@ pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding>
     })
 }
 
-/// Returns a shortest cycle of the most severe kind, with its witnesses. The graph must have a cycle.
+/// Returns a shortest cycle of the most severe kind, together with the transactions whose reads justify its edges. The
+/// graph must have a cycle.
 pub(super) fn find(edges: &Edges, versions: &Versions) -> Finding {
     let (found, cycle) = most_severe(edges, versions);
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
-/// Returns a shortest cycle of any kind, with its witnesses, or `None` if the graph is acyclic.
+/// Returns a shortest cycle of any kind, together with the transactions whose reads justify its edges. Returns `None`
+/// if the graph is acyclic.
 pub(super) fn of_any_kind(edges: &Edges, versions: &Versions) -> Option<Finding> {
     let cycle = shortest(edges, &edges.graph(|_| true))?;
     let found = Finding::of_cycle(dependencies(edges, versions, &cycle));
@@ -291,10 +293,10 @@ fn trace_back(all: &Edges, came: &[(u32, u32, u32)], begin: Vertex) -> Vec<u32> 
 /// The number of edges to visit while looking for a shorter cycle. This takes a fraction of a second.
 const MAX_EDGE_VISITS: u64 = 20_000_000;
 
-/// Converts a cycle of edges into dependencies between transactions, skipping relay vertices.
+/// Converts a cycle of edges into dependencies between transactions, skipping the auxiliary (relay) vertices.
 fn dependencies(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<Dependency> {
     let edges: Vec<Edge> = cycle.iter().map(|&edge| all.edges[edge as usize]).collect();
-    // Start at a transaction rather than a relay vertex.
+    // Start at a vertex that represents a transaction, rather than at an auxiliary (relay) vertex.
     let first = edges.iter().position(|edge| all.transaction(edge.from).is_some()).unwrap_or(0);
     let mut found: Vec<Dependency> = Vec::new();
     for edge in edges[first..].iter().chain(&edges[..first]) {

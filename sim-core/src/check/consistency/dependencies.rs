@@ -166,7 +166,7 @@ fn add_time(edges: &mut Edges, transactions: &[Transaction], versions: &Versions
             }
             continue;
         }
-        // Consecutive returns with no invocation in between share a relay vertex.
+        // To keep the graph small, consecutive returns with no invocation in between share one auxiliary vertex.
         let relay = match latest {
             Some(relay) if !is_used => relay,
             before => {

@@ -10,7 +10,7 @@ use super::table::Table;
 /// ```
 /// use sim_core::check::consistency::{Access, Fate, Kind, Level, Transactions, Verdict};
 ///
-/// // Two transactions each read the write of the other one.
+/// // Two transactions each read the other's write.
 /// let mut history = Transactions::default();
 /// for (session, read, written) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
@@ -62,12 +62,13 @@ pub struct Dependency {
     pub kind: Kind,
     /// The object that causes the dependency, if any.
     pub object: Option<u32>,
-    /// For an inferred write order, the transaction that justifies it by reading `to`'s write while being ordered after
-    /// `from`.
+    /// If the order of two writes was inferred, this is the reader that implies it: a transaction that is ordered after
+    /// `from`, but read the value that `to` wrote.
     pub since: Option<u32>,
 }
 
-/// The index of a vertex, which is a whole transaction, its start, its commit or a relay.
+/// The index of a vertex. A vertex represents a whole transaction, its start or its commit, or is an auxiliary relay
+/// vertex (see the module documentation).
 pub(super) type Vertex = u32;
 
 /// Maps between transactions and their vertices.
@@ -113,7 +114,7 @@ pub(super) const NONE: u32 = u32::MAX;
 pub(super) struct Edges {
     pub(super) layout: VertexLayout,
     pub(super) transactions: u32,
-    /// The number of vertices, including relays.
+    /// The number of vertices, including the auxiliary ones that do not belong to a transaction.
     pub(super) count: u32,
     pub(super) edges: Vec<Edge>,
 }
@@ -124,7 +125,7 @@ impl Edges {
         self.count - 1
     }
 
-    /// Returns the transaction that a vertex belongs to, or `None` for a relay.
+    /// Returns the transaction that a vertex belongs to, or `None` for an auxiliary vertex.
     pub(super) fn transaction(&self, vertex: Vertex) -> Option<u32> {
         Some(self.layout.transaction(vertex)).filter(|&transaction| transaction < self.transactions)
     }
@@ -137,7 +138,7 @@ impl Edges {
         self.graph(|_| true).order(self).len() < self.count as usize
     }
 
-    /// Builds adjacency lists from the edges that satisfy `counts`.
+    /// Builds adjacency lists from the edges for which `counts` returns `true`.
     pub(super) fn graph(&self, counts: impl Fn(&Edge) -> bool + Copy) -> Graph {
         self.sorted(counts, |edge| (edge.from, edge.to))
     }

@@ -136,7 +136,8 @@ fn implied(
                 if let Some(&(_, position, seen)) = seen.checked_sub(1).map(|last| &chain[last]) {
                     match source {
                         Some(source) if source == seen => {}
-                        // Usually the source is already known to follow this writer.
+                        // No new edge is needed if the write that was read is already ordered after this writer, which
+                        // is the common case.
                         _ if seen_by_source.is_some_and(|before| before[number] > position) => {}
                         // The reader missed a write that it should have seen.
                         Some(source)

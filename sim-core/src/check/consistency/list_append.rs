@@ -149,7 +149,8 @@ impl<'a> Lists<'a> {
             }
         }
         match history.judge_keeping(level, keeps, BUDGET) {
-            // This cycle is of the most severe kind. Prefer a shorter one of any kind, which is easier to read.
+            // The checker reports the most severe kind of cycle. Show a shorter cycle instead if there is one, because
+            // it is easier to read.
             Verdict::Violated(found) if !found.cycle.is_empty() && found.among.len() > 2 => {
                 let short = history.shortest_cycle(level, keeps, BUDGET);
                 Verdict::Violated(

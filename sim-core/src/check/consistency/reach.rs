@@ -8,6 +8,7 @@ use super::budget::WorkBudget;
 use super::graph::{Edge, Edges, Graph, Kind, NONE, Vertex};
 use super::reads::Versions;
 
+/// Answers in constant time whether one vertex of the dependency graph precedes another.
 pub(super) struct Reachability {
     /// Each vertex's chain and its position in that chain.
     positions: Vec<(u32, u32)>,

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::choices::Choices;
 use super::{Access, Anomaly, Fate, Finding, Level, Verdict};
 
-/// The reads and writes so far.
+/// Collects the reads and writes of all transactions that have been added to a history.
 #[derive(Default)]
 pub(super) struct Reads {
     reads: Vec<Read>,
@@ -514,7 +514,7 @@ pub(super) struct Object {
     pub(super) ordered: usize,
     /// Whether the object is a list rather than a register.
     pub(super) is_list: bool,
-    /// (reader, writer) pairs. The writer is `None` for the initial version.
+    /// The reads of this object, as (reader, writer) pairs. The writer is `None` if the initial version was read.
     pub(super) reads: Vec<(u32, Option<u32>)>,
 }
 

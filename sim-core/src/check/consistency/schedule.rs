@@ -43,6 +43,7 @@ const MIN_BACKTRACK: usize = 32;
 /// Identifies a version. The versions of all objects share one index space.
 type Version = u32;
 
+/// The state of a search that builds an order of the transactions from front to back.
 struct Schedule<'a> {
     edges: &'a Edges,
     graph: Graph,
@@ -526,7 +527,8 @@ impl<'a> Schedule<'a> {
             };
             self.missing[layout.commit(transaction) as usize] <= 1 && writes.iter().all(is_free)
         };
-        // Other writers wait for the commit, and then for the readers of the new version.
+        // This transaction can only block a competing writer if it cannot commit immediately, or if its new version
+        // still has to be read.
         let mut contested =
             writes.iter().filter(|(_, version)| self.is_contested[*version as usize]);
         contested.any(|(_, version)| self.unread[*version as usize] > 0 || !commits_at_once())

@@ -13,13 +13,14 @@ use super::{Anomaly, Fate, Finding, Level, Transaction, cycle, dependencies};
 /// A session's accesses to one object so far.
 #[derive(Default)]
 struct SessionState {
-    /// The session's writers, each with a relay vertex that follows all earlier ones.
+    /// The session's transactions that wrote to the object. Each is paired with an auxiliary vertex that is ordered
+    /// after all of the session's earlier writers.
     wrote: Vec<(u32, Option<u32>)>,
     /// The session's most recent read, as (reader, writer).
     read: Option<(u32, Option<u32>)>,
 }
 
-/// Looks for a violation of a guarantee.
+/// Returns a violation of the session guarantee `level`, if the history contains one.
 pub(super) fn judge(
     transactions: &[Transaction],
     versions: &Versions,
@@ -144,7 +145,7 @@ fn stale_read(
     Finding { anomaly: Anomaly::StaleRead, cycle, among, object: name, value: None }
 }
 
-/// The maximum number of readers to include as witnesses.
+/// The maximum number of reading transactions to include in a counterexample.
 const MAX_READERS: usize = 100;
 
 /// Finds a cycle in the ordering constraints on one object's writes.

@@ -51,6 +51,7 @@ struct Step {
     returned: u64,
 }
 
+/// A depth-first search for a serial order in which every read returns the current value.
 struct Search {
     steps: Vec<Step>,
     /// The committed transactions, grouped into sequences that must each be applied in order.

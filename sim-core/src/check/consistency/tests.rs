@@ -242,7 +242,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
             }
         }
     }
-    // Nothing is read before it is written, whatever the order of writes.
+    // Whatever the order of the writes, there must be an order in which each value is written before it is read.
     let is_late = |order: &&Vec<usize>| {
         let index = |transaction: usize| order.iter().position(|it| *it == transaction);
         keeps(order, samples, RequiredOrder::Sessions)
@@ -259,7 +259,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
             let agrees = present.iter().all(|&one| {
                 present.iter().all(|&other| !direct[one][other] || index(one) < index(other))
             });
-            // Lists show the order of their writers.
+            // The contents of each list that was read must match this order of the writers.
             let lists = reads.iter().all(|(reader, found)| {
                 found.iter().all(|ObservedRead { object, source, list }| {
                     let until = source
@@ -525,7 +525,8 @@ fn verdicts_match_the_definitions() {
     assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
 }
 
-/// The heuristics find most valid orders, so they would mask a bug in the exhaustive search.
+/// Runs the exhaustive search on its own. The heuristics normally find most valid orders first, which would hide a bug
+/// in it.
 #[test]
 fn the_exhaustive_search_is_correct_without_heuristics() {
     let mut rng = Key::new(11).draw();
@@ -729,6 +730,6 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
     assert_eq!((found.anomaly, &*found.among), (Anomaly::StaleRead, &[5_000, 5_001, 5_002][..]));
     for keeps in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
         let verdict = history.judge_keeping(Level::Serializable, keeps, 1 << 20);
-        assert_eq!(verdict, Verdict::Holds, "only time tells that the read is stale");
+        assert_eq!(verdict, Verdict::Holds, "the read is only stale under real-time order");
     }
 }

@@ -1,4 +1,4 @@
-//! The explanation of a violation.
+//! Builds and formats the counterexample for a history that is not linearizable.
 
 use std::fmt;
 
@@ -17,7 +17,7 @@ use crate::values::id::RequestId;
 /// # let mut run = Simulation::new(asking(&[7, 3]));
 /// # run.run();
 /// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
+/// let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
 /// let ids: Vec<String> = found.window.iter().map(|entry| entry.id.to_string()).collect();
 /// assert_eq!(ids, ["c1#1", "c2#1"]);
 /// assert!(found.to_string().starts_with("key () is not linearizable: 2 operations conflict"));
@@ -26,35 +26,35 @@ use crate::values::id::RequestId;
 pub struct Counterexample {
     /// The key whose operations cannot be ordered.
     pub key: String,
-    /// The operations that cannot be linearized, in order of invocation, even if all other operations on the key are
-    /// *excused*, which relaxes their constraints as follows:
-    /// - The window may begin in any state that the operations invoked before its first can produce
-    ///   from the initial one. Operations that had returned by then may be applied any number of
-    ///   times and in any order, the others at most once.
-    /// - The others that were not applied, and all operations invoked later, may take effect at any
-    ///   time from their invocation on, with any result, or never.
-    /// - Operations of the window that returned after [`stuck`](Self::stuck) need not have taken
-    ///   effect, but if they did, they returned their result.
+    /// A small set of conflicting operations, in order of invocation. They cannot be linearized even if the constraints
+    /// on all other operations on the key are *relaxed* as follows:
+    /// - The window may start in any state that earlier operations can produce from the initial state. Those that
+    ///   returned before the window may be applied any number of times and in any order, and those that were still
+    ///   pending at most once.
+    /// - All remaining operations outside the window may take effect at any time after their invocation, with any
+    ///   result, or not at all.
+    /// - Operations in the window that returned after [`stuck`](Self::stuck) need not have taken effect yet. If they
+    ///   have, they must produce their recorded result.
     ///
-    /// Even so no order exists. One exists as soon as any operation of the window is excused as
-    /// well, unless the search for a smaller window was cut short.
+    /// The window is minimal unless shrinking ran out of budget: relaxing any one of its operations as well makes it
+    /// linearizable.
     ///
-    /// If such a window would be too large to read, it holds only [`stuck`](Self::stuck) and possibly operations that
-    /// were still pending, and no completed operation is excused. This happens if the state depends on the whole
-    /// history, as a counter's does.
+    /// If a minimal window would be too large to read, no completed operation is relaxed, and the window contains only
+    /// [`stuck`](Self::stuck) and possibly some pending operations. This happens if the state depends on the whole
+    /// history, as it does for a counter.
     pub window: Vec<Entry>,
     /// The operation that could not be linearized: it would have returned a different result in every order of the
     /// operations invoked before it returned. It is part of the window.
     pub stuck: Entry,
-    /// The last operations of one order that reaches [`stuck`](Self::stuck).
+    /// The last few operations of a valid partial order that ends just before [`stuck`](Self::stuck).
     pub reached: Vec<LinearizedOperation>,
-    /// The length of that order.
+    /// The total number of operations in the partial order that ends with `reached`.
     pub length: usize,
-    /// The states in which such orders end, at most a handful. The first is that of `reached`.
+    /// A few of the states in which valid partial orders end. The first is the state after `reached`.
     pub states: Vec<ConflictingState>,
 }
 
-/// An operation of a counterexample.
+/// An operation in a counterexample, with its request and result formatted as text.
 ///
 /// ```
 /// # use sim_core::check::linearizable::{Checker, Verdict};
@@ -62,20 +62,20 @@ pub struct Counterexample {
 /// # let mut run = Simulation::new(asking(&[7, 3]));
 /// # run.run();
 /// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
+/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
 /// let entry = &found.window[0];
-/// assert_eq!(format!("{}: {} told {}", entry.id, entry.asked, entry.told), "c1#1: 7 told 7");
+/// assert_eq!(format!("{}: {} returned {}", entry.id, entry.asked, entry.told), "c1#1: 7 returned 7");
 /// assert!(entry.ended.is_some_and(|ended| ended < found.stuck.invoked), "one after the other");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Entry {
     /// The ID of the request.
     pub id: RequestId,
-    /// When it was invoked.
+    /// When the operation was invoked.
     pub invoked: Moment,
-    /// When its client got the result; `None` if it never did, so that the operation has no end.
+    /// When the client received the result, or `None` if it never did.
     pub ended: Option<Moment>,
-    /// The request.
+    /// The request, formatted as text.
     pub asked: String,
     /// The result that the client received.
     pub told: String,
@@ -89,13 +89,14 @@ pub struct Entry {
 /// # let mut run = Simulation::new(asking(&[7, 3]));
 /// # run.run();
 /// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
+/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
 /// let last = found.reached.last().expect("the first operation fits");
 /// assert_eq!((&*last.entry.asked, &*last.leaves), ("7", "7"));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LinearizedOperation {
-    /// The operation. One of unknown outcome appears here only if it must have taken effect.
+    /// The operation that was linearized. An operation with an unknown outcome is only listed if it must have taken
+    /// effect.
     pub entry: Entry,
     /// The state after the operation.
     pub leaves: String,
@@ -112,14 +113,14 @@ pub use self::LinearizedOperation as Placed;
 /// # let mut run = Simulation::new(asking(&[7, 3]));
 /// # run.run();
 /// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
+/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
 /// let misfit = &found.states[0];
 /// assert_eq!((&*misfit.state, &*misfit.expected), ("7", "7"));
 /// assert_eq!(found.stuck.told, "3");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ConflictingState {
-    /// The state.
+    /// The state of the model, formatted as text.
     pub state: String,
     /// The result that the operation would have returned in this state.
     pub expected: String,
@@ -161,7 +162,7 @@ pub(super) fn explain<M: Model>(
     }
 }
 
-/// Formats a state for people. Most models use an `Option`, so that wrapper is removed.
+/// Formats a state for display. Most models store an `Option`, so the `Some(..)` wrapper is omitted.
 fn plain(state: &impl fmt::Debug) -> String {
     let state = format!("{state:?}");
     match state.strip_prefix("Some(").and_then(|value| value.strip_suffix(')')) {
@@ -237,8 +238,8 @@ impl fmt::Display for Counterexample {
 /// How the state `None` is printed.
 const NO_VALUE: &str = "no value";
 
-/// The number of operations of a window that are printed.
+/// The maximum number of conflicting operations to print.
 const SHOWN: usize = 16;
 
-/// The number of operations of the longest order that are printed.
+/// The maximum number of operations to print from the end of the longest valid order.
 const REACHED: usize = 4;

@@ -1,9 +1,9 @@
 //! Memoises the configurations that a search has visited (Lowe 2017), to prune redundant ones.
 //!
-//! A configuration is a point of the search: the next return, the open operations that are placed
-//! ahead of their returns, the optional operations that are spent, and the state. If two
-//! configurations differ only in the spent operations, the one that spent a subset can do
-//! everything that the other can: the other is *dominated*, and is not visited.
+//! A configuration is a state of the search. It consists of the next return event, the pending operations that have
+//! already been linearized, the optional operations that have been used, and the state of the model. If two
+//! configurations differ only in that one has used a subset of the other's optional operations, it can do everything
+//! that the other can. The other is then *dominated*, and is not visited.
 //!
 //! Hashes only decide where a configuration is stored. No verdict depends on them.
 
@@ -24,8 +24,8 @@ pub(super) struct Memo<S> {
     width: usize,
     /// An open-addressing hash table. Its size is a power of two, and it is at most half full.
     table: Vec<Bucket>,
-    /// Buckets of other epochs are empty. Clearing a table that one hard history made large would
-    /// cost time for every easy one after it.
+    /// Incremented to clear the table in constant time: a bucket from an earlier epoch counts as empty. Otherwise, one
+    /// hard history that enlarged the table would slow down all later checks.
     epoch: u32,
 }
 
@@ -84,7 +84,8 @@ impl<S: Eq + Hash> Memo<S> {
         &self.bits[start..start + self.width]
     }
 
-    /// Inserts a configuration, unless a known one dominates it.
+    /// Inserts a configuration and returns its index. Returns `None` if the same configuration was already reached
+    /// using a subset of its optional operations.
     pub(super) fn insert(&mut self, event: usize, bits: &[u64], state: S) -> Option<u32> {
         let hash = hash(event, &bits[..self.slot_words], &state);
         let mut bucket = self.first(hash);

@@ -1,7 +1,7 @@
 //! Splits a history into one sequence of events for each key, in order of occurrence.
 //!
-//! Linear in the length of the history: moments are numbered without gaps, so a table indexed by
-//! [`Moment::order`](crate::history::Moment::order) sorts them.
+//! This takes linear time. Invocations and returns are numbered consecutively, so they can be sorted by storing them in
+//! a table indexed by [`Moment::order`](crate::history::Moment::order).
 
 use super::Model;
 use crate::observe::history::{Operation, Outcome};
@@ -20,7 +20,7 @@ pub(super) struct Partition<K> {
     keys: Vec<(K, usize)>,
     /// One row of events per key. Rows left over from earlier histories are kept for reuse.
     events: Vec<Vec<Event>>,
-    /// The event of each moment, and the row of its key.
+    /// All events in the order in which they occurred, each with the row of its key in `events`.
     moments: Vec<Option<(Event, usize)>>,
 }
 
@@ -39,7 +39,7 @@ impl<K: Ord> Partition<K> {
     ) {
         self.keys.clear();
         self.moments.clear();
-        // Every operation has at most two moments, and numbers start at one.
+        // Each operation has at most two events, its invocation and its return, and events are numbered from one.
         self.moments.resize(2 * operations.len() + 1, None);
         for (position, operation) in (0..).zip(operations) {
             let returned = match operation.outcome {
@@ -64,14 +64,14 @@ impl<K: Ord> Partition<K> {
         self.keys.len()
     }
 
-    /// A key with its events, by its index in the order of keys.
+    /// Returns the key at the given index in sorted order, and its events.
     pub(super) fn get(&self, place: usize) -> (&K, &[Event]) {
         let (key, row) = &self.keys[place];
         (key, &self.events[*row])
     }
 
     fn put(&mut self, order: u64, event: Event, row: usize) {
-        let order = usize::try_from(order).expect("an order below twice the operations");
+        let order = usize::try_from(order).expect("an event number fits in a usize");
         self.moments[order] = Some((event, row));
     }
 

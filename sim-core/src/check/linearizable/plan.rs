@@ -1,12 +1,12 @@
 //! The operations that a search must linearize, ordered by the time at which they return.
 //!
-//! The plan only depends on when operations ran, not on what they did.
+//! The plan is computed once per key, before the search starts.
 
 use super::Model;
 use super::partition::Event;
 use crate::observe::history::{Operation, Outcome};
 
-/// The role of an operation in a search.
+/// Whether the search must, may or must not include an operation in a linearization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Role {
     /// The operation must take effect before it returns, with its recorded result. If its return is not among the
@@ -44,9 +44,9 @@ pub(super) struct PendingOperation {
 pub(super) struct Return {
     pub(super) operation: u32,
     pub(super) slot: u32,
-    /// The number of optional operations invoked before.
+    /// The number of optional operations that were invoked before this return.
     pub(super) optional: u32,
-    /// The index in `Plan::open` of the operations that are open at this moment.
+    /// The offset in `Plan::open` at which the list of operations pending at this return starts.
     open: u32,
 }
 
@@ -57,25 +57,25 @@ pub(super) struct OptionalOperation {
     /// The most recent identical operation. The earlier one can always replace the later, so they are used in order of
     /// invocation.
     pub(super) twin: Option<u32>,
-    /// The index of the first return at which this operation is interchangeable with the other marked ones, or
-    /// `u32::MAX` if it never is.
+    /// The index of the first return from which no operation can distinguish this write from other unobserved writes,
+    /// or `u32::MAX` if there is no such return.
     pub(super) alike_from: u32,
 }
 
-/// The required operations of one key by their returns, and the optional ones by invocation.
+/// The operations on one key, indexed for the search. Required operations are sorted by return time, and optional ones
+/// (which may not have taken effect) by invocation time.
 #[derive(Default)]
 pub(super) struct Plan {
     returns: Vec<Return>,
-    /// For each return in turn: the operation that returns, then the others that are open at that
-    /// moment.
+    /// One list per return, concatenated. Each holds the returning operation, followed by the other pending operations.
     open: Vec<PendingOperation>,
     optional: Vec<OptionalOperation>,
     /// The optional operations that are not blind writes, and so can observe earlier operations.
     seeing: Vec<u32>,
     slots: usize,
-    /// The operations that are open while the plan is built; afterwards those that never return.
+    /// The currently pending operations while the plan is being built. Afterwards, it holds those that never return.
     running: Vec<PendingOperation>,
-    /// The free slots while the plan is built.
+    /// The bit positions that are available for reuse while the plan is being built.
     free: Vec<u32>,
 }
 
@@ -111,7 +111,7 @@ impl Plan {
         &self.returns
     }
 
-    /// The required operations that are open at a return, the returning one first.
+    /// Returns the required operations that are pending at the given return event, starting with the one that returns.
     pub(super) fn open(&self, event: usize) -> &[PendingOperation] {
         let end = self.returns.get(event + 1).map_or(self.open.len(), |next| next.open as usize);
         &self.open[self.returns[event].open as usize..end]
@@ -144,12 +144,13 @@ impl Plan {
         returned.chain(self.running.iter().map(|open| open.operation))
     }
 
-    /// Marks an optional operation as interchangeable with other marked ones, starting at the return `from`.
+    /// Marks an optional write as interchangeable with the other unobserved writes, starting at the return event
+    /// `from`.
     pub(super) fn make_alike(&mut self, place: usize, from: u32) {
         self.optional[place].alike_from = from;
     }
 
-    /// The number of words in a bitset of slots.
+    /// The number of 64-bit words in the bitset of pending operations.
     pub(super) fn slot_words(&self) -> usize {
         self.slots.div_ceil(64)
     }

@@ -1,4 +1,4 @@
-//! The operations that may come next in an order, and their effect on a state.
+//! Enumerates the operations that can be linearized next, and applies them to a state.
 
 use std::cell::Cell;
 
@@ -7,22 +7,22 @@ use super::bits::has;
 use super::plan::{OptionalOperation, PendingOperation, Plan};
 use crate::observe::history::{Operation, Outcome};
 
-/// A plan, and the history to which its operations belong.
+/// The input of a linearizability search: a history's operations, and the plan that indexes them for one key.
 pub(super) struct Problem<'a, M: Model> {
     pub(super) plan: &'a Plan,
     operations: &'a [Operation<M::Operation, M::Result>],
-    /// The number of times that an operation was applied to a state, which takes most of the time.
+    /// Counts the calls to [`Model::apply`], which dominate the running time.
     steps: Cell<u64>,
 }
 
-/// An operation that may come next.
+/// A candidate for the next operation in the linearization.
 #[derive(Clone, Copy)]
 pub(super) struct Choice {
     pub(super) operation: u32,
     /// The operation's bit in a configuration.
     pub(super) bit: usize,
     pub(super) required: bool,
-    /// The bit of an operation that must come earlier.
+    /// The bit of an identical, earlier operation, which must be linearized before this one.
     twin: Option<usize>,
 }
 
@@ -51,7 +51,8 @@ impl<'a, M: Model> Problem<'a, M> {
         Ok(Choice { operation, bit: slot as usize, required: true, twin: None })
     }
 
-    /// An optional operation as a choice. Optional operations come after the required ones.
+    /// Returns the optional operation at the given index as a candidate. Its bit follows those of the required
+    /// operations.
     pub(super) fn optional(&self, place: usize) -> Choice {
         let OptionalOperation { operation, twin, .. } = self.plan.optional()[place];
         let first = self.plan.slot_words() * 64;
@@ -71,8 +72,8 @@ impl<'a, M: Model> Problem<'a, M> {
         open.chain(spares.map(|&place| self.optional(place as usize)))
     }
 
-    /// The state after an operation. `None` if a required one would return another result, or an
-    /// optional one would have no effect.
+    /// Returns the state after applying a candidate. Returns `None` if a required operation would not produce its
+    /// recorded result, or if an optional operation would have no effect.
     pub(super) fn after(&self, state: &M::State, choice: Choice) -> Option<M::State> {
         if choice.required {
             return self.place(state, choice.operation);
@@ -90,8 +91,8 @@ impl<'a, M: Model> Problem<'a, M> {
         }
     }
 
-    /// Whether an operation may come next in state `after`, and would have another effect or result
-    /// in state `before`.
+    /// Whether an operation observes the change from `before` to `after`: it is valid in state `after`, and would have
+    /// a different effect or result in state `before`.
     pub(super) fn sees(&self, choice: Choice, before: &M::State, after: &M::State) -> bool {
         if self.overwrites(choice.operation) {
             return false;

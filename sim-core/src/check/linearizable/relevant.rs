@@ -1,9 +1,8 @@
-//! The optional operations that can make a difference at a return.
+//! Precomputes which optional operations are worth trying at each return event.
 //!
-//! The search places an optional operation only right before one that sees it (rule 2). A write
-//! that overwrites leaves the same state wherever it is placed. So the operations that see it can
-//! be determined once, and not again in each configuration. Only operations that the search would
-//! reject are left out here.
+//! The search only linearizes an optional operation immediately before another that observes its effect (rule 2 in
+//! `search`). A blind write always produces the same state, so its possible observers can be computed once instead of
+//! in every configuration. This module only filters out operations that the search would reject anyway.
 
 use super::Model;
 use super::plan::{PendingOperation, small};
@@ -11,12 +10,13 @@ use super::problem::Problem;
 
 /// Lazily built lists of the optional operations that are relevant at each return.
 pub(super) struct RelevantOperations<S> {
-    /// The state that each optional operation leaves, if it overwrites.
+    /// The state that each optional operation produces, or `None` if it is not a blind write.
     left: Vec<Option<S>>,
-    /// The operations that can matter at any return: they do not overwrite, or an optional
-    /// operation sees them.
+    /// The optional operations that are relevant at every return, because they are not blind writes or because another
+    /// optional operation can observe them.
     always: Vec<u32>,
-    /// For each slot, the last required operation considered, and the operations that it sees.
+    /// A cache with one entry per bit position: the required operation that last used the position, and the optional
+    /// writes that it can observe.
     seen: Vec<(u32, Vec<u32>)>,
     /// For each return, where its list is stored in `listed`.
     lists: Vec<Option<List>>,
@@ -138,5 +138,5 @@ impl<S: Clone + Eq> RelevantOperations<S> {
     }
 }
 
-/// Up to this many optional operations, a list does not pay off.
+/// With at most this many optional operations, trying all of them is faster than building a list.
 const FEW: usize = 16;

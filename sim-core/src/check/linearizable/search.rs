@@ -1,25 +1,23 @@
 //! The search for a linearization: Wing & Gong's algorithm, with Lowe's just-in-time linearization and memoisation.
 //!
-//! It walks from return to return. The operation that returns next (it is *due*) must be placed.
-//! Before it may come any required operation that is open at that moment, and any optional one
-//! invoked by then. Three rules keep the search narrow, and none of them loses an order. Let a
-//! *solution* of a configuration be a sequence of operations that leads from it to the end.
+//! The search advances from one return event to the next. The operation that returns next must be linearized, and may
+//! be preceded by any pending required operation and any optional operation that has been invoked. Three rules prune
+//! the search without making it incomplete. In their proofs, a *solution* of a configuration is a sequence of
+//! operations that leads from that configuration to the end of the history.
 //!
-//! 1. *A read that fits is placed at once* (`settle`). It is open, so this is allowed. Take a
-//!    solution and move the read to its front: every other operation still finds the state it
-//!    found. (A delete of a missing key does not qualify: later in the solution it may delete
-//!    something.)
-//! 2. *An optional operation is placed only right before one that sees it* (`sees`). Suppose that
-//!    `w` leads from state `s` to `t`, and that the next operation `x` of a solution has the same
-//!    effect and result at `s` as at `t`. Then the solution without `w` is also one, of the
-//!    configuration before `w`, and that configuration was visited. If `t = s`, no operation sees
-//!    `w`.
-//! 3. *A dominated configuration is not visited* ([`Memo`]).
+//! 1. *A pending read whose result matches the state is linearized immediately* (`settle`). Moving the read to the
+//!    front of any solution does not change the state that any other operation sees. (Deleting a missing key does not
+//!    count as a read, because it could delete something later in the solution.)
+//! 2. *An optional operation is only linearized immediately before one that observes it* (`sees`). Suppose that `w`
+//!    changes the state from `s` to `t`, and that the next operation in a solution has the same effect and result in
+//!    both states. Removing `w` then gives a solution of the configuration before `w`, which has been visited. If
+//!    `t = s`, no operation observes `w`.
+//! 3. *A configuration is skipped if it was already reached using fewer optional operations* (see [`Memo`]).
 //!
-//! Together: of all visited configurations that have a solution, take one whose solution is
-//! shortest. Each rule shows another visited configuration with a shorter solution, down to the
-//! empty one, which is the end. So a search that visits everything and does not reach the end
-//! proves that no order exists.
+//! To see that the rules are complete in combination, consider the visited configuration with the shortest solution.
+//! Unless that solution is empty, each rule yields another visited configuration with a shorter one, which is a
+//! contradiction. A search that finishes without reaching the end of the history therefore proves that no valid order
+//! exists.
 
 use std::hash::Hash;
 use std::ops::ControlFlow;
@@ -36,7 +34,7 @@ use crate::observe::history::Operation;
 /// Polled periodically to decide whether a search may continue. This lets a caller impose a wall-clock limit.
 pub(super) type ShouldContinue<'a> = &'a dyn Fn() -> bool;
 
-/// The bounds of a search.
+/// The limits at which a search stops or pauses.
 #[derive(Clone, Copy)]
 pub(super) struct Limit<'a> {
     pub(super) configurations: u64,
@@ -56,9 +54,9 @@ pub(super) struct Start<S> {
 
 /// How a search ended.
 pub(super) enum SearchOutcome {
-    /// An order exists.
+    /// A valid linearization exists.
     Ordered,
-    /// No order exists; [`Search::stuck`] says how far one can get.
+    /// No linearization exists. [`Search::stuck`] returns the furthest point that was reached.
     DeadEnd,
     /// The budget ran out.
     Exhausted,
@@ -66,32 +64,32 @@ pub(super) enum SearchOutcome {
     Obstructed,
 }
 
-/// The furthest point that any order reaches: all operations that returned earlier are placed, and
-/// the one that is due does not fit.
+/// The furthest point that the search reached: all operations that returned earlier were linearized, but the next one
+/// to return could not be.
 #[derive(Clone)]
 pub(super) struct DeadEnd<S> {
-    /// The return at which all orders end.
+    /// The index of the return event that the search could not get past.
     pub(super) event: usize,
-    /// The states in which these orders end. In none of them does the due operation return its
-    /// result. At most [`STATES`] of them.
+    /// Up to [`STATES`] states that were reached at this event. The returning operation does not produce its recorded
+    /// result in any of them.
     pub(super) states: Vec<S>,
-    /// One such order, by indexes into the history, which ends in the first state.
+    /// A partial linearization that ends in the first of `states`, as indexes into the history.
     pub(super) order: Vec<u32>,
 }
 
-/// The buffers of a search.
+/// A depth-first search for a linearization. Its buffers are reused between histories.
 pub(super) struct Search<S> {
     visited: Memo<S>,
     path: Vec<Frame>,
-    /// The operations placed on the path, by index in the history.
+    /// The operations that have been linearized on the current path, as indexes into the history.
     order: Vec<u32>,
-    /// The bits of the configuration that is being built: slots, then optional operations.
+    /// The bitset of the configuration under construction: first the pending operations, then the optional ones.
     bits: Vec<u64>,
     stuck: DeadEnd<S>,
     relevant: RelevantOperations<S>,
-    /// The furthest return that an order reached, and the number of configurations before that.
+    /// The furthest return event reached so far, and how many configurations had been explored at that point.
     furthest: (usize, u64),
-    /// How many times an operation was applied to a state, in all searches and in those before the current one.
+    /// The total number of calls to [`Model::apply`]. `before` holds its value at the start of the current search.
     steps: u64,
     before: u64,
     /// The number of candidates considered so far.
@@ -105,8 +103,8 @@ struct Frame {
     choice: usize,
     /// The number of operations linearized before this configuration.
     placed: usize,
-    /// The previous configuration, if an optional operation led from there to here: then the next
-    /// operation must see the difference.
+    /// The previous configuration, if this one was reached by an optional operation. In that case, the next operation
+    /// must observe the change of state.
     spent_at: Option<u32>,
     /// Whether one of the interchangeable optional operations has already been tried.
     has_alike: bool,
@@ -133,7 +131,7 @@ where
 }
 
 impl<S: Clone + Eq + Hash> Search<S> {
-    /// Searches for an order of a whole plan, within a budget of configurations.
+    /// Searches for a linearization of all operations in `plan`, visiting at most `budget` configurations.
     ///
     /// Proving that no order exists normally requires visiting every configuration. So whenever the search stalls,
     /// `prove` looks for a few operations that prove the violation, using at most a quarter of the steps taken so far.
@@ -174,7 +172,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         end
     }
 
-    /// Searches for an order from any of the starts.
+    /// Searches for a linearization that begins in any of the given start configurations.
     pub(super) fn run<M: Model<State = S>>(
         &mut self,
         problem: &Problem<'_, M>,
@@ -214,7 +212,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         self.steps
     }
 
-    /// The furthest point of the last run, if it got stuck.
+    /// Returns the furthest point that the last search reached. Only meaningful if it found no linearization.
     pub(super) fn stuck(&self) -> &DeadEnd<S> {
         &self.stuck
     }
@@ -345,7 +343,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         ControlFlow::Break(SearchOutcome::Ordered)
     }
 
-    /// The state after a choice, if the choice is available and worthwhile.
+    /// Applies a candidate operation and returns the new state, or `None` if the candidate is invalid or can be pruned.
     fn step<M: Model<State = S>>(
         &self,
         problem: &Problem<'_, M>,
@@ -369,7 +367,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
 }
 
 impl<S: Clone + Eq> DeadEnd<S> {
-    /// Records that an order ended here.
+    /// Records a partial linearization that could not be extended, unless another one got further.
     fn note(&mut self, event: usize, state: &S, order: &[u32]) {
         if event > self.event || self.states.is_empty() {
             self.event = event;
@@ -384,11 +382,11 @@ impl<S: Clone + Eq> DeadEnd<S> {
     }
 }
 
-/// The largest number of states in an explanation.
+/// The maximum number of states to list in a counterexample.
 pub(super) const STATES: usize = 4;
 
 /// The number of candidates between two checks for cancellation, which is a few milliseconds of work.
 const POLL_INTERVAL: u64 = 1 << 12;
 
-/// The number of configurations that an easy search may visit without getting further.
+/// How many configurations a search may visit without progress before it switches to more expensive techniques.
 pub(super) const EASY: u64 = 1_000;

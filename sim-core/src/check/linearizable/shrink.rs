@@ -1,14 +1,14 @@
-//! Finds the few operations of a violated history that cannot be ordered.
+//! Reduces a non-linearizable history to a *window*: a small set of operations that cannot be linearized.
 //!
-//! It takes three steps, for the history of one key:
+//! The history of one key is reduced in three steps:
 //!
-//! 1. *Early operations are left out.* In a short history the shortest [contradictory](WindowTester) tail
-//!    remains. In a long one a tail can begin in too many states, so the window begins with a write
-//!    that hides them.
-//! 2. *Further operations are left out*, many at a time, until none can go.
-//! 3. If no short window is found within the effort, no returned operation is excused, and the
-//!    window is the operation that could not return its result. Models that never forget, such as a
-//!    counter, need this: their state depends on all earlier operations.
+//! 1. *Early operations are dropped.* For a short history, this keeps the shortest suffix that [cannot be
+//!    linearized](WindowTester). A suffix of a long history has too many possible start states, so there the window
+//!    begins with a blind write, which makes the start state irrelevant.
+//! 2. *More operations are dropped*, in batches, until every remaining one is needed.
+//! 3. If no small window is found within the budget, only the operation with the impossible result is reported, and all
+//!    completed operations keep their constraints. This is needed for models such as a counter, whose state depends on
+//!    all earlier operations.
 //!
 //! The cost is therefore independent of the length of the history, apart from reading it.
 
@@ -23,12 +23,12 @@ pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -
     after_a_write(&mut trial, &told).is_some()
 }
 
-/// A small window, as indexes into the history, in order of invocation. It contains the operation
-/// at whose return every order fails, because all operations that returned before can be ordered.
+/// Returns a small set of conflicting operations, as indexes into the history, in order of invocation. The set always
+/// includes the operation at which the search got stuck, because those that returned earlier can be linearized.
 pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(EFFORT);
     let returned = trial.returned().to_vec();
-    // An operation that is still open counts too: its later result can rule out that it came first.
+    // Include pending operations too, because their eventual results can show that they had not yet taken effect.
     let told = [&returned[..], trial.open()].concat();
     let found = if told.len() <= SHORT {
         tail(&mut trial, &returned).or_else(|| tail(&mut trial, &told))
@@ -46,11 +46,11 @@ pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
     window
 }
 
-/// A part of a contradictory window that is also contradictory, and would not be without any one of
-/// its operations.
+/// Shrinks a set of conflicting operations until removing any one of them would resolve the conflict.
 fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec<u32> {
     let mut window = minimal::part(window, |part| trial.is_contradictory(part));
-    // Contradictions are almost monotone, but not quite, so each removal is tested again.
+    // `minimal::part` assumes that adding an operation never resolves a conflict. That has rare exceptions, so also try
+    // removing each remaining operation.
     let mut place = window.len();
     while let Some(next) = place.checked_sub(1) {
         place = next;
@@ -64,7 +64,7 @@ fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec
     window
 }
 
-/// The shortest contradictory tail of some operations.
+/// Returns the shortest suffix of the given operations that cannot be linearized, if there is one.
 fn tail<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
     let all = told.len().min(RECENT);
     let tail = |length: usize| &told[told.len() - length..];
@@ -73,9 +73,8 @@ fn tail<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u
     is_found.then(|| tail(length).to_vec())
 }
 
-/// A contradictory window that consists of an overwriting write and of some last operations, all
-/// invoked after it returned. Tries few last operations first: the ones in between are excused,
-/// which makes the search easier.
+/// Looks for a conflict between a blind write and the most recent operations that were invoked after it returned. Short
+/// suffixes are tried first, because the search is faster when fewer operations are constrained.
 fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
     let operations = trial.operations();
     let get = |position: u32| &operations[position as usize];
@@ -107,8 +106,8 @@ fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Opt
     }
 }
 
-/// The operation at whose return every order fails, with the open operations that matter, if no
-/// other is excused.
+/// The fallback for when no small conflict is found. Returns the operation at which the search got stuck, and the
+/// pending operations that are needed to show that it conflicts with the completed ones.
 fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(EFFORT);
     let open = trial.open().to_vec();
@@ -117,14 +116,14 @@ fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
     window
 }
 
-/// The maximum number of model steps spent on finding a window, which is a few tenths of a second.
+/// The maximum number of model steps to spend on shrinking a counterexample. This takes a few tenths of a second.
 const EFFORT: u64 = 5_000_000;
 
-/// The tails of a history of up to this many operations are cheap to search.
+/// The maximum length of a history for which it is cheap to test suffixes directly.
 const SHORT: usize = 100;
 
-/// The number of recent operations among which a self-contained window is searched.
+/// How many of the most recent operations are considered when shrinking a counterexample.
 const RECENT: usize = 1_000;
 
-/// The largest window that is still easy to read.
+/// The maximum number of operations in a counterexample that is still easy to read.
 const HANDFUL: usize = 16;

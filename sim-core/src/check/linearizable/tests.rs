@@ -10,14 +10,14 @@ use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::Key;
 use crate::values::time::Time;
 
-/// Registers, identified by numbers.
+/// A model of independent registers with integer keys.
 struct Registers;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Request {
     Get(u32),
     Put(u32, u64),
-    /// Replaces the first value by the second.
+    /// A compare-and-set, as (key, expected value, new value).
     Cas(u32, u64, u64),
 }
 
@@ -67,11 +67,10 @@ struct HistoryShape {
     key: u32,
     clients: u64,
     length: usize,
-    /// After this many operations, the next read returns the value of a hundred operations before,
-    /// or the initial one.
+    /// If set, one stale read is injected after this many operations. It returns the value from 100 operations earlier,
+    /// or the initial value.
     stale: Option<usize>,
-    /// Whether few different values are written, some writes are compare-and-sets, and some
-    /// outcomes are unknown.
+    /// Whether to include repeated values, compare-and-set operations and unknown outcomes.
     mixed: bool,
 }
 
@@ -122,7 +121,7 @@ fn record(history: &mut History<Request, Reply>, sort: HistoryShape, seed: u64) 
     }
 }
 
-/// The steps to find and explain a violation, and the number of operations in the explanation.
+/// Returns the number of model steps needed to find and shrink a violation, and the size of the counterexample.
 fn work(history: &History<Request, Reply>) -> (u64, usize) {
     let mut checker = Checker::<Registers>::new(1_000_000_000);
     match checker.check(history) {

@@ -1,27 +1,24 @@
-//! Tests whether some operations of a violated history fit in no order, even if all others of the
-//! key are excused.
+//! Tests whether a subset of a key's operations is enough to prove that its history is not linearizable.
 //!
-//! Removing a write from a history proves nothing, because the reads that saw it then look wrong.
-//! So operations are not removed but *excused*. A *window* is a set of operations. Every other
-//! operation of the key is excused:
+//! Simply removing a write from a history proves nothing, because the reads that saw it would then look wrong. The
+//! operations outside the subset, which is called a *window*, are therefore kept, but their constraints are *relaxed*:
 //!
-//! * The window may begin in any state that the operations invoked before its first can produce
-//!   from the initial one. Operations that had returned by then may be applied any number of times
-//!   and in any order, the others at most once.
-//! * The others that were not applied, and all operations invoked later, may take effect at any
-//!   time from their invocation on, with any result, or never, as if their outcome were unknown.
+//! * The window may start in any state that earlier operations can produce from the initial state. Those that returned
+//!   before the window may be applied any number of times and in any order, and those that were still pending at most
+//!   once.
+//! * All remaining operations outside the window are treated as if their outcome were unknown: they may take effect at
+//!   any time after their invocation, with any result, or not at all.
 //!
-//! All this is evaluated at the moment at which the search got stuck, which is the return of the last operation that
-//! matters. Operations invoked later are ignored. An operation of the window that had not returned by then need not
-//! have taken effect, but if it did, it returned its result.
+//! The history is cut off at the return event at which the search got stuck, so operations that were invoked later are
+//! ignored. An operation in the window that was still pending at that point need not have taken effect. If it has, it
+//! must produce its recorded result.
 //!
-//! A window is *contradictory* if no order exists even so. Excusing an operation only adds possible
-//! orders. So a contradictory window proves that the history is violated, whatever else it
-//! contains.
+//! A window is *contradictory* if it cannot be linearized even under these relaxed constraints. Relaxing an operation
+//! only adds possible orders, so a contradictory window proves that the whole history is not linearizable.
 //!
-//! All operations together are contradictory, and a contradictory window with one more operation
-//! usually is too. There are exceptions: if the larger window begins earlier, a write that had
-//! returned before the smaller one may be open, and explain a later read.
+//! The window of all operations is contradictory, and adding an operation to a contradictory window usually keeps it
+//! so. The exception is when the larger window starts earlier: a write that returned before the smaller window may then
+//! count as pending, and explain a later read.
 
 use std::hash::Hash;
 
@@ -35,11 +32,11 @@ use super::search::{EASY, Limit, Search, SearchOutcome, ShouldContinue, Start};
 use super::twins;
 use crate::observe::history::{Operation, Outcome};
 
-/// Buffers that are reused from one trial to the next.
+/// The allocations that a [`WindowTester`] reuses between tests.
 pub(super) struct Buffers<S> {
     plan: Plan,
     search: Search<S>,
-    /// The number of times that all trials so far applied an operation to a state.
+    /// The total number of calls to [`Model::apply`] in all tests so far.
     pub(super) steps: u64,
 }
 
@@ -49,7 +46,7 @@ impl<S: Clone + Eq + Hash> Default for Buffers<S> {
     }
 }
 
-/// Tests candidate windows until its budget of steps runs out.
+/// Tests whether subsets (windows) of a history's operations prove a violation, within a budget of model steps.
 pub(super) struct WindowTester<'a, M: Model> {
     key: &'a M::Key,
     /// The events up to the moment at which the search was stuck.
@@ -57,16 +54,16 @@ pub(super) struct WindowTester<'a, M: Model> {
     operations: &'a [Operation<M::Operation, M::Result>],
     buffers: &'a mut Buffers<M::State>,
     goes_on: ShouldContinue<'a>,
-    /// The operations that returned by then, in order of return.
+    /// The operations that had returned when the search got stuck, in order of return.
     returned: Vec<u32>,
-    /// The operations that returned later, in order of invocation.
+    /// The operations that were pending when the search got stuck and returned later, in order of invocation.
     open: Vec<u32>,
     /// The operations of unknown outcome, in order of invocation.
     unknown: Vec<u32>,
-    /// The writes that returned, without duplicates, once they are needed. If there are many
-    /// different ones, duplicates may remain.
+    /// The distinct completed writes, computed on first use. Deduplication stops once the list exceeds [`STARTS`]
+    /// entries.
     writes: Vec<u32>,
-    /// The number of times that operations may still be applied to states.
+    /// The remaining budget, in calls to [`Model::apply`].
     effort: u64,
     /// Whether any test was abandoned for lack of budget.
     cut_short: bool,
@@ -118,7 +115,7 @@ impl<'a, M: Model> WindowTester<'a, M> {
         &self.returned
     }
 
-    /// The operations that returned later, in order of invocation.
+    /// The operations that were pending when the search got stuck and returned later, in order of invocation.
     pub(super) fn open(&self) -> &[u32] {
         &self.open
     }
@@ -142,7 +139,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         self.effort = effort;
     }
 
-    /// Whether a window is certainly contradictory. Also `false` if the test takes too much effort.
+    /// Whether the operations in `window` cannot be linearized, whatever the other operations did. Returns `false` if
+    /// the budget runs out.
     pub(super) fn is_contradictory(&mut self, window: &[u32]) -> bool {
         let mut required = window.to_vec();
         required.sort_unstable();
@@ -169,8 +167,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         matches!(end, SearchOutcome::DeadEnd)
     }
 
-    /// Whether no order exists if only operations that had not returned by then are excused, except
-    /// for `open`. Also `false` if the test takes too much effort.
+    /// Whether the completed operations and the pending ones in `open` cannot be linearized, whatever the other pending
+    /// operations did. Returns `false` if the budget runs out.
     pub(super) fn contradicts_the_past(&mut self, open: &[u32]) -> bool {
         let excused = |position: &u32| self.open.contains(position) && !open.contains(position);
         self.buffers.plan.build::<M>(self.events, self.operations, |position, operation| {
@@ -209,9 +207,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         self.buffers.steps += steps;
     }
 
-    /// All events from the invocation of an operation on, preceded by the invocations of earlier
-    /// operations that may still take effect: those that had not returned, and those of unknown
-    /// outcome.
+    /// Returns the events starting at the invocation of `first`. They are preceded by the invocations of earlier
+    /// operations that can still take effect, because they are pending or have an unknown outcome.
     fn events_from(&self, first: u32) -> Vec<Event> {
         let begins = self.get(first).invoked.order;
         let moment = |event: &Event| match *event {
@@ -229,8 +226,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         earlier.into_iter().map(Event::Invoked).chain(later.iter().copied()).collect()
     }
 
-    /// Whether the state in which a window begins does not matter: its first operation overwrites
-    /// it, and returns before the others are invoked.
+    /// Whether the start state is irrelevant to `window`. This is the case if its first operation is a blind write that
+    /// returns before any of the others is invoked.
     fn hides_the_past(&self, window: &[u32]) -> bool {
         let first = self.get(window[0]);
         let is_later = |&other: &u32| returned(first) < self.get(other).invoked.order;
@@ -253,8 +250,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         Start { state: M::initial(self.key), spent: Vec::new() }
     }
 
-    /// All states in which a window may begin, or `None` if there are too many. Of two starts with
-    /// one state, the one that spent fewer operations is enough.
+    /// Returns all states in which a window can start, or `None` if there are too many. A state is not listed again if
+    /// it was already reached using a subset of the optional operations.
     fn starts(&mut self, begins: u64) -> Option<Vec<Start<M::State>>> {
         if self.writes.is_empty() {
             self.writes = self.kinds_of_writes();
@@ -281,7 +278,7 @@ impl<'a, M: Model> WindowTester<'a, M> {
             let often = past.iter().map(|&operation| (operation, None));
             for (operation, spends) in often.chain(once) {
                 let asked = &self.operations[operation as usize].asked;
-                // An overwriting operation gives the same state as when applied to the first one.
+                // A blind write always produces the same state, so it only needs to be applied to the initial state.
                 if next > 0 && M::overwrites(asked) {
                     continue;
                 }
@@ -310,14 +307,14 @@ impl<'a, M: Model> WindowTester<'a, M> {
     }
 }
 
-/// When an operation returned; later than all events if it did not.
+/// Returns the position of an operation's return among the history's events, or `u64::MAX` if it never returned.
 fn returned<O, R>(operation: &Operation<O, R>) -> u64 {
     operation.ended.map_or(u64::MAX, |moment| moment.order)
 }
 
-/// The largest number of configurations in one trial.
+/// The maximum number of configurations to visit when testing one subset of the operations.
 const CONFIGURATIONS: u64 = 20_000;
 
-/// The largest number of start states of a window. Models that never forget (a counter, a list)
-/// have a different state for every subset of their past.
+/// The maximum number of start states to try. A limit is needed because, in a model such as a counter or a list, every
+/// subset of the earlier operations can produce a different state.
 const STARTS: usize = 512;

@@ -1,23 +1,21 @@
-//! Writes of unknown outcome that no other operation can tell apart.
+//! Finds writes with an unknown outcome that are interchangeable, because no other operation can distinguish them.
 //!
-//! A put whose value no get returned and no compare-and-set names can still matter: it makes a
-//! compare-and-set fail. Any other such put explains the failure as well. With dozens of them, a
-//! handful of failures have thousands of explanations that differ in nothing. So these puts become
-//! *twins*: of those that are left, only the first may come next.
+//! A put can matter even if its value is never read or compared, because it can make a compare-and-set fail. Any other
+//! unobserved put would explain that failure equally well, so with dozens of them, a few failures have thousands of
+//! equivalent explanations. The search therefore only tries the first of these puts that is still unused.
 //!
-//! A put whose value was seen becomes a twin too, after the last return of an operation that saw
-//! it. Most values are seen soon or never.
+//! A put whose value was observed also becomes interchangeable once the last operation that observed it has returned.
+//! Most values are either observed soon after they are written or not at all.
 //!
-//! Here is the condition for two optional operations to be twins from a return on, without
-//! reference to values. Both overwrite and leave states `s` and `t`. Every operation that returns
-//! then or later, and does not overwrite, either fits in neither state, or fits in both and changes
-//! neither. Now exchange the two in an order, or replace one by the other. All other operations
-//! find the state they found, or `s` where they found `t`, where they have the same effect and
-//! result. So if there is an order, there is one of the same length in which the first comes next.
+//! In general, two optional blind writes that produce states `s` and `t` are interchangeable from a given return
+//! onwards if every operation that returns then or later, other than a blind write, is either invalid in both states,
+//! or valid in both and changes neither. To see why, swap the two writes in a linearization, or replace one with the
+//! other. Every other operation sees either the same state as before, or `s` instead of `t`, which does not change its
+//! effect or result. If a linearization exists, there is therefore one of the same length that uses the first write
+//! next.
 //!
-//! The search for twins takes a step for every pair of an optional operation and another one. That
-//! is more than the whole search takes on most histories, so it runs only when the search gets no
-//! further for a while.
+//! This analysis compares every optional operation with every other operation. For most histories that costs more than
+//! the whole search, so it only runs once the search has stalled.
 
 use super::Model;
 use super::plan::Plan;
@@ -49,7 +47,7 @@ pub(super) fn find<M: Model>(
         |(_, left): &&(usize, M::State)| seeing().all(|it| keeps(left, it) != Some(false));
     let Some((_, first)) = left.iter().find(is_inert) else { return };
     let mut from = vec![0; left.len()];
-    // An operation that never returns may come at any time.
+    // An operation that never returns can be linearized at any time, so treat it as returning last.
     let returns = (1..).take(plan.returns().len()).chain(std::iter::repeat(u32::MAX));
     for (operation, next) in plan.required().zip(returns) {
         if M::overwrites(asked(operation)) {

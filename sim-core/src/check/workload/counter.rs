@@ -19,7 +19,7 @@ use crate::check::consistency::Fate;
 /// let (found, least, most) = (4, 3, 5);
 /// assert!(counter.within_bounds().violations.is_empty(), "4 lies between 3 and 5");
 /// let violation = counter.in_the_end().violations[0].anomaly;
-/// assert_eq!(violation, Anomaly::OutOfBounds { found, least, most }, "but it is neither");
+/// assert_eq!(violation, Anomaly::OutOfBounds { found, least, most }, "the final value must be 3 or 5");
 /// ```
 #[derive(Debug, Default)]
 pub struct Counter {
@@ -45,7 +45,7 @@ struct Read {
     is_final: bool,
 }
 
-/// Wide enough that sums cannot overflow, since the amounts come from untrusted files.
+/// A sum of amounts. The type is wide enough to rule out overflow, since the amounts may come from untrusted files.
 type Sum = i128;
 
 impl Counter {

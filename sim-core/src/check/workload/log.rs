@@ -41,7 +41,7 @@ pub struct Log {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Message {
-    /// The partition.
+    /// The partition that the message belongs to.
     pub key: u32,
     /// The offset within the partition, if known.
     pub offset: Option<u64>,
@@ -289,7 +289,8 @@ impl Log {
                 let mut among = vec![before, index];
                 among.dedup();
                 let finding = Finding::new(Anomaly::Polled { key, from, to, is_back }, among);
-                // The group may have given the partition to another consumer and back.
+                // A jump between two polls is allowed in a consumer group, because the partition may have been
+                // reassigned to another consumer in between.
                 let is_allowed = self.is_subscribed && before != index;
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }

@@ -7,7 +7,7 @@ use super::*;
 use crate::check::consistency::Fate;
 use crate::values::rng::{Draw, Key};
 
-/// Neither violations nor notes.
+/// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];
 
 /// Returns the distinct anomaly names among the violations and among the notes.

@@ -19,7 +19,7 @@ use crate::values::time::{Duration, Time};
 /// setup.workload = Some(std::rc::Rc::new(|_, draw| draw.below(5)));
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// // Each of the three sends ten requests on average.
+/// // Each of the three clients sends ten requests on average.
 /// let asked = run.history().operations().len();
 /// assert!((15..45).contains(&asked), "{asked} operations");
 /// ```
@@ -69,7 +69,7 @@ impl ClientSettings {
 ///
 /// // Three clients that together send fifty requests a second.
 /// let rate: Rate = "50/s".parse()?;
-/// let every = rate.gap(3).expect("neither too often nor too seldom");
+/// let every = rate.gap(3).expect("the interval is representable");
 /// assert_eq!(Pace::Open { every }, Pace::Open { every: Duration::from_millis(60) });
 /// # Ok::<(), sim_core::units::UnitError>(())
 /// ```

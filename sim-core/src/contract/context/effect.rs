@@ -7,7 +7,7 @@ use crate::values::chance::Delay;
 use crate::values::hash::content;
 use crate::values::id::{NodeId, NodeSet, RequestId};
 
-/// An effect that a handler recorded.
+/// An action that a handler has requested, such as sending a message or writing to disk.
 ///
 /// ```
 /// use sim_core::context::{Destination, Effect};
@@ -17,7 +17,7 @@ use crate::values::id::{NodeId, NodeSet, RequestId};
 /// cx.send(NodeId(1), 7);
 /// let Effect::Send { to: Destination::One(to), message } = &cx.effects()[0] else { panic!() };
 /// assert_eq!((*to, *message), (NodeId(1), 7));
-/// // Or compare the effect as it prints, which is shorter:
+/// // An effect can also be compared with its `Debug` output.
 /// assert_eq!(cx.effects(), ["-> n1 7"]);
 /// ```
 // An explicit tag saves about ten instructions per message, compared with one stored in a field's niche.
@@ -27,7 +27,7 @@ pub enum Effect<P: Protocol> {
     Send {
         /// The receivers.
         to: Destination,
-        /// The message.
+        /// The message to send.
         message: P::Message,
     },
     /// Sets a timer, replacing any pending timer with the same name.
@@ -44,7 +44,7 @@ pub enum Effect<P: Protocol> {
     },
     /// Writes a record to the disk. It is buffered, and not yet durable.
     Write {
-        /// The record.
+        /// The record to append.
         record: P::Record,
     },
     /// Replaces everything written so far with these records. They are buffered, and not yet durable.
@@ -57,18 +57,18 @@ pub enum Effect<P: Protocol> {
         /// Identifies this sync in the completion that the node receives.
         tag: Tag,
     },
-    /// Makes earlier writes durable, and blocks the node until they are (rule 3).
+    /// Makes earlier writes durable, and blocks the node until they are (rule 3 in the crate docs).
     Flush,
     /// Answers a client.
     Reply {
-        /// The request.
+        /// The ID of the request that is being answered.
         request: RequestId,
-        /// The reply.
+        /// The result to send to the client.
         reply: P::Reply,
     },
     /// Redirects a client: this node did not execute the request and never will.
     Redirect {
-        /// The request.
+        /// The ID of the request that is being redirected.
         request: RequestId,
         /// The node to ask instead; `None` if it is not known.
         to: Option<NodeId>,
@@ -94,7 +94,7 @@ pub enum Effect<P: Protocol> {
 /// assert_eq!(format!("{:?}", Destination::Many(odd)), "{n1, n3}");
 /// assert_eq!(format!("{:?}", Destination::Others), "*");
 /// ```
-// An explicit tag, as in [`Effect`].
+// Matching on an explicit tag is faster than decoding one that is stored in a field's niche.
 #[repr(u8)]
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Destination {
@@ -117,7 +117,7 @@ impl fmt::Debug for Destination {
 }
 
 impl Destination {
-    /// A number that identifies the destination, for the fingerprint.
+    /// Encodes the destination as a number, to be hashed into the run's fingerprint.
     #[inline]
     pub(crate) fn word(&self) -> u64 {
         match self {
@@ -129,7 +129,7 @@ impl Destination {
 }
 
 impl<P: Protocol> Effect<P> {
-    /// A number that identifies the kind of effect, for the fingerprint.
+    /// Encodes the kind of effect as a number, to be hashed into the run's fingerprint.
     pub(crate) const fn discriminant(&self) -> u64 {
         match self {
             Self::Send { .. } => 1,

@@ -4,7 +4,7 @@ use super::{Context, Effect, Line};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::values::id::{NodeId, RequestId};
 
-/// Embedding.
+/// Methods for running one protocol inside another.
 impl<P: Protocol> Context<P> {
     /// Runs a protocol inside this one with a context of its own, and converts its effects in
     /// order: see [`Lift`].
@@ -76,7 +76,7 @@ impl<P: Protocol> Context<P> {
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
 /// # use sim_core::example::{Highest, Tell};
 ///
-/// /// Greets, and runs `Highest` inside.
+/// /// Embeds `Highest`, and adds a greeting to each of its broadcasts.
 /// #[derive(Debug)]
 /// struct Greeter {
 ///     highest: Highest,
@@ -134,11 +134,11 @@ pub trait Lift<Q: Protocol> {
     /// The outer protocol.
     type Outer: Protocol;
 
-    /// Wraps a message.
+    /// Converts a message of the inner protocol into one of the outer protocol.
     fn message(&mut self, message: Q::Message) -> <Self::Outer as Protocol>::Message;
-    /// Wraps the name of a timer.
+    /// Converts a timer of the inner protocol into one of the outer protocol.
     fn timer(&mut self, timer: Q::Timer) -> <Self::Outer as Protocol>::Timer;
-    /// Wraps a record.
+    /// Converts a disk record of the inner protocol into one of the outer protocol.
     fn record(&mut self, record: Q::Record) -> <Self::Outer as Protocol>::Record;
     /// Converts a checkpoint. By default it replaces the *whole* disk, which is right only if the
     /// inner protocol wrote all records on it. Otherwise, add the other records to the checkpoint, or
@@ -149,13 +149,13 @@ pub trait Lift<Q: Protocol> {
         }
     }
 
-    /// Renames a sync, so that the syncs of two inner protocols can be told apart.
+    /// Converts the tag of a sync, so that the outer protocol can tell which inner protocol requested it.
     fn tag(&mut self, tag: Tag) -> Tag {
         tag
     }
-    /// Handles a reply: the outer protocol may be the client, or pass the reply on.
+    /// Handles a reply from the inner protocol. The outer protocol can consume it, or forward it to the client.
     fn reply(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, reply: Q::Reply);
-    /// Handles a redirect.
+    /// Handles a redirect from the inner protocol. By default, it is forwarded to the client.
     fn redirect(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, to: Option<NodeId>) {
         cx.redirect(request, to);
     }

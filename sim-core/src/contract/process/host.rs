@@ -55,7 +55,7 @@ pub struct Caveat {
 }
 
 impl Host {
-    /// The host of the simulation on this thread.
+    /// Returns the settings of the simulation that is running on this thread, if there is one.
     #[must_use]
     pub fn current() -> Option<Rc<Self>> {
         CURRENT.with_borrow(Option::clone)
@@ -76,6 +76,6 @@ impl Host {
     }
 }
 
-/// The timer name that deciders and schedules use for task delays. It counts as a variant of [`Sleep`](super::Sleep),
-/// so a subject need not declare it.
+/// The timer name under which task delays are recorded and replayed. It counts as a variant of [`Sleep`](super::Sleep),
+/// so a protocol does not need to declare it.
 pub const TASK_DELAY: &str = "Sleep(TaskDelay)";

@@ -25,8 +25,8 @@ use crate::values::time::{Duration, Time};
 /// A [`Program`]'s handle to the node that it runs on. Clone it to share the node between tasks.
 ///
 /// Methods with side effects record them in the current step, and the engine applies them once all tasks are blocked
-/// (rule 2). The futures are cancel safe: if a [`receive`](Self::receive) is dropped before it completes, the message
-/// stays queued for the next call.
+/// (rule 2 in the crate docs). The futures are cancel safe: if a [`receive`](Self::receive) is dropped before it
+/// completes, the message stays queued for the next call.
 ///
 /// ```
 /// use sim_core::process::{Either, Node, Program, race};
@@ -70,7 +70,7 @@ pub struct Node<A: Program> {
     shared: Rc<Shared<A>>,
 }
 
-/// Identity, clocks and state.
+/// Methods for accessing the node's identity, clocks and published state.
 impl<A: Program> Node<A> {
     /// Returns this node's ID.
     #[must_use]
@@ -97,7 +97,7 @@ impl<A: Program> Node<A> {
         self.shared.mutant
     }
 
-    /// The node's monotonic clock, which may run fast or slow (rule 6).
+    /// The node's monotonic clock, which may run fast or slow (rule 6 in the crate docs).
     #[must_use]
     pub fn now(&self) -> Time {
         self.shared.cx().now()
@@ -133,7 +133,7 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// Waiting for inputs and timeouts.
+/// Methods that wait for inputs or for time to pass.
 impl<A: Program> Node<A> {
     /// Waits for the next message and returns it with its sender. Messages are queued in arrival order.
     pub fn receive(&self) -> impl Future<Output = (NodeId, A::Message)> + Unpin + use<A> {
@@ -185,7 +185,7 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// Storage. A crash may lose anything that is not yet durable.
+/// Methods that access the disk. A crash may lose any write that is not yet durable.
 impl<A: Program> Node<A> {
     /// Writes a record. A crash may lose it until a subsequent [`sync`](Self::sync) has completed.
     #[track_caller]
@@ -210,7 +210,7 @@ impl<A: Program> Node<A> {
     }
 
     /// Makes all earlier writes durable, blocking the whole node: later effects from any task are held back until the
-    /// flush completes (rule 3). If the disk fails, the process crashes.
+    /// flush completes (rule 3 in the crate docs). If the disk fails, the process crashes.
     #[track_caller]
     pub fn flush(&self) {
         self.shared.cx().flush();
@@ -231,7 +231,7 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// Messages, replies and tasks.
+/// Methods that send messages, answer clients and manage tasks.
 impl<A: Program> Node<A> {
     /// Sends a message to one node.
     #[track_caller]
@@ -263,7 +263,7 @@ impl<A: Program> Node<A> {
         self.shared.cx().redirect(request, to);
     }
 
-    /// Signs a value with this node's identity (rule 9).
+    /// Signs a value with this node's identity (rule 9 in the crate docs).
     pub fn sign<T>(&self, value: T) -> Signed<T> {
         self.shared.cx().sign(value)
     }
@@ -288,7 +288,7 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// Randomness, derived from the run's seed.
+/// Methods that make random choices. The results are determined by the run's seed.
 impl<A: Program> Node<A> {
     /// Returns a uniformly random number in `0..of`.
     ///

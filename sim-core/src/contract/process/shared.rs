@@ -13,6 +13,7 @@ use crate::contract::protocol::{Cluster, Recovered};
 use crate::values::chance::Delay;
 use crate::values::id::{NodeId, RequestId};
 
+/// The state that a process shares with the `Node` handles of its tasks.
 pub(super) struct Shared<A: Program> {
     pub(super) me: NodeId,
     pub(super) config: A::Config,

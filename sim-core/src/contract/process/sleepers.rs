@@ -39,7 +39,8 @@ pub(super) enum TimerUpdate {
 }
 
 impl Sleepers {
-    /// Completes all sleeps that are due when the timer fires. A schedule may fire the timer early.
+    /// Completes all sleeps that are due when the timer fires. If a replayed schedule fires the timer early, the sleep
+    /// that it was set for still completes.
     pub(super) fn fire(sleepers: &RefCell<Self>, now: Time) {
         let armed = sleepers.borrow_mut().armed.take();
         let until = armed.map_or(now, |armed| armed.max(now));

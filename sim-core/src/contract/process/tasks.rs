@@ -216,7 +216,7 @@ impl CommandQueue {
 ///             }
 ///         }
 ///     });
-///     node.receive().await; // a higher term, say
+///     node.receive().await; // for example, a message from a newer leader
 ///     heartbeats.cancel();
 /// }
 /// ```
@@ -239,7 +239,7 @@ impl<T> Future for Task<T> {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<T> {
         match Pin::new(&mut self.output).poll(cx) {
             Poll::Ready(Some(output)) => Poll::Ready(output),
-            // The mailbox is never closed.
+            // `Ready(None)` cannot occur, because the mailbox is never closed.
             Poll::Ready(None) | Poll::Pending => Poll::Pending,
         }
     }

@@ -1,4 +1,4 @@
-//! A log of typed records, in order of writing.
+//! The storage for a disk that holds an append-only log of typed records.
 
 use std::fmt;
 
@@ -20,7 +20,7 @@ pub(super) enum BufferedWrite<R> {
 }
 
 impl<R> BufferedWrite<R> {
-    /// The record, for disks without checkpoints.
+    /// Returns the record that was written. Only used for disks with files, which do not support checkpoints.
     pub(super) fn record(&self) -> &R {
         match self {
             Self::Record(record) => record,

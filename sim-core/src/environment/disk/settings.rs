@@ -27,9 +27,8 @@ use crate::values::time::Duration;
 pub struct DiskSettings {
     /// The latency of an fsync.
     pub fsync: Delay,
-    /// The probability that a crash loses all unsynced writes. Otherwise it keeps a random prefix
-    /// of them. If the disk holds [files](crate::files), this is drawn for each sector and each
-    /// name independently.
+    /// The probability that a crash loses all unsynced writes. Otherwise, a random prefix of them survives. If the disk
+    /// holds [files](crate::files), this is decided independently for each sector and each directory change.
     pub lose_unsynced: Chance,
     /// The probability that a crash leaves a torn record in place of the first lost one, or half of
     /// a write to a sector.

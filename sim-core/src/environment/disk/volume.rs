@@ -1,5 +1,4 @@
-//! Files behind a page cache: which writes are durable, and which of the others survive a sync or a
-//! crash.
+//! A simulated file system with a page cache. It tracks which changes are durable, and which could be lost in a crash.
 
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
@@ -10,21 +9,22 @@ use crate::contract::files::{Call, Contents, SECTOR};
 
 /// Decides how many writes to one sector or piece of metadata become durable at a sync or a crash.
 ///
-/// Nothing in this module is generic. Otherwise a file system would be compiled for every protocol,
-/// though most have no files.
+/// This is a trait object so that the module has no generic code. Otherwise, the file system would be compiled once for
+/// every protocol, although most do not use files.
 pub(super) type ChooseSurvivors<'a> = &'a mut dyn FnMut(UnsyncedWrites) -> SurvivingWrites;
 
+/// The files on one disk, with both their durable and their cached state.
 #[derive(Default)]
 pub(crate) struct Volume {
     /// The directory, both as stored on disk and as the process sees it through the cache.
     durable: BTreeMap<String, Inode>,
     cached: BTreeMap<String, Inode>,
-    /// The durable contents of each file, even if no durable name leads to it.
+    /// The durable contents of each file, including files whose directory entry is not yet durable.
     contents: BTreeMap<Inode, Contents>,
-    /// Changes that are only in the cache, by [file](CachedChange::file) and then by age, so that a sync
-    /// only visits those that it covers.
+    /// The unsynced changes with their sequence numbers, oldest first. They are grouped by [file](CachedChange::file),
+    /// so that syncing one file does not scan the changes to others.
     dirty: BTreeMap<Option<Inode>, Vec<(u64, CachedChange)>>,
-    /// The number of changes ever made, which gives each its age.
+    /// The total number of changes so far, used to assign sequence numbers.
     changes: u64,
     /// The number of files ever created.
     files: Inode,
@@ -46,7 +46,7 @@ impl Clone for Volume {
     }
 }
 
-/// Only the order of the changes matters, not their numbers.
+/// Hashes the order of the unsynced changes but not their sequence numbers, so that equivalent volumes hash equally.
 impl Hash for Volume {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         let dirty = oldest_first(self.dirty.values().flatten().map(|(age, it)| (*age, it)));
@@ -54,7 +54,7 @@ impl Hash for Volume {
     }
 }
 
-/// Counts the names that lead to each file: durable ones, cached ones, and those in dirty changes.
+/// The link count of each file. It includes durable and cached directory entries, and those in unsynced changes.
 #[derive(Clone, Default)]
 struct References {
     counts: BTreeMap<Inode, u32>,
@@ -89,12 +89,12 @@ impl References {
     }
 }
 
-/// A file, independent of its name.
+/// Identifies a file independently of its name.
 type Inode = u32;
 
 #[derive(Clone, Hash)]
 enum CachedChange {
-    /// Bytes within one sector.
+    /// A write that lies within a single sector.
     Bytes {
         file: Inode,
         at: usize,
@@ -104,7 +104,7 @@ enum CachedChange {
         file: Inode,
         length: usize,
     },
-    /// Names that change in one atomic step.
+    /// An atomic update of one or more directory entries. `None` removes an entry.
     Names(Vec<(String, Option<Inode>)>),
 }
 
@@ -122,7 +122,7 @@ impl Volume {
         self.hash(&mut hasher);
     }
 
-    /// Executes a call. At a sync, `leave` decides which of the covered changes become durable.
+    /// Executes a file system call. If it is a sync, `leave` selects which of the affected changes become durable.
     pub(super) fn call(&mut self, call: &Call, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         match call {
             Call::Write { file, at, bytes } => self.write(file, *at, bytes),
@@ -150,7 +150,8 @@ impl Volume {
         }
     }
 
-    /// Executes a call durably. Its bytes bypass the cache, because an installation can be large.
+    /// Executes a call and makes it durable immediately, to set up a disk's initial contents. Writes bypass the cache,
+    /// because they can be large.
     pub(super) fn install(&mut self, call: &Call) {
         if let Call::Write { file, at, bytes } = call {
             self.write(file, *at, &[]);
@@ -187,7 +188,7 @@ impl Volume {
         self.dirty.entry(change.file()).or_default().push((self.changes, change));
     }
 
-    /// Writes back the changes to the contents of a file, or those to all names.
+    /// Writes back the cached changes to a file, or to the directory if `file` is `None`.
     fn sync(&mut self, file: Option<Inode>, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         let covered = oldest_first(self.dirty.remove(&file).into_iter().flatten());
         self.write_back(covered, leave, losses);
@@ -266,8 +267,8 @@ impl Volume {
         last.for_each(|call| self.call(call, &mut |_| SurvivingWrites::ALL, None));
     }
 
-    /// The machine crashed, and the cache is lost. `last` is as for
-    /// [`end_process`](Self::end_process).
+    /// Simulates a machine crash, which discards the page cache. `last` holds the calls that the process had made but
+    /// that have not been applied yet.
     pub(super) fn crash(
         &mut self,
         last: &[&Call],
@@ -277,7 +278,7 @@ impl Volume {
         self.end_process(last);
         let dirty = oldest_first(std::mem::take(&mut self.dirty).into_values().flatten());
         self.write_back(dirty, leave, losses);
-        // Rebuilt in normal form, so that volumes with equal contents are equal.
+        // Renumber the inodes in name order, so that volumes with the same files have the same hash.
         let found = std::mem::take(self);
         for (name, old) in &found.durable {
             self.files += 1;
@@ -294,7 +295,7 @@ impl Volume {
         !self.dirty.is_empty() || self.cached != self.durable
     }
 
-    /// The call that made a change, as text.
+    /// Describes a change as the file system call that caused it, for use in traces.
     fn describe(&self, change: &CachedChange) -> String {
         let name = |file| {
             let name = self.cached.iter().find(|(_, cached)| **cached == file);
@@ -319,8 +320,7 @@ impl Volume {
         format!("{call:?}")
     }
 
-    /// Calls that recreate the files as a new process sees them. After a crash, these are the
-    /// durable ones.
+    /// Returns calls that recreate the files as a new process would see them, including any changes in the page cache.
     pub(super) fn image(&self) -> Vec<Call> {
         let file = |(name, file): (&String, &Inode)| {
             let mut contents = self.contents.get(file).cloned().unwrap_or_default();
@@ -341,7 +341,7 @@ impl Volume {
         self.contents.values().map(|bytes| bytes.len().div_ceil(SECTOR)).sum()
     }
 
-    /// The number of sectors in use after these calls.
+    /// Returns the number of sectors that would be in use after executing `calls`.
     pub(super) fn would_hold(&self, calls: &[&Call]) -> usize {
         let mut after = self.clone();
         calls.iter().for_each(|call| after.call(call, &mut |_| SurvivingWrites::ALL, None));
@@ -414,8 +414,8 @@ mod tests {
     /// Returns the files after a crash. `left` says what survives of each sector or metadata change, oldest first.
     fn found(calls: &[Call], left: &[SurvivingWrites]) -> Vec<Call> {
         let (mut volume, mut left) = (after(calls), left.iter());
-        volume.crash(&[], &mut |_| *left.next().expect("one for each place"), None);
-        assert_eq!(left.next(), None, "there are not so many places");
+        volume.crash(&[], &mut |_| *left.next().expect("there is an entry for each unsynced change"), None);
+        assert_eq!(left.next(), None, "there are more entries than unsynced changes");
         volume.image()
     }
 
@@ -516,7 +516,7 @@ mod tests {
         assert_eq!(volume.image(), [write("a", 0, &[1])]);
     }
 
-    /// If a sync visited other changes or files than its own, this would take minutes.
+    /// A sync must not scan unrelated files or changes. If it did, this test would take minutes.
     #[test]
     fn a_sync_costs_only_what_it_covers() {
         let mut volume = after(&[write("log", 0, &vec![1; 100_000 * SECTOR])]);

@@ -6,7 +6,7 @@ use super::Port;
 use crate::values::time::Time;
 
 /// Counts the messages from each sender to each receiver at the current instant, so that each gets its own random
-/// numbers (rule 6).
+/// numbers (rule 6 in the crate docs).
 ///
 /// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
 /// to be cleared and does not grow with the cluster.
@@ -21,11 +21,12 @@ pub(crate) struct Positions {
 #[derive(Clone, Copy)]
 struct Slot {
     at: Time,
-    /// The [`place`] of the pair's last message.
+    /// The ID of the latest message on the link that uses this slot.
     last: u64,
 }
 
-/// The table is large enough for all links that a typical cluster uses at one instant.
+/// The base-2 logarithm of the table size. 64 slots are enough for the links that a typical cluster uses at one
+/// instant.
 const SLOTS_LOG2: u32 = 6;
 
 /// Packs a link and a position into an ID that is unique within one instant. Twenty bits per port and 24 for the
@@ -35,7 +36,7 @@ pub(super) const fn place(from: Port, to: Port, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64
 }
 
-/// The position in a [`place`].
+/// Extracts a message's position on its link from its packed ID.
 pub(crate) const fn position(place: u64) -> u32 {
     place as u32 & ((1 << 24) - 1)
 }
@@ -46,13 +47,13 @@ impl Positions {
         Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
     }
 
-    /// The position of the next message from a sender to a receiver, from one.
+    /// Counts a message on a link, and returns its one-based position among those sent on that link at this instant.
     #[inline(always)]
     pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
         position(self.next_place(now, from, to))
     }
 
-    /// The [`place`] of the next message from a sender to a receiver.
+    /// Counts a message on a link, and returns an ID for it that is unique within this instant.
     #[inline(always)]
     pub(crate) fn next_place(&mut self, now: Time, from: Port, to: Port) -> u64 {
         let first = place(from, to, 1);
@@ -82,7 +83,7 @@ impl Positions {
     }
 }
 
-/// The slot of a pair, by Fibonacci hashing (Knuth, *The Art of Computer Programming*, volume 3,
+/// Maps a link to its slot in the table, using Fibonacci hashing (Knuth, *The Art of Computer Programming*, volume 3,
 /// section 6.4).
 #[inline(always)]
 const fn slot(first: u64) -> usize {
@@ -107,6 +108,6 @@ mod tests {
                 }
             }
         }
-        assert!(positions.others.len() < 1_600, "they are of one instant");
+        assert!(positions.others.len() < 1_600, "only the current instant's entries are kept");
     }
 }

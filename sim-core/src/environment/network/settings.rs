@@ -27,12 +27,11 @@ use crate::values::time::Duration;
 pub struct NetworkSettings {
     /// The default for all links.
     pub link: LinkSettings,
-    /// Settings of single links, by (from, to). Links without an entry take no memory.
+    /// Overrides for individual links, keyed by (sender, receiver).
     pub overrides: BTreeMap<(Endpoint, Endpoint), LinkSettings>,
-    /// Latencies between regions, for nodes that have one.
+    /// The latencies between geographic regions. They apply to the nodes that are assigned to a region.
     pub regions: Regions,
-    /// The adversarial scheduler of messages between nodes, by name, and its delay: see
-    /// [`scheduler`](crate::scheduler).
+    /// The name of the adversarial [`scheduler`](crate::scheduler) to use, if any, and how long it delays a message.
     pub scheduler: Option<(&'static str, Duration)>,
 }
 
@@ -60,8 +59,8 @@ pub struct LinkSettings {
     pub latency: Delay,
     /// The probability that a message is lost.
     pub loss: Chance,
-    /// The probability that a message is duplicated. Messages between clients and nodes never are:
-    /// they use connections.
+    /// The probability that a message between nodes is duplicated. Client traffic is assumed to use connections, and is
+    /// never duplicated.
     pub duplicate: Chance,
     /// The probability that a message takes ten times its latency, so that later messages overtake
     /// it.
@@ -79,7 +78,7 @@ impl Default for LinkSettings {
     }
 }
 
-/// The region of each seat, and the latencies between regions.
+/// The geographic region of each machine, and the latencies between regions.
 ///
 /// ```
 /// use sim_core::world::Regions;
@@ -98,7 +97,7 @@ impl Default for LinkSettings {
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct Regions {
-    /// The region of each seat, by index; seats beyond the end are in none.
+    /// The region of each machine. Machines past the end of the vector have no region.
     pub of: Vec<Option<u16>>,
     /// The latency from one region to another, or within one.
     pub latency: BTreeMap<(u16, u16), Delay>,

@@ -23,14 +23,14 @@ use crate::values::units::Bandwidth;
 /// let mut run = Simulation::new(setup);
 /// run.limit(traffic);
 /// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
-/// // `n0` tells the others after 10 ms. The message takes 1 ms, and then `n2` handles it.
+/// // `n0` broadcasts after 10 ms. The message takes 1 ms to arrive, and 3 ms to process.
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(10 + 1 + 3));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Traffic {
-    /// The bandwidth of a link, in one direction. A message waits until those before it have left.
-    /// Its [size](crate::hash::size) is that of its fields.
+    /// The bandwidth of each link in each direction. A message is queued until the earlier ones have been transmitted.
+    /// Its [size](crate::hash::size) is the total size of its fields.
     pub bandwidth: Option<Bandwidth>,
     /// Whether the messages of a link arrive in the order in which they were sent.
     pub ordered: bool,
@@ -58,9 +58,9 @@ impl Default for Traffic {
 /// The queueing state of all links and nodes.
 pub(crate) struct TrafficQueues {
     limits: Traffic,
-    /// The links that were used, by sender and receiver.
+    /// The queue of each link that has carried a message, keyed by (sender, receiver).
     links: BTreeMap<(Port, Port), LinkQueue>,
-    /// When each node is free, by port.
+    /// The time at which each node finishes processing its queued messages, indexed by port.
     free: Vec<Time>,
 }
 
@@ -122,7 +122,7 @@ impl TrafficQueues {
         let mut arrival = |after: Duration| {
             let mut at = leaves.saturating_add(after);
             if ordered {
-                // Strictly later, because simultaneous events may be shuffled.
+                // Deliver strictly after the previous message, because simultaneous events may be reordered.
                 at = at.max(lane.last.saturating_add(Duration::from_nanos(1)));
             }
             let both = || Link { from: link.from.min(link.to), to: link.from.max(link.to) };
@@ -155,7 +155,7 @@ impl TrafficQueues {
 fn resets_between(both: Key, every: Duration, from: Time, to: Time) -> bool {
     let window = |time: Time| time.as_nanos() / every.as_nanos();
     let (first, last) = (window(from), window(to));
-    // There is a whole window in between.
+    // An interval that spans a whole window always contains a reset.
     last - first > 1
         || (first..=last).any(|window| {
             let reset = both.about(window).about(RESET).draw().below(every.as_nanos());
@@ -217,7 +217,8 @@ mod tests {
         let loss = Chance::from_percent(10);
         let lost = |now| lanes.loses(Key::new(5), Key::new(now), at(now), loss);
         let lost: Vec<bool> = (0..1_000_000).map(lost).collect();
-        // 1,000 of 10,000 windows ± 30 (one sigma); five sigmas either way.
+        // Expect 1,000 of the 10,000 windows to be lossy, with a standard deviation of 30. Allow five standard
+        // deviations.
         assert!((85_000..115_000).contains(&lost.iter().filter(|lost| **lost).count()));
         assert!(lost.chunks(100).all(|window| window.iter().all(|lost| *lost == window[0])));
     }

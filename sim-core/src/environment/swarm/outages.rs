@@ -48,18 +48,18 @@ pub struct Outages {
     pub for_ever: Chance,
 }
 
-/// The nodes that an outage hits.
+/// Selects which nodes an outage affects.
 ///
 /// ```
 /// use sim_core::swarm::OutageTarget;
 ///
 /// let named = |text| OutageTarget::ALL.iter().find(|(name, _)| *name == text).map(|(_, aim)| *aim);
 /// assert_eq!(named("rolling"), Some(OutageTarget::Rolling));
-/// assert_eq!(named("leader"), None, "traps aim at roles");
+/// assert_eq!(named("leader"), None, "only triggered faults can target a role");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OutageTarget {
-    /// One node.
+    /// A single random node.
     Any,
     /// Fewer than half of the nodes, at once.
     Minority,
@@ -90,11 +90,11 @@ impl OutageTarget {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AtMost {
-    /// One node.
+    /// At most one node is affected at a time.
     One,
     /// Fewer than half of the nodes.
     Minority,
-    /// All nodes.
+    /// There is no limit, so all nodes can be affected at once.
     Any,
 }
 

@@ -152,7 +152,7 @@ fn divide(shape: Shape, mut order: Vec<Seat>, draw: &mut Draw) -> Vec<FaultKind>
     }
 }
 
-/// In a ring, each node reaches only as many neighbours on each side as are needed for a majority.
+/// Arranges the nodes in a ring, and cuts links so that each node reaches just enough neighbours to form a majority.
 fn majorities_ring(ring: &[Seat]) -> Vec<FaultKind> {
     let nodes = ring.len();
     let near = (nodes / 2).div_ceil(2);

@@ -32,7 +32,7 @@ use crate::values::time::{Duration, Time};
 pub struct Traps {
     /// The triggers to choose from for each trap.
     pub at: Vec<Trigger>,
-    /// The maximum number of traps in a run.
+    /// The maximum number of event-triggered faults (traps) to set up in a run.
     pub count: u32,
     /// The range from which each trap's maximum delay between trigger and fault is chosen.
     pub after: Span<Duration>,
@@ -117,7 +117,7 @@ mod tests {
         let base = World::calm(3, Time::ZERO + ms(30_000));
         let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &Keys::new(seed)).traps);
         let drawn: Vec<Trap> = drawn.collect();
-        // With one to three traps per run, expect 600 ± 14.
+        // Each of the 300 runs has one to three traps, so expect 600 in total, with a standard deviation of 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());
         for moment in &at {
             let mut blows: Vec<&TrapAction> = Vec::new();

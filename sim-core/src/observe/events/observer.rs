@@ -18,7 +18,7 @@ use crate::values::time::Time;
 /// use sim_core::{Simulation, Time};
 /// # use sim_core::example::asking;
 ///
-/// /// Keeps what is written to disks.
+/// /// Records every disk write.
 /// #[derive(Default)]
 /// struct Writes(Vec<String>);
 ///

@@ -19,7 +19,7 @@ use crate::values::hash::content;
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Message<'a> {
-    /// The message kind, as an index into the subject's list of names.
+    /// The message kind, as an index into the protocol's list of message names.
     pub kind: Kind,
     /// The content of the message.
     pub payload: &'a dyn Payload,

@@ -15,7 +15,7 @@ use std::fmt;
 pub enum Value {
     /// No value. A read returns this if nothing is stored.
     Nil,
-    /// A number.
+    /// An unsigned integer.
     Number(u64),
     /// A name without whitespace, such as the name of an object.
     Name(String),
@@ -61,7 +61,7 @@ pub struct Reading {
     pub function: &'static str,
     /// The object, if the operation affects exactly one. The history of each object is checked separately.
     pub object: Option<Value>,
-    /// The other arguments.
+    /// The arguments of the operation, other than the object.
     pub given: Value,
     /// The value that the operation read, if it returned one.
     pub found: Option<Value>,
@@ -76,7 +76,7 @@ pub struct Reading {
 /// ```
 /// use sim_core::history::{Access, Value};
 ///
-/// /// Whether it changes an object.
+/// /// Whether an access modifies its object.
 /// fn writes(access: &Access) -> bool {
 ///     !matches!(access, Access::Read { .. })
 /// }
@@ -85,25 +85,25 @@ pub struct Reading {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Access {
-    /// A read.
+    /// Reads the current value of an object.
     Read {
-        /// The object.
+        /// The object that is read.
         object: Value,
-        /// The value found, if it was returned.
+        /// The value that was read, or `None` if the operation did not return a result.
         found: Option<Value>,
     },
-    /// Replaces the value of an object. No other access writes this value there.
+    /// Replaces the value of an object. The value must be unique among the writes to that object.
     Write {
-        /// The object.
+        /// The object that is written.
         object: Value,
         /// The new value.
         value: Value,
     },
-    /// Appends a value to a list. No other access appends this value there.
+    /// Appends a value to a list. The value must be unique within that list.
     Append {
-        /// The list.
+        /// The list that is appended to.
         object: Value,
-        /// The value.
+        /// The value that is appended.
         value: Value,
     },
 }

@@ -10,7 +10,7 @@ const SORTED: usize = 64;
 const FEW: usize = 16;
 /// The intended number of keys in a bucket.
 const SHARE: usize = 2;
-/// The maximum number of buckets in a rung.
+/// The maximum number of buckets in one level (rung) of the ladder.
 const BUCKETS: usize = 1024;
 
 /// Marks the end of a bucket's linked list.
@@ -24,11 +24,12 @@ pub(super) struct LadderQueue {
     /// If many events share the next instant, the largest of their keys at the time they were sorted; otherwise 0.
     /// Smaller keys also belong in `near`.
     crowded: u128,
-    /// Each rung divides an interval of its predecessor. The first `used` ones are in use.
+    /// The levels of the ladder. Each rung subdivides one bucket of the previous rung. Only the first `used` are
+    /// active, and the rest are kept for reuse.
     rungs: Vec<Rung>,
     used: usize,
     cells: Cells,
-    /// The keys beyond all rungs.
+    /// The unsorted keys whose times are later than any bucket.
     far: Vec<u128>,
 }
 
@@ -42,7 +43,7 @@ struct Rung {
     width: u32,
     /// The index of the next bucket to take keys from.
     next: usize,
-    /// The first cell of each bucket.
+    /// The head of each bucket's linked list.
     buckets: Vec<u32>,
 }
 
@@ -150,7 +151,8 @@ impl LadderQueue {
         self.crowded = 0;
         loop {
             let Some(rung) = self.rungs[..self.used].last_mut() else {
-                // Appended, not swapped, so that each buffer keeps its capacity (rule 12).
+                // Append instead of swapping the vectors, so that each keeps its capacity and does not have to
+                // reallocate.
                 self.near.append(&mut self.far);
                 if self.near.len() <= SORTED {
                     self.sort_near();
@@ -192,7 +194,8 @@ impl LadderQueue {
         }
     }
 
-    /// Most buckets have one or two keys, for which a general sort is slow.
+    /// Sorts `near` in descending order. Most buckets have only one or two keys, so those cases bypass the general
+    /// sort.
     #[inline(always)]
     fn sort_near(&mut self) {
         match &mut self.near[..] {
@@ -253,7 +256,7 @@ impl LadderQueue {
 }
 
 impl Rung {
-    /// Divides an interval into at most this many buckets.
+    /// Resets the rung to cover the times `first..=last`, using at most `buckets` buckets.
     fn stretch(&mut self, first: u64, last: u64, buckets: usize) {
         let length = last - first;
         self.width = u64::BITS - (length / buckets as u64).leading_zeros();
@@ -265,7 +268,7 @@ impl Rung {
     /// The first and the last instant of a bucket.
     fn stretch_of(&self, bucket: usize) -> (u64, u64) {
         let first = self.start + ((bucket as u64) << self.width);
-        // The last bucket may reach beyond the rung, into an interval whose keys are elsewhere.
+        // Clamp the last bucket to the end of the rung, because later keys are stored elsewhere.
         (first, first.saturating_add((1 << self.width) - 1).min(self.last))
     }
 

@@ -329,7 +329,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.apply_client_actions(client);
     }
 
-    /// The part of [`drive`](Self::drive) that is compiled once for all handlers.
+    /// Applies the actions that a client's handler recorded. This is separate from [`drive`](Self::drive) so that it is
+    /// not instantiated for each closure.
     fn apply_client_actions(&mut self, client: ClientId) {
         let seat = &mut self.clients[client.index()];
         if let Some(trace) = &mut self.trace {
@@ -339,7 +340,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for act in acts.drain(..) {
             self.act(client, act);
         }
-        // The placeholder is empty, so there is nothing to drop.
+        // Put the buffer back. The vector that it replaces is empty and unallocated, so its drop code can be skipped.
         std::mem::forget(std::mem::replace(&mut self.clients[client.index()].cx.acts, acts));
     }
 
@@ -371,7 +372,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_request(&mut self, from: ClientId, to: NodeId, id: RequestId, request: &P::Request) {
         self.emit(|| TraceEvent::Asked { id, request, to });
         let hash = content(request);
-        // Twins share an identity: a request to one reaches both.
+        // A Byzantine twin shares its node's ID, so it receives the request too.
         self.send_request_to_seat(from, Seat(to.0), id, hash, request);
         for twin in (self.state.world.nodes..).map(Seat).take(self.state.world.twins.len()) {
             if self.state.world.identity(twin) == to {
@@ -488,7 +489,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl RunState {
-    /// Messages between a client and its co-located node bypass the network.
+    /// Returns the state of a client's link. A client that is co-located with its node bypasses the network, so that
+    /// link is always open.
     #[inline]
     fn link_state(&self, link: Link) -> LinkState {
         if link.from == link.to { LinkState::Open } else { self.network.link_state(link) }
@@ -519,7 +521,7 @@ impl RunState {
         (at < self.world.clients.until).then_some(at)
     }
 
-    /// The random numbers for a task or an operation of a client.
+    /// Returns the random number generator for one of a client's tasks or operations.
     fn client_draws(&self, client: ClientId, key: Key) -> Draw {
         ask(self.decider.as_ref(), key, |decider, key| decider.stream(client, key)).draw()
     }

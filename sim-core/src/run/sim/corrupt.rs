@@ -16,11 +16,11 @@ use crate::values::id::{NodeId, Seat};
 use crate::values::rng::Key;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Lets an adversary control a seat, from its next step to the end of the run: see
-    /// [`Adversary`].
+    /// Lets an [`Adversary`] control a machine, from its next step until the end of the run.
     ///
     /// # Panics
-    /// If the world has no such seat.
+    ///
+    /// If there is no such machine.
     pub fn corrupt(&mut self, seat: Seat, adversary: Box<dyn Adversary<P>>) {
         self.add_adversary(seat, None, adversary, 0);
         self.mark_byzantine(self.state.world.identity(seat));
@@ -143,12 +143,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Lets the adversaries of a seat rewrite the effects that its process has just recorded.
+    /// Lets a machine's adversaries rewrite the effects that its process has just recorded.
     #[cold]
     pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: Seat) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
-            // A decider cannot override an adversary's random choices.
+            // Detach the run's `Decider`, which may only override the choices of correct processes.
             cx.choices_mut().decided_by(None, seat);
             cx.choices_mut().draw_from(corruption.choices);
             corruption.adversary.rewrite(cx);

@@ -249,8 +249,8 @@ impl Deadlines {
                 LateReply { how: format!("was answered only after {took}"), only_at_the_end: false }
             })
         } else {
-            // A client may abandon a request from before the cluster had to recover, as long as the reply is not yet
-            // due.
+            // If a request arrived before the cluster was required to have recovered, the client may give up on it
+            // without a violation, provided that its reply was not yet due.
             let only_at_the_end = arrived < self.calm_after(within);
             let overdue = || LateReply { how: "was not answered".into(), only_at_the_end };
             (!only_at_the_end || now > due).then(overdue)

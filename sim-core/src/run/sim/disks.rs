@@ -97,7 +97,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !failed {
             node.disk.settle(upto);
         } else if self.forget_unsynced(seat, upto) && self.nodes[seat.index()].suspended.is_some() {
-            // The sync lost writes that a flush waits for, so the flush fails too (rule 3).
+            // The sync lost writes that a flush waits for, so the flush fails too (rule 3 in the crate docs).
             return self.flush_failed(seat);
         }
         self.input(seat, || Input::Disk { done: done(tag, failed) });
@@ -109,7 +109,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
-        // A child of the key that a crash uses to pick the surviving writes, so that the two are independent.
+        // Derive a separate key from the one that a crash uses, so that the two choose their surviving writes
+        // independently.
         let mut draw = about.about(0).about(upto).draw();
         let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();
@@ -130,7 +131,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// A process whose flush fails must crash (rule 3).
+    /// Crashes a process whose flush has failed. It stays down until its disk works again.
     pub(super) fn flush_failed(&mut self, seat: Seat) {
         self.state.counters.fault(Family::Crash);
         self.nodes[seat.index()].down_by.hold(FaultCause::Disk);

@@ -13,7 +13,8 @@ use crate::run::node::Status;
 use crate::values::id::Seat;
 use crate::values::time::Time;
 
-/// Selects the random stream for mid-step crash points. It is large to avoid the streams of a swarm's fault families.
+/// Identifies the random stream for mid-step crash points. The value is large so that it cannot collide with the
+/// streams that generate the fault schedule.
 const MID_STEP: u64 = u64::MAX;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -93,7 +94,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    // The mid-step crash is still pending, because no step has had any effects since.
+                    // If the process has had no step to interrupt since the fault began, crash it now.
                     if *mid_step && self.nodes[seat.index()].has_pending_crash() {
                         self.crash(seat);
                     }
@@ -126,7 +127,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | FaultKind::Start { .. }
             | FaultKind::Leave { .. }
             | FaultKind::Jump { .. }
-            // The end of the stop was already applied when it began.
+            // A stopped clock needs no action here, because its resume time was set when the fault began.
             | FaultKind::ClockStops { .. }
             | FaultKind::Heal => {}
         }
@@ -136,7 +137,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.cx.as_mut().expect("each step returns the context")
     }
 
-    /// Applies a fault to each seat, and counts those that it changed.
+    /// Calls `act` for each target machine, and counts the fault once for each machine on which it had an effect.
     fn each(&mut self, fault: &Fault, seats: &[Seat], act: &dyn Fn(&mut Self, Seat) -> bool) {
         for &seat in seats {
             if act(self, seat) {
@@ -229,7 +230,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         alive
     }
 
-    /// Delivers the held messages whose links are no longer clogged, in their original order.
+    /// Delivers, in their original order, the messages that are no longer held back by a link fault.
     fn release_held(&mut self) {
         let held = std::mem::take(&mut self.held);
         for (link, event) in held {

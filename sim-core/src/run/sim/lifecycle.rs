@@ -50,12 +50,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.input(seat, || Input::Start);
     }
 
-    /// A crash drops the process: only its disk survives (rule 4).
+    /// Crashes a machine. Its process and page cache are lost, and only its disk survives.
     pub(super) fn crash(&mut self, seat: Seat) {
         self.end_process(seat, PageCache::Lost);
     }
 
-    /// Drops the process in a seat, if there is one.
+    /// Terminates the process on a machine, if one is running.
     pub(super) fn end_process(&mut self, seat: Seat, cache: PageCache) {
         if !self.nodes[seat.index()].status.is_alive() {
             return;

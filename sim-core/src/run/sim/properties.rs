@@ -10,7 +10,7 @@ use crate::run::node::{Node, Status};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
-/// The properties, as the [`Setup`](super::Setup) lists them.
+/// The checkers for the invariants and liveness properties of a run.
 pub(super) struct Properties<P: Protocol> {
     pub(super) invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     pub(super) goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
@@ -19,7 +19,8 @@ pub(super) struct Properties<P: Protocol> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13).
+    /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13 in
+    /// the crate docs).
     pub(super) fn check_step(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
         let state = if complete { node.process.as_ref() } else { None };
@@ -77,7 +78,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.network.is_disturbed() || self.nodes.iter().any(is_faulty)
     }
 
-    /// Starts the final window of the liveness properties, if a fault persists until the end of the run.
+    /// If a fault is still active near the end of the run, requires the liveness properties to be satisfied once more.
     #[cold]
     fn recheck(&mut self) {
         if self.has_fault() {
@@ -104,7 +105,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.state.deadlines.update_idle();
         match late {
-            // Another property may be late too, or this one may have been satisfied before its new deadline.
+            // Check again after moving the deadline: this property may now be satisfied in time, and another may be
+            // late too.
             Some(index) if self.moves_deadline(index) => self.check_open_goals(),
             Some(index) => self.miss_goal(index),
             None => {}
@@ -176,7 +178,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///         None
     ///     }
     ///     fn waiting_for(&self) -> String {
-    ///         "what never comes".into()
+    ///         "this property is never met".into()
     ///     }
     /// }
     ///
@@ -191,8 +193,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.deadlines.checked_properties(self.state.world.end).into_iter()
     }
 
-    /// A liveness goal that was not met, and why that is not a violation: the run lacks a
-    /// [precondition](Goal::unmet_precondition), or [ended too soon after a request](Goal::is_undone_by_requests).
+    /// Returns a liveness property that could not be checked, and the reason: either a
+    /// [precondition](Goal::unmet_precondition) was not met, or the run [ended too soon after a
+    /// request](Goal::is_undone_by_requests).
     #[must_use]
     pub fn unchecked_goal(&self) -> Option<(&'static str, String)> {
         self.state.deadlines.unchecked()

@@ -10,8 +10,8 @@ use crate::values::time::Time;
 /// Switches to another seed at a given time.
 ///
 /// Earlier decisions are kept: the fault schedule, clock errors, the delivery of messages in flight, pending timers,
-/// and a client's choices for an operation in progress. Random numbers are keyed by their purpose (rule 6), so
-/// switching to the run's own seed has no effect.
+/// and a client's choices for an operation in progress. Random numbers are keyed by their purpose (rule 6 in the crate
+/// docs), so switching to the run's own seed has no effect.
 ///
 /// ```
 /// use sim_core::sim::Reseed;

@@ -70,7 +70,7 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub upgrades: Vec<P::Config>,
     /// The workload of the clients. `None` if only a script sends requests.
     pub workload: Option<Rc<Workload<C::Task>>>,
-    /// Operations at fixed times.
+    /// Client operations that are submitted at fixed times.
     pub script: Vec<Scripted<C::Task, C::Told>>,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
@@ -78,9 +78,9 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
     /// The longest time from a request, or from the last fault if that is later, to its reply.
     pub reply_within: Option<Duration>,
-    /// Can override random draws, if present.
+    /// An optional hook that can record or override the run's random decisions.
     pub decider: Option<SharedDecider>,
-    /// Changes of the seed during the run.
+    /// The times at which the run switches to a different seed.
     pub reseeds: Vec<Reseed>,
     /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, Forge<P>)>,

@@ -43,9 +43,9 @@ pub(super) struct RunState {
     pub(super) fingerprint: Fingerprint,
     pub(super) violation: Option<Violation>,
     pub(super) decider: Option<SharedDecider>,
-    /// Whether a decider, a trap or a Byzantine node can change steps.
+    /// Whether anything can alter the effects of a step: a `Decider`, a triggered fault, an adversary or a reply swap.
     pub(super) intercepted: bool,
-    /// Whether a property, a trace or a trap observes completed steps.
+    /// Whether a checker, a trace or a fault trigger needs to see each completed step.
     pub(super) observed: bool,
     /// Whether anything needs to see the input of a step before its handler runs.
     pub(super) inputs_observed: bool,
@@ -53,17 +53,17 @@ pub(super) struct RunState {
     pub(super) adversaries: usize,
     pub(super) traps: Traps,
     pub(super) armed: ArmedTraps,
-    /// Set if one reply is to be swapped to test the properties.
+    /// Present if this run replaces one reply with a wrong one, to test that a checker notices.
     pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes outside the fault schedule.
     pub(super) unplanned_crashes: u32,
     /// The process whose handler is running, to which a panic is attributed.
     pub(super) running: Option<Seat>,
-    /// A handler panicked, so the state of this simulation is unreliable (rule 12).
+    /// A handler panicked, so the state of this simulation is unreliable (rule 12 in the crate docs).
     pub(super) poisoned: bool,
 }
 
-/// An event that is scheduled before the run begins. Faults and traps are identified by index.
+/// An event that is scheduled before the run begins. Scheduled and event-triggered faults are identified by index.
 pub(super) enum InitialEvent {
     FaultBegins(u32),
     FaultEnds(u32),
@@ -72,7 +72,8 @@ pub(super) enum InitialEvent {
 }
 
 impl RunState {
-    /// The state before the first event of a run whose cluster has `configs` configs.
+    /// Creates the initial state of a run. `configs` is the number of node configs, which must equal the number of
+    /// nodes.
     pub(super) fn new(
         seed: u64,
         mut world: World,
@@ -155,7 +156,7 @@ impl RunState {
         }
     }
 
-    /// The clock of a seat at the beginning of the run.
+    /// Creates a machine's clock, with its initial offset and drift.
     pub(super) fn clock(&self, seat: Seat) -> Clock {
         Clock::off_by(self.world.clock(seat, &self.keys))
     }
@@ -213,7 +214,7 @@ impl RunState {
     }
 }
 
-/// Whether a fault hits processes when the run starts.
+/// Whether a fault crashes, upgrades or pauses a process at time zero.
 fn hits_process_at_start(fault: &Fault) -> bool {
     let strikes_process = matches!(
         fault.kind,
@@ -222,7 +223,8 @@ fn hits_process_at_start(fault: &Fault) -> bool {
     strikes_process && fault.at == Time::ZERO
 }
 
-/// Whether a seat starts with the run. A twin that a fault creates starts when the fault begins.
+/// Whether a machine starts at time zero. Late nodes and the twins of a Byzantine fault are started by their faults
+/// instead.
 fn starts_at_once(world: &World, seat: Seat) -> bool {
     let node = world.identity(seat);
     let own = Seat(node.0);

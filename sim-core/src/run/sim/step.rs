@@ -89,12 +89,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline(always)]
     fn put_back(&mut self, cx: Box<Context<P>>) {
-        // The slot is empty, so there is nothing to drop.
+        // `self.cx` is known to be `None` here, so skip the drop code for the old value.
         std::mem::forget(self.cx.replace(cx));
     }
 
-    /// Calls the handler of a step whose input a decider, a trap, a Byzantine node, an invariant or
-    /// a trace observes.
+    /// Calls a handler, after showing its input to any adversaries, invariants and other hooks that observe inputs.
     #[inline(always)]
     fn call_observed(
         &mut self,
@@ -308,7 +307,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.running = Some(seat);
             let mut cx = self.take_context();
             self.spare.push(std::mem::replace(cx.effects_mut(), step.effects));
-            // The flush only counts as applied now, because an earlier crash would have interrupted it (rule 13).
+            // The flush only counts as applied now, because an earlier crash would have interrupted it (rule 13 in the
+            // crate docs).
             self.apply_rest(&mut cx, seat, step.applied + 1, step.crash_after);
             self.put_back(cx);
         }

@@ -61,7 +61,7 @@ impl ReplySwapper {
         self.asked.insert(id.client, (id.number, kind));
     }
 
-    /// Rewrites the effects of a step.
+    /// Records the replies among a step's effects, and replaces one of them if it is time to do so.
     pub(super) fn rewrite<P: Protocol>(&mut self, now: Time, effects: &mut [Effect<P>]) {
         for effect in effects {
             let Effect::Reply { request, reply } = effect else { continue };

@@ -1,4 +1,4 @@
-//! Detects the triggers of traps during a run, and injects their faults.
+//! Runs event-triggered faults (traps): detects their triggers and injects the faults.
 
 mod armed;
 mod filter;
@@ -22,10 +22,11 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Selects the random stream for traps. It is large to avoid the streams of a swarm's fault families.
+/// Identifies the random stream for event-triggered faults. The value is large so that it cannot collide with the
+/// streams that generate the fault schedule.
 const TRAPS: u64 = u64::MAX - 1;
 
-/// The state of all traps of a run.
+/// The runtime state of a run's event-triggered faults.
 pub(super) struct Traps {
     states: Vec<TrapState>,
     /// The last observed incarnation and role of each process.
@@ -37,11 +38,11 @@ struct TrapState {
     /// How many times the trigger has occurred.
     seen: u64,
     sprung: u32,
-    /// The earliest time at which the trap may fire again.
+    /// The end of the cooldown, after which the fault can be triggered again.
     ready: Time,
 }
 
-/// Something that has just occurred, and that traps may be waiting for.
+/// A protocol event that may trigger a fault.
 #[derive(Clone, Copy)]
 enum Occurrence<'a> {
     Role(&'static str),
@@ -73,7 +74,8 @@ impl Traps {
         }
     }
 
-    /// The role of the process in a seat, if it has changed since it was last seen.
+    /// Returns the role of a machine's process, if the role has changed or the process has restarted since the last
+    /// check.
     fn new_role<P: Protocol>(&self, seat: Seat, node: &Node<P>) -> Option<&'static str> {
         let role = node.process.as_ref()?.role();
         let (incarnation, last) = self.roles[seat.index()];
@@ -95,7 +97,7 @@ impl Traps {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Fires the traps that wait for a role, if the process took that role in the step that has just completed.
+    /// Injects any faults that are triggered by a role change in the step that has just completed.
     #[inline]
     pub(super) fn notice_role(&mut self, seat: Seat) {
         let node = &self.nodes[seat.index()];
@@ -104,8 +106,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.notice(seat, None, Occurrence::Role(role));
     }
 
-    /// Fires a trap at the node that currently has its role, choosing at random if there are several. If there is none,
-    /// the next node to take the role triggers it.
+    /// Injects a role-triggered fault on the node that currently has the role, choosing at random if there are several.
+    /// If there is none, the next node to take the role triggers it.
     #[cold]
     pub(super) fn fire_for_current_role(&mut self, number: usize) {
         let role_of = |seat: Seat| self.nodes[seat.index()].process.as_ref().map(P::role);
@@ -125,7 +127,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.notice(seat, None, Occurrence::Persisted);
     }
 
-    /// Fires the traps that wait for this kind of message, and returns what happens to the message.
+    /// Injects any faults that are triggered by sending this kind of message, and returns what happens to the message.
     #[inline(always)]
     pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
         self.notice(from, Some(to), Occurrence::Message(kind));
@@ -139,8 +141,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         fate
     }
 
-    /// Fires the traps that wait for this step, after its handler has returned. If one interrupts the step, returns the
-    /// crash and the time by which the process must restart.
+    /// Injects any faults that are triggered by this step, after its handler has returned. If one interrupts the step,
+    /// returns the crash and the time by which the process must restart.
     #[inline(always)]
     pub(super) fn notice_step(
         &mut self,
@@ -174,7 +176,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         earliest
     }
 
-    /// Fires the fault-injecting traps that wait for this occurrence, and queues their faults.
+    /// Queues the faults that are triggered by a protocol event.
     #[inline(always)]
     fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         if !self.state.armed.faults.may_match(what) {
@@ -187,7 +189,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Reports and queues the faults that traps have added to the schedule, from index `first` on.
+    /// Traces and queues the triggered faults that have been appended to the schedule, starting at index `first`.
     #[cold]
     fn queue_trap_faults(&mut self, seat: Seat, first: usize) {
         for index in first..self.state.world.faults.len() {
@@ -205,7 +207,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl RunState {
-    /// Fires a trap at one of the nodes that have its role, and returns that node's seat.
+    /// Injects a role-triggered fault on a random machine that currently has the role, and returns that machine.
     fn fire_for_current_role(
         &mut self,
         number: usize,
@@ -224,7 +226,7 @@ impl RunState {
         Some(it)
     }
 
-    /// Fires the traps that respond to this occurrence with a fault.
+    /// Appends all faults that are triggered by a protocol event to the fault schedule.
     fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
@@ -241,7 +243,8 @@ impl RunState {
         }
     }
 
-    /// Fires the traps that tamper with a message. Returns what happens to the message, and how many traps fired.
+    /// Applies the triggered faults that drop, delay or duplicate a message. Returns what happens to the message, and
+    /// how many faults were applied.
     fn tamper(&mut self, kind: Kind, drawn: Fate) -> (Fate, usize) {
         let (mut fate, mut times) = (drawn, 0);
         for number in 0..self.world.traps.len() {
@@ -299,7 +302,7 @@ impl RunState {
         }
     }
 
-    /// Adds the fault of a trap to the fault schedule. The caller queues its beginning and end.
+    /// Appends a triggered fault to the fault schedule. The caller must queue its start and end events.
     fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: Draw) {
         let trap = &self.world.traps[number];
         let TrapAction::Fault(kind) = &trap.blow else { return };
@@ -310,7 +313,7 @@ impl RunState {
     }
 }
 
-/// The number of effects up to and including the one that triggers a trap. `is_clean` says
+/// Returns the number of effects up to and including the first one that matches the trigger `when`. `is_clean` says
 /// whether all earlier writes were durable when the step began.
 fn effects_until_trigger<P: Protocol>(
     when: &Trigger,
@@ -326,7 +329,7 @@ fn effects_until_trigger<P: Protocol>(
             is_clean = false;
             false
         }
-        // A flush with no writes before it does not wait.
+        // A flush only counts as a trigger if it has unsynced writes to persist.
         (Trigger::Persisted, Effect::Flush) => !is_clean,
         _ => false,
     });
@@ -344,12 +347,13 @@ fn interval(trap: &Trap, now: Time, draw: &mut Draw) -> Option<(Time, Option<Tim
     Some((at, end.map(|end| end.min(last).max(at.saturating_add(NEXT)))))
 }
 
-/// The latest end of a trap's faults. It is just before the trap expires, so that everything has recovered by then.
+/// Returns the time by which a triggered fault must end. This is just before its trigger expires, so that everything
+/// has recovered by then.
 fn last_moment(trap: &Trap) -> Time {
     Time::from_nanos(trap.until.as_nanos() - NEXT.as_nanos())
 }
 
-/// A fault begins after all events of the instant that triggered its trap.
+/// The minimum delay of a triggered fault, which makes it start after all events at the instant of its trigger.
 const NEXT: Duration = Duration::from_nanos(1);
 
 fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {

@@ -1,4 +1,4 @@
-//! Mid-step crashes that are caused by a trap or a decider rather than by the fault schedule.
+//! Mid-step crashes that are not in the fault schedule, but are requested by a fault trigger or a `Decider`.
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
@@ -11,7 +11,7 @@ use crate::run::node::{Input, UnscheduledCrash};
 use crate::values::id::Seat;
 use crate::values::time::{Duration, Time};
 
-/// The kind of input that a handler was called with; the input itself is already consumed.
+/// The kind of input that a handler was called with. It is saved before the call, which consumes the input itself.
 pub(super) enum InputKind<T> {
     Start,
     Message(Kind),
@@ -35,8 +35,8 @@ impl<T: Copy> InputKind<T> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// The number of effects after which this step crashes, if a trap, a decider or the fault
-    /// schedule (`planned`) wants a crash.
+    /// Returns how many effects are applied before the process crashes, or `None` if it survives this step. `planned`
+    /// is the crash point from the fault schedule, which a fault trigger or a `Decider` can bring forward.
     pub(super) fn crash_in_this_step(
         &mut self,
         seat: Seat,
@@ -55,8 +55,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if trapped.is_none() && self.state.decider.is_none() {
             return planned;
         }
-        // The process may wait for its disk before it crashes, and must still restart before the
-        // trap ends.
+        // A flush can delay the crash, so remember when the trigger expires: the process must restart by then.
         let (trapped, over) = trapped.unzip();
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
@@ -74,8 +73,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
     }
 
-    /// The process halts in this step because a sync failed. As after a failed flush, it restarts when
-    /// its disk works again, which it may already do.
+    /// Arranges the restart of a process that halted because a sync failed. It restarts as soon as its disk works
+    /// again, which may be immediately.
     pub(super) fn restart_with_the_disk(&mut self, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         if node.disk.may_refuse() {

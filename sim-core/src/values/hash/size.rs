@@ -1,4 +1,4 @@
-//! The size of a message, from its derived [`Hash`].
+//! Estimates the size of a message by counting the bytes that its [`Hash`] implementation writes.
 
 use std::hash::{Hash, Hasher};
 
@@ -46,7 +46,7 @@ impl Hasher for ByteCounter {
         self.0 += 8;
     }
 
-    /// The standard library hashes the discriminant of an enum this way.
+    /// Counts an enum discriminant, which derived `Hash` implementations write as an `isize`, as one byte.
     fn write_isize(&mut self, _: isize) {
         self.0 += 1;
     }
@@ -65,6 +65,6 @@ mod tests {
         assert_eq!(size(&NodeId(3)), 4);
         assert_eq!(size(&Unordered(BTreeSet::from([1_u16, 2]))), 8 + 2 * 2);
         assert_eq!(size(&1_u128), 16);
-        assert_eq!(size("vote"), 4 + 1, "a text has an end");
+        assert_eq!(size("vote"), 4 + 1, "a string has a one-byte terminator");
     }
 }

@@ -1,14 +1,15 @@
 //! Marks that distinguish a printed [`NodeId`] from text that merely looks like one.
 //!
-//! The runner shows a protocol's values with the scenario's names for the nodes, and it only sees those values through
-//! `Debug`. Searching that text for `n1` would also rewrite a user's data, so an identity marks itself on request.
+//! The runner displays a protocol's values using the node names from the scenario, but only has their `Debug` output.
+//! Replacing `n1` in that text could also corrupt user data, so node IDs can be printed with delimiters that identify
+//! them unambiguously.
 
 use std::cell::Cell;
 use std::fmt;
 
 use super::NodeId;
 
-/// The characters around a marked identity. Unicode reserves these noncharacters for a program's internal use.
+/// The delimiters around a printed node ID. Unicode reserves these noncharacters for a program's internal use.
 const OPEN: char = '\u{fdd0}';
 const CLOSE: char = '\u{fdd1}';
 
@@ -28,10 +29,10 @@ thread_local! {
 pub struct MarkedText(String);
 
 impl MarkedText {
-    /// Formats the arguments.
+    /// Formats the arguments, marking each node ID that they contain.
     #[must_use]
     pub fn new(arguments: fmt::Arguments<'_>) -> Self {
-        /// Also restores the flag if a `Debug` implementation panics.
+        /// Restores the thread-local flag when dropped, even if a `Debug` implementation panics.
         struct Restore(bool);
 
         impl Drop for Restore {
@@ -56,7 +57,8 @@ impl MarkedText {
             let marked = part.strip_prefix('n').and_then(|part| part.split_once(CLOSE));
             match marked.and_then(|(number, rest)| Some((number.parse().ok()?, rest))) {
                 Some((number, rest)) => text.extend([&*name(NodeId(number)), rest]),
-                // A `Debug` implementation that abbreviates its text may cut an identity short.
+                // The ID is incomplete, which can happen if a `Debug` implementation truncates its output. Keep the
+                // text as it is.
                 None => text.push_str(part),
             }
         }
@@ -64,7 +66,7 @@ impl MarkedText {
     }
 }
 
-/// Prints an identity, with marks if a [`MarkedText`] is being formatted.
+/// Prints a node ID, surrounded by delimiters if a [`MarkedText`] is being formatted.
 pub(super) fn write(node: NodeId, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if IS_MARKING.get() { write!(f, "{OPEN}n{}{CLOSE}", node.0) } else { write!(f, "n{}", node.0) }
 }

@@ -1,4 +1,4 @@
-//! Rules 12 and 13: the state after a panic, and when a step is checked.
+//! Tests recovery from a panic, and when invariants observe a step (rules 12 and 13 in the crate docs).
 
 use std::cell::RefCell;
 use std::rc::Rc;

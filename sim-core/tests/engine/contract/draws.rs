@@ -1,4 +1,5 @@
-//! Rules 6, 8 and 11: independent draws, integer arithmetic, and fingerprints.
+//! Tests that random decisions are independent, arithmetic is exact and runs are reproducible (rules 6, 8 and 11 in the
+//! crate docs).
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -73,7 +74,7 @@ fn rough() -> World {
     world
 }
 
-/// The events of a run with their times: arrivals, timers, fsyncs, and choices (as destinations).
+/// Extracts the timestamped events that depend on randomness: message arrivals, timers, fsyncs and chosen destinations.
 fn facts(log: &EventLog) -> BTreeSet<(u64, String)> {
     let telling = [" <- ", " timer ", " disk ", ": -> "];
     let lines = log.lines().into_iter();
@@ -293,8 +294,8 @@ fn rule_6_an_extra_client_does_not_affect_other_clients() {
 
 #[test]
 fn rule_8_overflow_checks_are_on_in_this_profile() {
-    // Wrapping would be silent. `black_box` hides the values, or the compiler would reject the
-    // overflow.
+    // Without overflow checks, these additions would wrap silently. `black_box` stops the compiler from rejecting them
+    // at compile time.
     let sum = std::panic::catch_unwind(|| black_box(u8::MAX) + black_box(1));
     assert!(sum.is_err(), "an overflow in a test");
     let late = std::panic::catch_unwind(|| sim_core::Time::MAX + black_box(ms(1)));

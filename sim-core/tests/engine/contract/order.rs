@@ -1,4 +1,4 @@
-//! Rule 7: the order of events.
+//! Tests the order in which events are processed (rule 7 in the crate docs).
 
 use sim_core::{Context, NodeId, Seat};
 

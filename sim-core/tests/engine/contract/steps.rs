@@ -1,4 +1,4 @@
-//! Rules 1 to 5: steps, effects, barriers, crashes and timers.
+//! Tests the semantics of steps, effects, flushes, crashes and timers (rules 1 to 5 in the crate docs).
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -104,7 +104,7 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
         assert!(log.has(&format!("s0! crashes after {} of 4", arrived.len())), "{log:?}");
         seen[arrived.len()] += 1;
     }
-    // Expect 100 with σ = 9, and allow 5σ.
+    // Each of the five crash points should occur 100 times, with σ = 9. Allow 5σ.
     assert!(seen.iter().all(|count| (55..=145).contains(count)), "of 500 seeds: {seen:?}");
 }
 

@@ -1,5 +1,5 @@
-//! Rules 9 and 10: which parts of a simulation may change messages, and what the engine does not
-//! use.
+//! Tests that only Byzantine nodes can alter messages, and that the engine does no real I/O (rules 9 and 10 in the
+//! crate docs).
 
 use std::collections::BTreeSet;
 use std::fs;

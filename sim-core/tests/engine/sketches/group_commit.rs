@@ -115,8 +115,7 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
     let world = with_fault(world(1, us(10), 5_000), 25, 40, broken);
     let script = vec![
         request(5, 0, 100, Expected::Value(1)),
-        // Its fsync ends at 30 ms, while the disk fails. The client retries until the disk works
-        // again.
+        // This request's fsync ends at 30 ms, while the disk is failing. The client retries until the disk works again.
         request(20, 0, 200, Expected::Value(2)),
     ];
     let (run, log) = ledger(with_fault(world, 100, 110, crash(0)), script);

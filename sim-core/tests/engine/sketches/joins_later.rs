@@ -1,12 +1,12 @@
-//! A node that joins later: it belongs to the cluster from the beginning, is up only after its
-//! start, and then asks the other nodes for the messages that it missed.
+//! Tests a node that joins late. It is configured as a member from the beginning, but starts later, and then asks the
+//! other nodes for the messages that it missed.
 
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::{Context, NodeId, Seat, Status};
 
 use crate::common::*;
 
-/// n0 broadcasts numbers; a node that starts asks for all of them with a zero.
+/// n0 broadcasts a sequence of numbers. On startup, each node broadcasts 0 to request the numbers that it has missed.
 fn gossips(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => {

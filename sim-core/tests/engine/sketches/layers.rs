@@ -1,6 +1,5 @@
-//! Two layers: a failure detector inside a protocol that greets the nodes believed to be alive.
-//! Neither depends on the types of the other: the outer one lends its context and translates the
-//! effects.
+//! Tests embedding one protocol in another: a failure detector runs inside a protocol that greets the nodes believed to
+//! be alive. The detector knows nothing about the outer protocol, which translates its effects.
 
 use sim_core::chance::Delay;
 use sim_core::client::NoClient;

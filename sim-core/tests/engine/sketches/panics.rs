@@ -1,4 +1,5 @@
-//! When a handler panics, the run ends with a violation that names the seat, and the simulation can still be reused.
+//! Tests that a panic in a handler ends the run with a violation that identifies the node, and that the simulation can
+//! be reused afterwards.
 
 use sim_core::check::builtin;
 use sim_core::{Context, NodeId, Seat, Simulation};

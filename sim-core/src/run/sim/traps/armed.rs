@@ -1,11 +1,11 @@
-//! Tracks which traps are armed, so that steps and messages only pay for those.
+//! Tracks which event-triggered faults (traps) are currently active, so that inactive ones add no overhead.
 
 use super::filter::TriggerFilter;
 use super::{RunState, TrapState};
 use crate::environment::trap::{Trap, TrapAction, Trigger};
 use crate::values::time::Time;
 
-/// A summary of the traps that can fire at the current time.
+/// A summary of the event-triggered faults (traps) that can fire at the current time.
 #[derive(Default)]
 pub(in crate::run::sim) struct ArmedTraps {
     /// The triggers of the traps that inject a fault.
@@ -18,7 +18,8 @@ pub(in crate::run::sim) struct ArmedTraps {
     pub(in crate::run::sim) watch_steps: bool,
     /// Whether a trap must see each message that is sent.
     pub(in crate::run::sim) watch_messages: bool,
-    /// Whether a trap waits for a role, now or later. Roles are tracked before it is armed, so that it can recognise a change.
+    /// Whether any current or future trigger depends on a role. Roles are tracked before the trigger becomes active, so
+    /// that it can recognise a change.
     pub(in crate::run::sim) watch_roles: bool,
     /// When this summary must be recomputed.
     pub(in crate::run::sim) expires: Time,

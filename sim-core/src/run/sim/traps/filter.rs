@@ -1,6 +1,6 @@
-//! A fast test for whether any trap can be interested in an occurrence.
+//! A bitmask that quickly rules out events which cannot trigger a fault.
 //!
-//! Every message and every step is a potential trigger, but few match a trap that is armed at that time.
+//! Every message and every step is a potential trigger, but few of them match a trigger that is currently active.
 
 use super::Occurrence;
 use crate::contract::decide::StepCause;
