@@ -209,9 +209,9 @@ impl<P: Protocol> fmt::Debug for UpcomingStep<'_, P> {
 /// # use sim_core::example::{Highest, asking};
 ///
 /// /// Requires that no node's number exceeds a limit.
-/// struct AtMost(u64);
+/// struct UpperBound(u64);
 ///
-/// impl Invariant<Highest> for AtMost {
+/// impl Invariant<Highest> for UpperBound {
 ///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
 ///         match step.state {
 ///             Some(state) if state.seen > self.0 => {
@@ -223,7 +223,7 @@ impl<P: Protocol> fmt::Debug for UpcomingStep<'_, P> {
 /// }
 ///
 /// # let mut setup = asking(&[3, 7]);
-/// setup.invariants.push(("at_most", Box::new(AtMost(5))));
+/// setup.invariants.push(("at_most", Box::new(UpperBound(5))));
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let violation = run.violation().expect("a client sends 7 to n1");
@@ -247,22 +247,22 @@ pub trait Invariant<P: Protocol> {
     /// # use sim_core::example::{Highest, asking};
     ///
     /// /// A reply is never less than the number in its request.
-    /// struct NoLess(BTreeMap<RequestId, u64>);
+    /// struct ReplyLowerBound(BTreeMap<RequestId, u64>);
     ///
-    /// impl Invariant<Highest> for NoLess {
+    /// impl Invariant<Highest> for ReplyLowerBound {
     ///     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, number: &u64) {
     ///         self.0.insert(id, *number);
     ///     }
     ///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
-    ///         match step.replies().find(|(id, told)| **told < self.0[id]) {
-    ///             Some((id, told)) => Err(format!("{id} returned {told}")),
+    ///         match step.replies().find(|(id, reply)| **reply < self.0[id]) {
+    ///             Some((id, reply)) => Err(format!("{id} returned {reply}")),
     ///             None => Ok(()),
     ///         }
     ///     }
     /// }
     ///
     /// # let mut setup = asking(&[3, 7]);
-    /// setup.invariants.push(("no_less", Box::new(NoLess(BTreeMap::new()))));
+    /// setup.invariants.push(("no_less", Box::new(ReplyLowerBound(BTreeMap::new()))));
     /// let mut run = Simulation::new(setup);
     /// run.run();
     /// assert_eq!(run.violation(), None);
@@ -301,16 +301,16 @@ pub trait Invariant<P: Protocol> {
 ///
 /// /// Counts steps, and is never violated.
 /// #[derive(Clone, Hash)]
-/// struct Steps(u64);
+/// struct StepCounter(u64);
 ///
-/// impl Invariant<Highest> for Steps {
+/// impl Invariant<Highest> for StepCounter {
 ///     fn observe(&mut self, _: &Step<'_, Highest>) -> Result<(), String> {
 ///         self.0 += 1;
 ///         Ok(())
 ///     }
 /// }
 ///
-/// let before: Box<dyn ExplorableInvariant<Highest>> = Box::new(Steps(0));
+/// let before: Box<dyn ExplorableInvariant<Highest>> = Box::new(StepCounter(0));
 /// let mut after = before.copy();
 /// # let (time, seat, node, incarnation, state) = (Time::ZERO, Seat(0), NodeId(0), 0, None);
 /// # let step = Step { time, seat, node, incarnation, state, effects: &[] };
@@ -392,13 +392,13 @@ impl<T> DerefMut for Unhashed<T> {
 /// # use sim_core::example::{Highest, asking};
 ///
 /// /// Met once all three nodes have received `number`.
-/// struct Everywhere {
+/// struct Convergence {
 ///     number: u64,
 ///     there: NodeSet,
 ///     since: Option<Time>,
 /// }
 ///
-/// impl Goal<Highest> for Everywhere {
+/// impl Goal<Highest> for Convergence {
 ///     fn observe(&mut self, step: &Step<'_, Highest>) {
 ///         if step.state.is_some_and(|node| node.seen >= self.number) {
 ///             self.there.insert(step.node);
@@ -418,7 +418,7 @@ impl<T> DerefMut for Unhashed<T> {
 /// }
 ///
 /// for (number, holds) in [(7, true), (8, false)] {
-///     let goal = Everywhere { number, there: NodeSet::new(), since: None };
+///     let goal = Convergence { number, there: NodeSet::new(), since: None };
 /// #   let mut setup = asking(&[7]);
 ///     setup.goals.push(("everywhere", Duration::from_millis(50), Box::new(goal)));
 ///     let mut run = Simulation::new(setup);
@@ -456,9 +456,9 @@ pub trait Goal<P: Protocol> {
     ///
     /// /// Met while n0 has a number in memory. A crash of n0 undoes it.
     /// #[derive(Default)]
-    /// struct Remembered(Option<Time>);
+    /// struct Retention(Option<Time>);
     ///
-    /// impl Goal<Highest> for Remembered {
+    /// impl Goal<Highest> for Retention {
     ///     fn observe(&mut self, step: &Step<'_, Highest>) {
     ///         if step.node == NodeId(0) && step.state.is_some_and(|node| node.seen > 0) {
     ///             self.0.get_or_insert(step.time);
@@ -482,7 +482,7 @@ pub trait Goal<P: Protocol> {
     /// let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
     /// let at = Time::ZERO + Duration::from_millis(50);
     /// setup.world.faults.push(Fault { at, until: None, kind });
-    /// let goal = Box::new(Remembered::default());
+    /// let goal = Box::new(Retention::default());
     /// setup.goals.push(("remembered", Duration::from_millis(20), goal));
     /// let mut run = Simulation::new(setup);
     /// run.run();
@@ -520,14 +520,14 @@ pub trait Goal<P: Protocol> {
 /// # use sim_core::{RequestId, Time, id::ClientId};
 ///
 /// /// A reply is never less than the number in its request.
-/// struct NoLess;
+/// struct ReplyLowerBound;
 ///
-/// impl Judge<u64, u64> for NoLess {
+/// impl Judge<u64, u64> for ReplyLowerBound {
 ///     fn judge(&mut self, history: &History<u64, u64>) -> Judgement {
 ///         for operation in history.operations() {
 ///             match operation.outcome {
-///                 Outcome::Ok(told) if told < operation.asked => {
-///                     return Judgement::Violated(format!("{} returned {told}", operation.id));
+///                 Outcome::Ok(reply) if reply < operation.asked => {
+///                     return Judgement::Violated(format!("{} returned {reply}", operation.id));
 ///                 }
 ///                 _ => {}
 ///             }
@@ -539,9 +539,9 @@ pub trait Goal<P: Protocol> {
 /// # let id = RequestId { client: ClientId(0), number: 1 };
 /// let mut history = History::default();
 /// history.invoke(id, 7, Time::ZERO);
-/// assert_eq!(NoLess.judge(&history), Judgement::Holds);
+/// assert_eq!(ReplyLowerBound.judge(&history), Judgement::Holds);
 /// history.complete(id.client, Outcome::Ok(3), Time::ZERO);
-/// assert_eq!(NoLess.judge(&history), Judgement::Violated("c1#1 returned 3".into()));
+/// assert_eq!(ReplyLowerBound.judge(&history), Judgement::Violated("c1#1 returned 3".into()));
 /// ```
 pub trait Judge<O, R> {
     /// Checks the operations of one run.

@@ -44,13 +44,13 @@ static COUNTING: CountingAllocator = CountingAllocator;
 
 #[derive(Debug)]
 struct Node {
-    load: Load,
+    load: Workload,
     received: u64,
 }
 
 /// The workload of a node.
 #[derive(Clone, Copy, Debug)]
-enum Load {
+enum Workload {
     /// Returns each message to its sender.
     PingPong,
     /// Broadcasts when its timer fires, makes random choices, and persists what it has received.
@@ -60,28 +60,28 @@ enum Load {
 }
 
 impl Protocol for Node {
-    type Config = Load;
+    type Config = Workload;
     type Message = [u64; 4];
     type Timer = u8;
     type Request = u64;
     type Reply = u64;
     type Record = u64;
 
-    fn new(me: NodeId, cluster: &Cluster<Load>) -> Self {
+    fn new(me: NodeId, cluster: &Cluster<Workload>) -> Self {
         Self { load: *cluster.config(me), received: 0 }
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         match self.load {
-            Load::PingPong if cx.me() == NodeId(0) => cx.send(NodeId(1), [0; 4]),
-            Load::Gossip => (0..3).for_each(|timer| cx.set_timer(timer, GAP)),
-            Load::PingPong | Load::Serving => {}
+            Workload::PingPong if cx.me() == NodeId(0) => cx.send(NodeId(1), [0; 4]),
+            Workload::Gossip => (0..3).for_each(|timer| cx.set_timer(timer, GAP)),
+            Workload::PingPong | Workload::Serving => {}
         }
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: [u64; 4]) {
         self.received = self.received.max(message[0]);
-        if let Load::PingPong = self.load {
+        if let Workload::PingPong = self.load {
             cx.send(from, [message[0] + 1; 4]);
         } else {
             cx.set_timer(7, Duration::from_millis(50));
@@ -120,7 +120,7 @@ impl Protocol for Node {
 
 const GAP: Delay = Delay::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
 
-fn setup(nodes: u32, load: Load) -> Setup<Node, OneReply<Node>> {
+fn setup(nodes: u32, load: Workload) -> Setup<Node, OneReply<Node>> {
     let mut world = World::calm(nodes, Time::ZERO + Duration::from_secs(2));
     world.network.link = LinkSettings {
         latency: Delay::Uniform { from: Duration::from_micros(100), to: Duration::from_millis(1) },
@@ -128,13 +128,13 @@ fn setup(nodes: u32, load: Load) -> Setup<Node, OneReply<Node>> {
         duplicate: Chance::from_percent(1),
         reorder: Chance::from_percent(1),
     };
-    if let Load::PingPong = load {
+    if let Workload::PingPong = load {
         // Disable duplication, because each duplicate would start another endless exchange of messages.
         world.network.link.duplicate = Chance::NEVER;
     }
     world.disk.fsync = Duration::from_micros(200).into();
     let mut setup = Setup::new(1, world, Cluster::new(vec![load; nodes as usize]));
-    if let Load::Serving = load {
+    if let Workload::Serving = load {
         setup.world.clients.count = 3;
         setup.world.clients.pace = Pace::Closed { think: Duration::from_millis(1).into() };
         setup.workload = Some(std::rc::Rc::new(|_, draw| draw.below(10)));
@@ -172,7 +172,7 @@ fn lasting_faults() -> Vec<Fault> {
 
 /// Runs a setup twice, and returns the number of allocations and events in the second run, skipping its first
 /// `warm_after` events.
-fn allocations_of_a_warm_run(nodes: u32, load: Load, warm_after: u32) -> (u64, u64) {
+fn allocations_of_a_warm_run(nodes: u32, load: Workload, warm_after: u32) -> (u64, u64) {
     allocations_of_warm(|| setup(nodes, load), warm_after)
 }
 
@@ -192,14 +192,14 @@ fn allocations_of_warm(
 
 #[test]
 fn rule_12_a_warm_ping_pong_does_not_allocate() {
-    let (allocations, events) = allocations_of_a_warm_run(2, Load::PingPong, 100);
+    let (allocations, events) = allocations_of_a_warm_run(2, Workload::PingPong, 100);
     assert!(events > 2_000, "{events} events");
     assert_eq!(allocations, 0, "in {events} events");
 }
 
 #[test]
 fn rule_12_warm_broadcasts_timers_choices_and_barriers_do_not_allocate() {
-    let (allocations, events) = allocations_of_a_warm_run(5, Load::Gossip, 1_000);
+    let (allocations, events) = allocations_of_a_warm_run(5, Workload::Gossip, 1_000);
     assert!(events > 30_000, "{events} events");
     assert_eq!(allocations, 0, "in {events} events");
 }
@@ -207,7 +207,7 @@ fn rule_12_warm_broadcasts_timers_choices_and_barriers_do_not_allocate() {
 #[test]
 fn rule_12_warm_clients_do_not_allocate() {
     // The history also reuses its buffer from the previous run.
-    let (allocations, events) = allocations_of_a_warm_run(3, Load::Serving, 1_000);
+    let (allocations, events) = allocations_of_a_warm_run(3, Workload::Serving, 1_000);
     assert!(events > 5_000, "{events} events");
     assert_eq!(allocations, 0, "in {events} events");
 }
@@ -215,7 +215,7 @@ fn rule_12_warm_clients_do_not_allocate() {
 #[test]
 fn rule_12_lasting_faults_do_not_allocate() {
     let faulty = || {
-        let mut setup = setup(5, Load::Gossip);
+        let mut setup = setup(5, Workload::Gossip);
         setup.world.faults = lasting_faults();
         setup
     };
@@ -227,7 +227,7 @@ fn rule_12_lasting_faults_do_not_allocate() {
 #[test]
 fn a_thousand_nodes_need_no_matrix_of_links() {
     let before = BYTES.get();
-    let simulation = Simulation::<Node, OneReply<Node>>::new(setup(1_000, Load::PingPong));
+    let simulation = Simulation::<Node, OneReply<Node>>::new(setup(1_000, Workload::PingPong));
     let bytes = BYTES.get() - before;
     // A matrix of links would have a million entries; a node needs about half a kilobyte.
     assert!(bytes < 4_000_000, "{bytes} bytes for 1,000 nodes");

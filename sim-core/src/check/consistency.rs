@@ -42,12 +42,12 @@ use std::fmt;
 use std::ops::Range;
 
 use self::budget::WorkBudget;
-use self::choices::Choices;
+use self::choices::WriterAssignment;
 pub use self::cycle::Anomaly;
-use self::graph::Edges;
+use self::graph::DependencyGraph;
 pub use self::graph::{Dependency, Kind};
 pub use self::list_append::{ListAppend, ReadingOf};
-use self::reads::{AMBIGUOUS, Reads, Versions};
+use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 
 /// The former name of [`RequiredOrder`], kept for backward compatibility.
 #[doc(no_inline)]
@@ -106,7 +106,7 @@ pub enum Level {
 /// let mut history = Transactions::default();
 /// history.add(0, Fate::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
 /// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
-/// let holds = |keeps| history.judge_keeping(Level::Serializable, keeps, 1_000) == Verdict::Holds;
+/// let holds = |required_order| history.judge_keeping(Level::Serializable, required_order, 1_000) == Verdict::Holds;
 /// // Serializability allows this stale read, even with session order, but strict serializability does not.
 /// assert_eq!([RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time].map(holds), [true, true, false]);
 /// ```
@@ -212,7 +212,7 @@ pub enum Access<'a> {
 #[derive(Default)]
 pub struct Transactions {
     transactions: Vec<Transaction>,
-    reads: Reads,
+    reads: AccessLog,
 }
 
 /// A transaction, without its accesses.
@@ -327,43 +327,52 @@ impl Transactions {
 
     /// Like [`judge`](Self::judge), but can also require session order or real-time order.
     #[must_use]
-    pub fn judge_keeping(&self, level: Level, keeps: RequiredOrder, budget: u64) -> Verdict {
-        self.judge_while(level, keeps, budget, &|| true)
+    pub fn judge_keeping(
+        &self,
+        level: Level,
+        required_order: RequiredOrder,
+        budget: u64,
+    ) -> Verdict {
+        self.judge_while(level, required_order, budget, &|| true)
     }
 
-    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `goes_on` returns `false`. This lets the
+    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `should_continue` returns `false`. This lets the
     /// caller limit wall-clock time or memory, which this crate cannot measure.
     #[must_use]
     pub fn judge_while(
         &self,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         budget: u64,
-        goes_on: &dyn Fn() -> bool,
+        should_continue: &dyn Fn() -> bool,
     ) -> Verdict {
-        let effort = WorkBudget::new(budget, goes_on);
+        let effort = WorkBudget::new(budget, should_continue);
         if let Some(found) = self.reads.direct_anomalies(level).next() {
             return Verdict::Violated(found.clone());
         }
         let sources = self.reads.sources();
-        let mut choices = Choices::new(&sources, &self.transactions);
+        let mut choices = WriterAssignment::new(&sources, &self.transactions);
         // An invalid read with no alternative writer is an anomaly, however the ambiguous reads are resolved.
         let versions = match sources.versions(&choices) {
             Ok(versions) => versions,
             Err(verdict) => return verdict,
         };
-        let likeliest = self.check_versions(&versions, level, keeps, effort);
+        let likeliest = self.check_versions(&versions, level, required_order, effort);
         let proved = |verdict| match verdict {
-            Verdict::Violated(found) => {
-                Verdict::Violated(proof::reduced(self, &versions, found, effort, (level, keeps)))
-            }
+            Verdict::Violated(found) => Verdict::Violated(proof::reduced(
+                self,
+                &versions,
+                found,
+                effort,
+                (level, required_order),
+            )),
             verdict => verdict,
         };
         if choices.is_empty() || likeliest == Verdict::Holds {
             return proved(likeliest);
         }
         if level == Level::Serializable && !sources.has_lists() {
-            return states::search(&self.transactions, &sources, keeps, effort);
+            return states::search(&self.transactions, &sources, required_order, effort);
         }
         let mut is_certain = matches!(likeliest, Verdict::Violated(_));
         let mut left = effort;
@@ -373,7 +382,7 @@ impl Transactions {
             }
             let verdict = sources
                 .versions(&choices)
-                .map(|versions| self.check_versions(&versions, level, keeps, effort));
+                .map(|versions| self.check_versions(&versions, level, required_order, effort));
             match verdict {
                 Ok(Verdict::Holds) => return Verdict::Holds,
                 Ok(Verdict::Violated(_)) | Err(Verdict::Violated(_)) => {}
@@ -386,19 +395,19 @@ impl Transactions {
     /// Checks the history once every read has been matched to a writer.
     fn check_versions(
         &self,
-        versions: &Versions,
+        versions: &VersionHistory,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Verdict {
         if level < Level::ReadCommitted {
-            let found = sessions::judge(&self.transactions, versions, level);
+            let found = sessions::find_violation(&self.transactions, versions, level);
             return found.map_or(Verdict::Holds, Verdict::Violated);
         }
         if level >= Level::Snapshot {
-            return self.search(versions, level, keeps, effort);
+            return self.search(versions, level, required_order, effort);
         }
-        let known = dependencies::known(&self.transactions, versions, level, keeps);
+        let known = dependencies::known(&self.transactions, versions, level, required_order);
         match inference::infer(&self.transactions, versions, known, level, effort.unbounded()) {
             Ok((_, true)) => Verdict::Holds,
             Ok((_, false)) => Verdict::Exhausted,
@@ -409,16 +418,18 @@ impl Transactions {
     /// Searches for a valid order of all transactions, or for a proof that none exists.
     fn search(
         &self,
-        versions: &Versions,
+        versions: &VersionHistory,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Verdict {
-        let known = |level, keeps| dependencies::known(&self.transactions, versions, level, keeps);
-        let follows_return_order = |edges: &Edges, effort: WorkBudget<'_>| {
+        let known = |level, required_order| {
+            dependencies::known(&self.transactions, versions, level, required_order)
+        };
+        let follows_return_order = |edges: &DependencyGraph, effort: WorkBudget<'_>| {
             schedule::follows_return_order(&self.transactions, versions, edges, effort)
         };
-        let mut edges = known(level, keeps);
+        let mut edges = known(level, required_order);
         if edges.has_cycle() {
             return Verdict::Violated(cycle::find(&edges, versions));
         }
@@ -431,17 +442,19 @@ impl Transactions {
         // Limit the early searches to a small budget, because inference may still add edges that make them easier.
         let short = effort.at_most(8 * u64::from(edges.count));
         // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
-        let asked = (level, keeps);
+        let asked = (level, required_order);
         for level in [Level::Serializable, Level::Snapshot] {
-            for keeps in [RequiredOrder::Time, RequiredOrder::Sessions, RequiredOrder::Nothing] {
-                if (level, keeps) == asked || level < asked.0 || keeps < asked.1 {
+            for required_order in
+                [RequiredOrder::Time, RequiredOrder::Sessions, RequiredOrder::Nothing]
+            {
+                if (level, required_order) == asked || level < asked.0 || required_order < asked.1 {
                     continue;
                 }
-                let mut edges = known(level, keeps);
+                let mut edges = known(level, required_order);
                 if !edges.has_cycle()
                     && (inference::is_fully_ordered(versions, level)
                         || follows_return_order(&edges, short)
-                        || keeps > RequiredOrder::Nothing
+                        || required_order > RequiredOrder::Nothing
                             && self.infer(versions, &mut edges, short) == Some(true))
                 {
                     return Verdict::Holds;
@@ -466,7 +479,12 @@ impl Transactions {
 
     /// Adds inferred edges until a valid order or a cycle is found. Returns whether an order exists, or `None` if that
     /// is still unknown.
-    fn infer(&self, versions: &Versions, edges: &mut Edges, short: WorkBudget<'_>) -> Option<bool> {
+    fn infer(
+        &self,
+        versions: &VersionHistory,
+        edges: &mut DependencyGraph,
+        short: WorkBudget<'_>,
+    ) -> Option<bool> {
         loop {
             let found = inference::follows(versions, edges, short.unbounded());
             let found = found.filter(|found| !found.is_empty())?;

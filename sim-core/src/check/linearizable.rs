@@ -48,10 +48,10 @@ use self::counterexample::explain;
 pub use self::counterexample::{
     ConflictingState, Counterexample, Entry, LinearizedOperation, Misfit, Placed,
 };
-use self::partition::Partition;
-use self::plan::{Plan, Role};
-use self::search::{EASY, Search, SearchOutcome, ShouldContinue};
-use self::trial::{Buffers, WindowTester};
+use self::partition::EventsByKey;
+use self::plan::{Requirement, SearchPlan};
+use self::search::{ContinueCallback, STALL_LIMIT, Search, SearchOutcome};
+use self::trial::{SearchBuffers, WindowTester};
 use crate::check::{Judge, Judgement};
 use crate::observe::history::{History, Operation};
 
@@ -146,10 +146,10 @@ pub trait Model {
 /// ```
 pub struct Checker<M: Model> {
     budget: u64,
-    partition: Partition<M::Key>,
-    plan: Plan,
+    partition: EventsByKey<M::Key>,
+    plan: SearchPlan,
     search: Search<M::State>,
-    trials: Buffers<M::State>,
+    trials: SearchBuffers<M::State>,
     /// The indexes in `partition` of the keys that have no verdict yet.
     open: Vec<usize>,
 }
@@ -161,10 +161,10 @@ impl<M: Model> Checker<M> {
     pub fn new(budget: u64) -> Self {
         Self {
             budget,
-            partition: Partition::default(),
-            plan: Plan::default(),
+            partition: EventsByKey::default(),
+            plan: SearchPlan::default(),
             search: Search::default(),
-            trials: Buffers::default(),
+            trials: SearchBuffers::default(),
             open: Vec::new(),
         }
     }
@@ -177,7 +177,7 @@ impl<M: Model> Checker<M> {
         self.check_while(history, &|| true)
     }
 
-    /// Like [`check`](Self::check), but gives up soon after `goes_on` returns `false`. This lets a caller limit time or
+    /// Like [`check`](Self::check), but gives up soon after `should_continue` returns `false`. This lets a caller limit time or
     /// memory, which this crate cannot measure.
     ///
     /// ```
@@ -187,14 +187,14 @@ impl<M: Model> Checker<M> {
     ///
     /// // This callback counts its calls. A real one would check a wall-clock deadline.
     /// let asked = std::cell::Cell::new(0);
-    /// let goes_on = || asked.replace(asked.get() + 1) < 1_000;
-    /// let verdict = Checker::<MaxRegister>::new(u64::MAX).check_while(&History::default(), &goes_on);
+    /// let should_continue = || asked.replace(asked.get() + 1) < 1_000;
+    /// let verdict = Checker::<MaxRegister>::new(u64::MAX).check_while(&History::default(), &should_continue);
     /// assert_eq!(verdict, Verdict::Linearizable);
     /// ```
     pub fn check_while(
         &mut self,
         history: &History<M::Operation, M::Result>,
-        goes_on: &dyn Fn() -> bool,
+        should_continue: &dyn Fn() -> bool,
     ) -> Verdict {
         let operations = history.operations();
         self.partition.split::<M>(operations);
@@ -202,19 +202,19 @@ impl<M: Model> Checker<M> {
         open.clear();
         open.extend(0..self.partition.len());
         let mut explored = 0;
-        let mut budget = self.budget.min(EASY);
+        let mut budget = self.budget.min(STALL_LIMIT);
         let verdict = loop {
             let (mut hard, mut given_up) = (0, 0);
             for next in 0..open.len() {
-                let place = open[next];
-                match self.search(place, operations, budget, goes_on) {
+                let index = open[next];
+                match self.search(index, operations, budget, should_continue) {
                     SearchOutcome::Ordered => explored += self.search.explored(),
                     SearchOutcome::DeadEnd => {
-                        return Verdict::Violated(self.explain(place, operations, goes_on));
+                        return Verdict::Violated(self.explain(index, operations, should_continue));
                     }
-                    SearchOutcome::Exhausted | SearchOutcome::Obstructed => {
+                    SearchOutcome::Exhausted | SearchOutcome::Stalled => {
                         given_up += self.search.explored();
-                        open[hard] = place;
+                        open[hard] = index;
                         hard += 1;
                     }
                 }
@@ -223,7 +223,7 @@ impl<M: Model> Checker<M> {
             if open.is_empty() {
                 break Verdict::Linearizable;
             }
-            if budget == self.budget || !goes_on() {
+            if budget == self.budget || !should_continue() {
                 break Verdict::Unknown { explored: explored + given_up };
             }
             // If only one key is left, there is no other key to delay, so use the full budget.
@@ -239,32 +239,41 @@ impl<M: Model> Checker<M> {
     /// Searches for a linearization of the key with the given index.
     fn search(
         &mut self,
-        place: usize,
+        index: usize,
         operations: &[Operation<M::Operation, M::Result>],
         budget: u64,
-        goes_on: ShouldContinue<'_>,
+        should_continue: ContinueCallback<'_>,
     ) -> SearchOutcome {
-        let (key, events) = self.partition.get(place);
-        self.plan.build::<M>(events, operations, Role::of);
+        let (key, events) = self.partition.get(index);
+        self.plan.build::<M>(events, operations, Requirement::of);
         let (plan, trials) = (&mut self.plan, &mut self.trials);
-        self.search.order::<M>(plan, operations, key, budget, goes_on, |plan, stuck, steps| {
-            let due = plan.returns()[stuck.event].operation;
-            let trial = WindowTester::<M>::new(key, events, operations, due, trials, goes_on);
-            shrink::is_proven(trial, steps)
-        })
+        self.search.order::<M>(
+            plan,
+            operations,
+            key,
+            budget,
+            should_continue,
+            |plan, stuck, steps| {
+                let due = plan.returns()[stuck.event].operation;
+                let trial =
+                    WindowTester::<M>::new(key, events, operations, due, trials, should_continue);
+                shrink::is_proven(trial, steps)
+            },
+        )
     }
 
     /// Builds the counterexample for a key whose operations could not be linearized.
     fn explain(
         &mut self,
-        place: usize,
+        index: usize,
         operations: &[Operation<M::Operation, M::Result>],
-        goes_on: ShouldContinue<'_>,
+        should_continue: ContinueCallback<'_>,
     ) -> Counterexample {
-        let (key, events) = self.partition.get(place);
+        let (key, events) = self.partition.get(index);
         let stuck = self.search.stuck().clone();
         let due = self.plan.returns()[stuck.event].operation;
-        let trial = WindowTester::<M>::new(key, events, operations, due, &mut self.trials, goes_on);
+        let trial =
+            WindowTester::<M>::new(key, events, operations, due, &mut self.trials, should_continue);
         let window = shrink::window(trial);
         explain::<M>(key, operations, &window, due, &stuck)
     }

@@ -31,7 +31,7 @@ pub mod isolation {
         /// Creates a checker for the given level. `reading` extracts the reads and appends from an operation.
         #[must_use]
         pub const fn new(level: Level, reading: ReadingOf<O, R>) -> Self {
-            let (level, keeps) = match level {
+            let (level, required_order) = match level {
                 Level::Snapshot => (consistency::Level::Snapshot, RequiredOrder::Nothing),
                 Level::StrongSnapshot => (consistency::Level::Snapshot, RequiredOrder::Time),
                 Level::Serializable => (consistency::Level::Serializable, RequiredOrder::Nothing),
@@ -39,7 +39,7 @@ pub mod isolation {
                     (consistency::Level::Serializable, RequiredOrder::Time)
                 }
             };
-            Self(ListAppend::new(level, keeps, reading))
+            Self(ListAppend::new(level, required_order, reading))
         }
     }
 

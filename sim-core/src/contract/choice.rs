@@ -32,22 +32,22 @@ pub struct Choice {
 /// The random stream from which a process draws its choices. Each value depends only on the seed, the machine, its
 /// restart count and the position in the stream. The machine stores the stream between steps.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Stream {
+pub(crate) struct ChoiceStream {
     key: Key,
     ordinal: u64,
 }
 
 /// The random choices of the currently running handler.
 #[derive(Clone, Debug)]
-pub(crate) struct Choices {
-    stream: Stream,
-    source: Source,
+pub(crate) struct ChoiceGenerator {
+    stream: ChoiceStream,
+    source: ChoiceSource,
     made: Vec<Choice>,
 }
 
 /// Determines the outcome of each choice.
 #[derive(Clone)]
-enum Source {
+enum ChoiceSource {
     /// Choices are random.
     Drawn,
     /// Choices are random, but the run's `Decider` may override them, for example to replay a schedule.
@@ -56,7 +56,7 @@ enum Source {
     Scripted { picks: Vec<u64>, next: usize },
 }
 
-impl Stream {
+impl ChoiceStream {
     pub(crate) const fn new(key: Key) -> Self {
         Self { key, ordinal: 0 }
     }
@@ -73,25 +73,29 @@ impl Stream {
     }
 }
 
-impl Choices {
+impl ChoiceGenerator {
     pub(crate) const fn drawn() -> Self {
-        Self { stream: Stream::new(Key::new(0)), source: Source::Drawn, made: Vec::new() }
+        Self {
+            stream: ChoiceStream::new(Key::new(0)),
+            source: ChoiceSource::Drawn,
+            made: Vec::new(),
+        }
     }
 
     /// Fixes the results of the next choices.
     pub(crate) fn script(&mut self, picks: Vec<u64>) {
-        self.source = Source::Scripted { picks, next: 0 };
+        self.source = ChoiceSource::Scripted { picks, next: 0 };
     }
 
     /// Uses `stream` for all subsequent choices.
     #[inline]
-    pub(crate) const fn draw_from(&mut self, stream: Stream) {
+    pub(crate) const fn draw_from(&mut self, stream: ChoiceStream) {
         self.stream = stream;
     }
 
     /// Returns the stream at its current position.
     #[inline]
-    pub(crate) const fn stream(&self) -> Stream {
+    pub(crate) const fn stream(&self) -> ChoiceStream {
         self.stream
     }
 
@@ -99,9 +103,10 @@ impl Choices {
     #[inline]
     pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: Seat) {
         match decider {
-            None => self.source = Source::Drawn,
+            None => self.source = ChoiceSource::Drawn,
             Some(decider) => {
-                self.source = Source::Decided { seat, decider: SharedDecider::clone(decider) };
+                self.source =
+                    ChoiceSource::Decided { seat, decider: SharedDecider::clone(decider) };
             }
         }
     }
@@ -117,7 +122,7 @@ impl Choices {
     #[inline(always)]
     pub(crate) fn below(&mut self, of: u64) -> u64 {
         let picked = match self.source {
-            Source::Drawn => self.stream.next().below(of),
+            ChoiceSource::Drawn => self.stream.next().below(of),
             _ => self.decided_below(of),
         };
         self.made.push(Choice { of, picked });
@@ -127,12 +132,12 @@ impl Choices {
     #[cold]
     fn decided_below(&mut self, of: u64) -> u64 {
         match &mut self.source {
-            Source::Drawn => self.stream.next().below(of),
-            Source::Decided { seat, decider } => {
+            ChoiceSource::Drawn => self.stream.next().below(of),
+            ChoiceSource::Decided { seat, decider } => {
                 let drawn = self.stream.next().below(of);
                 decide(decider, *seat, of, drawn)
             }
-            Source::Scripted { picks, next } => {
+            ChoiceSource::Scripted { picks, next } => {
                 let picked = picks.get(*next).copied().unwrap_or(0);
                 *next += 1;
                 assert!(
@@ -147,12 +152,12 @@ impl Choices {
     /// Returns `true` with the given probability. An exhaustive search ignores the probability and tries both outcomes.
     pub(crate) fn chance(&mut self, chance: Chance) -> bool {
         let happens = match &mut self.source {
-            Source::Drawn => self.stream.next().chance(chance),
-            Source::Decided { seat, decider } => {
+            ChoiceSource::Drawn => self.stream.next().chance(chance),
+            ChoiceSource::Decided { seat, decider } => {
                 let drawn = self.stream.next().chance(chance);
                 decide(decider, *seat, 2, u64::from(drawn)) == 1
             }
-            Source::Scripted { .. } => return self.below(2) == 1,
+            ChoiceSource::Scripted { .. } => return self.below(2) == 1,
         };
         self.made.push(Choice { of: 2, picked: u64::from(happens) });
         happens
@@ -163,9 +168,11 @@ impl Choices {
     pub(crate) fn buggify(&mut self, about: u64) -> bool {
         let drawn = self.stream.key.about(about).draw().below(4) == 0;
         let fires = match &mut self.source {
-            Source::Drawn => drawn,
-            Source::Decided { seat, decider } => decide(decider, *seat, 2, u64::from(drawn)) == 1,
-            Source::Scripted { .. } => return self.below(2) == 1,
+            ChoiceSource::Drawn => drawn,
+            ChoiceSource::Decided { seat, decider } => {
+                decide(decider, *seat, 2, u64::from(drawn)) == 1
+            }
+            ChoiceSource::Scripted { .. } => return self.below(2) == 1,
         };
         self.made.push(Choice { of: 2, picked: u64::from(fires) });
         fires
@@ -174,20 +181,20 @@ impl Choices {
     /// Lets the run's `Decider` override a duration that the process sampled itself, in the same way as a timer's
     /// duration.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
-        let Source::Decided { seat, decider } = &self.source else { return drawn };
+        let ChoiceSource::Decided { seat, decider } = &self.source else { return drawn };
         decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)
     }
 
     pub(crate) fn entropy(&mut self) -> u64 {
         match &mut self.source {
-            Source::Drawn => self.stream.next().word(),
-            Source::Decided { seat, decider } => {
+            ChoiceSource::Drawn => self.stream.next().word(),
+            ChoiceSource::Decided { seat, decider } => {
                 let drawn = self.stream.next().word();
                 decider.borrow_mut().entropy(*seat, drawn)
             }
             // An exhaustive search cannot enumerate all possible seeds. Recording a choice with `u64::MAX` alternatives
             // lets it detect and report this case.
-            Source::Scripted { .. } => self.below(u64::MAX),
+            ChoiceSource::Scripted { .. } => self.below(u64::MAX),
         }
     }
 }
@@ -198,7 +205,7 @@ fn decide(decider: &SharedDecider, seat: Seat, of: u64, drawn: u64) -> u64 {
     if decided < of { decided } else { drawn }
 }
 
-impl fmt::Debug for Source {
+impl fmt::Debug for ChoiceSource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Drawn => "drawn",

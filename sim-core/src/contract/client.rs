@@ -11,7 +11,7 @@ use std::hash::Hash;
 use std::panic::Location;
 
 pub use self::settings::{ClientSettings, Pace};
-use crate::contract::context::Line;
+use crate::contract::context::SourceLocation;
 use crate::contract::protocol::Protocol;
 use crate::values::id::{ClientId, NodeId, RequestId};
 use crate::values::outcome::Outcome;
@@ -230,7 +230,7 @@ pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) draw: Draw,
     pub(crate) acts: Vec<ClientAction<P, C>>,
     /// The source location of each traced action. Only collected in traced runs.
-    pub(crate) lines: Option<Vec<Line>>,
+    pub(crate) lines: Option<Vec<SourceLocation>>,
 }
 
 pub(crate) enum ClientAction<P: Protocol, C: Client<P>> {

@@ -16,7 +16,7 @@ use rand_core::SeedableRng;
 
 pub use self::effect::{Destination, Effect};
 pub use self::lift::Lift;
-use crate::contract::choice::{Choice, Choices};
+use crate::contract::choice::{Choice, ChoiceGenerator};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::contract::signed::Signed;
 use crate::values::chance::{Chance, Delay};
@@ -43,12 +43,12 @@ pub struct Context<P: Protocol> {
     nodes: u32,
     now: Time,
     wall: Time,
-    choices: Choices,
+    choices: ChoiceGenerator,
     /// The names of the fault injection sites that are currently enabled (see [`buggify`](Self::buggify)).
     armed: Vec<&'static str>,
     effects: Vec<Effect<P>>,
     /// The source location that recorded each effect. Only collected in traced runs.
-    lines: Option<Vec<Line>>,
+    lines: Option<Vec<SourceLocation>>,
     /// Whether one of the effects is [`Effect::Halt`].
     halts: bool,
     /// Whether the process halts because a sync failed.
@@ -58,7 +58,7 @@ pub struct Context<P: Protocol> {
 }
 
 /// A location in the source code.
-pub(crate) type Line = &'static Location<'static>;
+pub(crate) type SourceLocation = &'static Location<'static>;
 
 /// Methods that return the node's identity and read its clocks.
 impl<P: Protocol> Context<P> {
@@ -401,7 +401,7 @@ impl<P: Protocol> Context<P> {
 
     /// Records an effect, and attributes it to the given source location.
     #[inline(always)]
-    pub(crate) fn record_at(&mut self, line: Line, effect: Effect<P>) {
+    pub(crate) fn record_at(&mut self, line: SourceLocation, effect: Effect<P>) {
         if self.lines.is_some() {
             self.note(line);
         }
@@ -409,7 +409,7 @@ impl<P: Protocol> Context<P> {
     }
 
     #[cold]
-    fn note(&mut self, line: Line) {
+    fn note(&mut self, line: SourceLocation) {
         self.lines.iter_mut().for_each(|lines| lines.push(line));
     }
 }
@@ -423,7 +423,7 @@ impl<P: Protocol> Context<P> {
             nodes,
             now: Time::ZERO,
             wall: Time::ZERO,
-            choices: Choices::drawn(),
+            choices: ChoiceGenerator::drawn(),
             armed: Vec::new(),
             effects: Vec::new(),
             lines: None,
@@ -522,7 +522,7 @@ impl<P: Protocol> Context<P> {
     }
 
     /// Returns the collected source locations, and stops collecting them.
-    pub(crate) fn take_lines(&mut self) -> Vec<Line> {
+    pub(crate) fn take_lines(&mut self) -> Vec<SourceLocation> {
         self.lines.take().unwrap_or_default()
     }
 
@@ -561,7 +561,7 @@ impl<P: Protocol> Context<P> {
         self.nodes = nodes;
     }
 
-    pub(crate) const fn choices_mut(&mut self) -> &mut Choices {
+    pub(crate) const fn choices_mut(&mut self) -> &mut ChoiceGenerator {
         &mut self.choices
     }
 }

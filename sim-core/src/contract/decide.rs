@@ -45,9 +45,9 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Drops all messages that other nodes send to one machine.
-/// struct Deaf(Seat);
+/// struct MessageDropper(Seat);
 ///
-/// impl Decider for Deaf {
+/// impl Decider for MessageDropper {
 ///     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
 ///         match sent.what {
 ///             TrafficKind::Message(_) if sent.to == Endpoint::Seat(self.0) => Fate::Lost,
@@ -56,7 +56,7 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 ///     }
 /// }
 ///
-/// setup.decider = Some(Rc::new(RefCell::new(Deaf(Seat(2)))));
+/// setup.decider = Some(Rc::new(RefCell::new(MessageDropper(Seat(2)))));
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let seen = |seat| run.process(Seat(seat)).map(|node| node.seen);
@@ -150,16 +150,16 @@ pub trait Decider {
 ///
 /// /// Records every message.
 /// #[derive(Default)]
-/// struct Notes(Vec<Sent>);
+/// struct MessageRecorder(Vec<Sent>);
 ///
-/// impl Decider for Notes {
+/// impl Decider for MessageRecorder {
 ///     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
 ///         self.0.push(*sent);
 ///         drawn
 ///     }
 /// }
 ///
-/// let notes = Rc::new(RefCell::new(Notes::default()));
+/// let notes = Rc::new(RefCell::new(MessageRecorder::default()));
 /// setup.decider = Some(notes.clone());
 /// Simulation::new(setup).run();
 /// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
@@ -213,9 +213,9 @@ pub use self::TrafficKind as Parcel;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Crashes a node that answers a request, just before the reply leaves.
-/// struct Mute;
+/// struct CrashBeforeReply;
 ///
-/// impl Decider for Mute {
+/// impl Decider for CrashBeforeReply {
 ///     fn crash(
 ///         &mut self,
 ///         step: &PendingStep<'_>,
@@ -226,7 +226,7 @@ pub use self::TrafficKind as Parcel;
 ///     }
 /// }
 ///
-/// setup.decider = Some(Rc::new(RefCell::new(Mute)));
+/// setup.decider = Some(Rc::new(RefCell::new(CrashBeforeReply)));
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert!(run.history().operations()[0].ended.is_none(), "no client has a reply");
@@ -318,16 +318,16 @@ pub struct MidStepCrash {
 /// # });
 ///
 /// /// Makes every write survive a crash, even if it was not synced.
-/// struct Lucky;
+/// struct LosslessDisks;
 ///
-/// impl Decider for Lucky {
+/// impl Decider for LosslessDisks {
 ///     fn left(&mut self, _: Seat, _: SurvivingWrites) -> SurvivingWrites {
 ///         SurvivingWrites::ALL
 ///     }
 /// }
 ///
 /// // `n0` crashes while it waits for its disk:
-/// setup.decider = Some(Rc::new(RefCell::new(Lucky)));
+/// setup.decider = Some(Rc::new(RefCell::new(LosslessDisks)));
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7));
@@ -354,11 +354,11 @@ impl SurvivingWrites {
 pub(crate) fn ask<T>(
     decider: Option<&SharedDecider>,
     drawn: T,
-    say: impl FnOnce(&mut dyn Decider, T) -> T,
+    decide: impl FnOnce(&mut dyn Decider, T) -> T,
 ) -> T {
     match decider {
         None => drawn,
-        Some(decider) => say(&mut *borrowed(decider), drawn),
+        Some(decider) => decide(&mut *borrowed(decider), drawn),
     }
 }
 

@@ -94,7 +94,7 @@ use std::rc::Rc;
 pub use self::channel::{Receiver, Sender, channel};
 pub use self::node::Node;
 pub use self::race::{Either, race};
-use self::shared::Shared;
+use self::shared::SharedState;
 pub use self::syncs::DiskFailed;
 use self::tasks::Executor;
 pub use self::tasks::Task;
@@ -200,7 +200,7 @@ pub trait Program: Sized + 'static {
 /// }
 /// ```
 pub struct Process<A: Program> {
-    shared: Rc<Shared<A>>,
+    shared: Rc<SharedState<A>>,
     tasks: Executor,
 }
 
@@ -244,7 +244,7 @@ impl<A: Program> Process<A> {
     }
 
     /// Runs one step: delivers the input, then polls the woken tasks until all are blocked again.
-    fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&Shared<A>)) {
+    fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&SharedState<A>)) {
         assert!(
             !self.tasks.was_woken_outside_step(),
             "a task of {} was woken while that node was not running: nodes must not share channels, locks or threads",
@@ -270,7 +270,7 @@ impl<A: Program> Protocol for Process<A> {
     const IS_SERVICE: bool = A::DISK.files.is_some();
 
     fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Self {
-        Self { shared: Shared::new(me, cluster), tasks: Executor::new() }
+        Self { shared: SharedState::new(me, cluster), tasks: Executor::new() }
     }
 
     fn restore(&mut self, found: Recovered<A::Record>) {
@@ -297,11 +297,11 @@ impl<A: Program> Protocol for Process<A> {
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Sleep: Sleep) {
         let now = cx.now();
-        self.step(cx, |shared| sleepers::Sleepers::fire(&shared.sleepers, now));
+        self.step(cx, |shared| sleepers::SleepQueue::fire(&shared.sleepers, now));
     }
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
-        self.step(cx, |shared| syncs::Syncs::end(&shared.syncs, done));
+        self.step(cx, |shared| syncs::PendingSyncs::end(&shared.syncs, done));
     }
 
     fn kind(message: &A::Message) -> Kind {

@@ -247,9 +247,9 @@ pub enum DiskDone {
 ///
 /// /// Stores a byte in a file.
 /// #[derive(Debug)]
-/// struct Keeper(Option<u8>);
+/// struct ByteStore(Option<u8>);
 ///
-/// impl Protocol for Keeper {
+/// impl Protocol for ByteStore {
 /// #     type Config = ();
 /// #     type Message = Never;
 /// #     type Timer = Never;
@@ -275,9 +275,9 @@ pub enum DiskDone {
 ///         cx.reply(id, byte);
 ///     }
 /// }
-/// # let mut keeper = Keeper::new(NodeId(0), &Cluster::new(vec![()]));
+/// # let mut store = ByteStore::new(NodeId(0), &Cluster::new(vec![()]));
 /// # let mut cx = Context::bare(NodeId(0), 1);
-/// # keeper.on_request(&mut cx, RequestId { client: sim_core::id::ClientId(0), number: 1 }, 7);
+/// # store.on_request(&mut cx, RequestId { client: sim_core::id::ClientId(0), number: 1 }, 7);
 /// # assert_eq!(cx.effects().len(), 5);
 /// ```
 #[derive(Clone, Copy, Debug)]

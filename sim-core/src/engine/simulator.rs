@@ -155,12 +155,12 @@ pub enum QuantityValue {
 pub(super) struct SimulatorOf<'a, S: Subject> {
     terms: &'a ValueStoreOf<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
-    judges: Vec<(&'static str, JudgeOf<S>)>,
+    checkers: Vec<(&'static str, JudgeOf<S>)>,
 }
 
 impl<'a, S: Subject> SimulatorOf<'a, S> {
     pub(super) const fn new(terms: &'a ValueStoreOf<S>) -> Self {
-        Self { terms, simulation: None, judges: Vec::new() }
+        Self { terms, simulation: None, checkers: Vec::new() }
     }
 
     fn simulation(&self) -> &Simulation<S::Protocol, S::Client> {
@@ -220,7 +220,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
             }
             Load::Drawn if world.clients.count == 0 => return None,
             Load::Drawn => {
-                let mix = Mix::new(&world.clients.mix);
+                let mix = OperationWeights::new(&world.clients.mix);
                 let scope = Scope { keys: world.clients.keys, nodes: world.nodes };
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
@@ -349,22 +349,22 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 
     fn reading(&self, place: usize) -> Option<Reading> {
         let operation = &self.simulation().history().operations()[place];
-        let told = match &operation.outcome {
-            Outcome::Ok(told) => Some(told),
+        let reply = match &operation.outcome {
+            Outcome::Ok(reply) => Some(reply),
             Outcome::Refused | Outcome::Unknown => None,
         };
-        (S::OPERATIONS.reading)(operation.id, &operation.asked, told)
+        (S::OPERATIONS.reading)(operation.id, &operation.asked, reply)
     }
 
     fn judge(&mut self, property: &str) -> Judgement {
-        let place = self.judges.iter().position(|(name, _)| *name == property);
+        let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Take the checker out of the cache while it runs, so that it is dropped if it panics.
         let (name, mut judge) = match place {
-            Some(place) => self.judges.swap_remove(place),
-            None => new_judge::<S>(property).expect("the protocol has this property"),
+            Some(place) => self.checkers.swap_remove(place),
+            None => new_checker::<S>(property).expect("the protocol has this property"),
         };
         let judgement = judge.judge(self.simulation().history());
-        self.judges.push((name, judge));
+        self.checkers.push((name, judge));
         judgement
     }
 
@@ -380,7 +380,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
     }
 }
 
-fn new_judge<S: Subject>(property: &str) -> Option<(&'static str, JudgeOf<S>)> {
+fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, JudgeOf<S>)> {
     let property = S::PROPERTIES.iter().find(|known| known.name == property)?;
     match property.check {
         Check::History(make) => Some((property.name, make())),
@@ -389,12 +389,12 @@ fn new_judge<S: Subject>(property: &str) -> Option<(&'static str, JudgeOf<S>)> {
 }
 
 /// The weights of the operations in the workload.
-struct Mix {
+struct OperationWeights {
     weights: Vec<u32>,
     sum: u64,
 }
 
-impl Mix {
+impl OperationWeights {
     fn new(weights: &[u32]) -> Self {
         let sum = weights.iter().map(|&weight| u64::from(weight)).sum();
         Self { weights: weights.to_vec(), sum }

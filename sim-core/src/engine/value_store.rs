@@ -257,17 +257,17 @@ where
         model.script = script.iter().map(|line| self.scripted(line)).collect();
         model.budget = budget.clone();
         model.alike = S::alike;
-        let mut judges = Vec::new();
+        let mut checkers = Vec::new();
         for property in S::PROPERTIES.iter().filter(|it| properties.contains(&it.name)) {
             match property.check {
                 Check::Invariant(make) => {
                     model.invariants.push((property.name, make(&model.cluster)));
                 }
-                Check::History(make) => judges.push((property.name, make())),
+                Check::History(make) => checkers.push((property.name, make())),
                 Check::Goal(_) => {}
             }
         }
-        Some(begin(model).checking_clients(judges, properties.contains(&builtin::SCRIPT)))
+        Some(begin(model).checking_clients(checkers, properties.contains(&builtin::SCRIPT)))
     }
 
     fn simulator(&self) -> Box<dyn Simulator + '_> {

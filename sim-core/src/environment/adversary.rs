@@ -9,7 +9,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::contract::choice::Choices;
+use crate::contract::choice::ChoiceGenerator;
 use crate::contract::context::{Context, Destination, Effect};
 use crate::contract::protocol::Protocol;
 use crate::values::chance::Chance;
@@ -36,9 +36,9 @@ pub use ByzantineBehaviour as How;
 /// # use sim_core::example::{Highest, asking};
 ///
 /// /// Sends a number that no client requested.
-/// struct Boaster;
+/// struct InflatingAdversary;
 ///
-/// impl Adversary<Highest> for Boaster {
+/// impl Adversary<Highest> for InflatingAdversary {
 ///     fn rewrite(&mut self, cx: &mut Context<Highest>) {
 ///         for effect in cx.effects_mut() {
 ///             if let Effect::Send { message, .. } = effect {
@@ -50,7 +50,7 @@ pub use ByzantineBehaviour as How;
 ///
 /// # let setup = asking(&[7]);
 /// let mut run = Simulation::new(setup);
-/// run.corrupt(Seat(2), Box::new(Boaster));
+/// run.corrupt(Seat(2), Box::new(InflatingAdversary));
 /// run.run();
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(1_000));
 /// ```
@@ -185,7 +185,7 @@ impl ByzantineBehaviour {
 
 /// An adversary that works with any protocol. Its only protocol-specific part is an optional forgery function.
 pub(crate) struct GenericAdversary<P: Protocol> {
-    lie: Attack,
+    attack: Attack,
     forge: Option<Forge<P>>,
     /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
@@ -201,7 +201,12 @@ const HALF: Chance = Chance::from_percent(50);
 
 impl Attack {
     /// Splits the receivers of a message into those to attack and the rest.
-    fn divide(&self, to: &Destination, peers: Peers, choices: &mut Choices) -> (NodeSet, NodeSet) {
+    fn divide(
+        &self,
+        to: &Destination,
+        peers: Peers,
+        choices: &mut ChoiceGenerator,
+    ) -> (NodeSet, NodeSet) {
         let receivers: NodeSet = match to {
             Destination::One(node) => [*node].into_iter().collect(),
             Destination::Many(nodes) => nodes.clone(),
@@ -223,8 +228,8 @@ impl Attack {
 }
 
 impl<P: Protocol> GenericAdversary<P> {
-    pub(crate) const fn new(lie: Attack, forge: Option<Forge<P>>) -> Self {
-        Self { lie, forge, remembered: VecDeque::new(), honest: Vec::new() }
+    pub(crate) const fn new(attack: Attack, forge: Option<Forge<P>>) -> Self {
+        Self { attack, forge, remembered: VecDeque::new(), honest: Vec::new() }
     }
 
     fn remember(&mut self, message: &P::Message) {
@@ -251,7 +256,7 @@ impl<P: Protocol> GenericAdversary<P> {
 
     /// Returns the message to send to the targets instead of `message`, if any.
     fn forged(&self, cx: &mut Context<P>, message: &P::Message) -> Option<P::Message> {
-        match self.lie.how {
+        match self.attack.how {
             ByzantineBehaviour::Forge(_) => self.forge.and_then(|forge| forge(cx, message)),
             ByzantineBehaviour::Equivocate => match self.forge {
                 Some(forge) => forge(cx, message),
@@ -276,8 +281,8 @@ impl<P: Protocol> GenericAdversary<P> {
 
     /// Sends a message, applying the attack to the targeted receivers.
     fn send(&mut self, cx: &mut Context<P>, to: Destination, message: P::Message) {
-        let (targets, others) = self.lie.divide(&to, cx.peers(), cx.choices_mut());
-        if self.lie.how == ByzantineBehaviour::Replay {
+        let (targets, others) = self.attack.divide(&to, cx.peers(), cx.choices_mut());
+        if self.attack.how == ByzantineBehaviour::Replay {
             if cx.chance(HALF)
                 && let Some(old) = self.recall(cx, &|_| true)
             {
@@ -287,15 +292,15 @@ impl<P: Protocol> GenericAdversary<P> {
             return cx.effects_mut().push(Effect::Send { to, message });
         }
         let forged = if targets.is_empty() { None } else { self.forged(cx, &message) };
-        if self.lie.how == ByzantineBehaviour::Equivocate && self.forge.is_none() {
+        if self.attack.how == ByzantineBehaviour::Equivocate && self.forge.is_none() {
             self.remember(&message);
         }
-        if targets.is_empty() || (forged.is_none() && self.lie.how != ByzantineBehaviour::Mute) {
+        if targets.is_empty() || (forged.is_none() && self.attack.how != ByzantineBehaviour::Mute) {
             return cx.effects_mut().push(Effect::Send { to, message });
         }
         send_to(cx, others, message);
-        if let Some(lie) = forged {
-            send_to(cx, targets, lie);
+        if let Some(forged) = forged {
+            send_to(cx, targets, forged);
         }
     }
 }
@@ -317,7 +322,8 @@ impl<P: Protocol> Adversary<P> for GenericAdversary<P> {
             match effect {
                 Effect::Send { to, message } => self.send(cx, to, message),
                 Effect::Reply { .. } | Effect::Redirect { .. }
-                    if self.lie.how == ByzantineBehaviour::Mute && self.lie.towards.is_none() => {}
+                    if self.attack.how == ByzantineBehaviour::Mute
+                        && self.attack.towards.is_none() => {}
                 effect => cx.effects_mut().push(effect),
             }
         }
@@ -325,7 +331,7 @@ impl<P: Protocol> Adversary<P> for GenericAdversary<P> {
     }
 
     fn hears(&mut self, _: NodeId, message: &P::Message) {
-        if self.lie.how == ByzantineBehaviour::Parrot {
+        if self.attack.how == ByzantineBehaviour::Parrot {
             self.remember(message);
         }
     }
@@ -333,6 +339,6 @@ impl<P: Protocol> Adversary<P> for GenericAdversary<P> {
 
 impl<P: Protocol> fmt::Debug for GenericAdversary<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("GenericAdversary").field("lie", &self.lie).finish_non_exhaustive()
+        f.debug_struct("GenericAdversary").field("attack", &self.attack).finish_non_exhaustive()
     }
 }

@@ -13,7 +13,7 @@ pub(crate) struct Clock {
     drift_ppm: i32,
     offset_nanos: i64,
     /// Whether the clock has never drifted, jumped or stopped. If so, it can return the simulated time unchanged.
-    is_right: bool,
+    is_exact: bool,
     /// When the clock resumes after its most recent stop.
     resumes_at: Time,
     /// The total time for which the clock has been stopped, up to `resumes_at`.
@@ -26,7 +26,7 @@ impl Clock {
         Self {
             drift_ppm: error.drift_ppm,
             offset_nanos: error.offset_nanos,
-            is_right: error.drift_ppm == 0 && error.offset_nanos == 0,
+            is_exact: error.drift_ppm == 0 && error.offset_nanos == 0,
             resumes_at: Time::ZERO,
             stopped_for: Duration::ZERO,
         }
@@ -61,11 +61,11 @@ impl Clock {
     /// The readings of the monotonic clock and of the wall clock.
     #[inline(always)]
     pub(crate) fn read(&self, time: Time) -> (Time, Time) {
-        if self.is_right { (time, time) } else { self.read_wrong(time) }
+        if self.is_exact { (time, time) } else { self.read_skewed(time) }
     }
 
     #[inline(never)]
-    fn read_wrong(&self, time: Time) -> (Time, Time) {
+    fn read_skewed(&self, time: Time) -> (Time, Time) {
         let now = self.now(time);
         // The wall clock never shows a time before the start of the run.
         (now, Time::from_nanos(now.as_nanos().saturating_add_signed(self.offset_nanos)))
@@ -89,10 +89,10 @@ impl Clock {
     /// The true time at which this clock will have advanced by `shown`.
     #[inline]
     pub(crate) fn after(&self, time: Time, shown: Duration) -> Time {
-        if self.is_right { time.saturating_add(shown) } else { self.truly_after(time, shown) }
+        if self.is_exact { time.saturating_add(shown) } else { self.after_skewed(time, shown) }
     }
 
-    fn truly_after(&self, time: Time, shown: Duration) -> Time {
+    fn after_skewed(&self, time: Time, shown: Duration) -> Time {
         if shown.is_zero() {
             return time;
         }
@@ -114,7 +114,7 @@ impl Clock {
     pub(crate) fn stop(&mut self, now: Time, until: Time) -> (Time, Duration) {
         let runs_until = self.resumes_at.max(now);
         let longer = until.max(runs_until).since(runs_until);
-        self.is_right = false;
+        self.is_exact = false;
         self.resumes_at = runs_until.saturating_add(longer);
         self.stopped_for = self.stopped_for.saturating_add(longer);
         (runs_until, longer)
@@ -125,7 +125,7 @@ impl Clock {
     }
 
     pub(crate) const fn jump(&mut self, by_nanos: i64) {
-        self.is_right = false;
+        self.is_exact = false;
         self.offset_nanos = self.offset_nanos.saturating_add(by_nanos);
     }
 }

@@ -9,7 +9,7 @@ use std::hash::{Hash, Hasher};
 
 use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
-use self::volume::{ChooseSurvivors, Volume};
+use self::volume::{SurvivorSelector, Volume};
 use crate::contract::decide::SurvivingWrites;
 use crate::contract::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
 use crate::environment::fault::DiskFault;
@@ -116,8 +116,8 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// Starts a fault, and returns whether it had any effect.
-    pub(crate) fn add_fault(&mut self, fault: u32, ails: DiskFault) -> bool {
-        match ails {
+    pub(crate) fn add_fault(&mut self, fault: u32, kind: DiskFault) -> bool {
+        match kind {
             DiskFault::Rots { place } => self.rot(place),
             DiskFault::Forgets => {
                 let held = self.size() > 0;
@@ -125,7 +125,7 @@ impl<P: Protocol> Disk<P> {
                 held
             }
             DiskFault::Fails | DiskFault::Full | DiskFault::Slow { .. } => {
-                self.faults.push((fault, ails));
+                self.faults.push((fault, kind));
                 true
             }
         }
@@ -139,7 +139,7 @@ impl<P: Protocol> Disk<P> {
 
     /// Whether an active fault can make writes fail.
     pub(crate) fn may_refuse(&self) -> bool {
-        self.faults.iter().any(|(_, ails)| ails.may_refuse())
+        self.faults.iter().any(|(_, kind)| kind.may_refuse())
     }
 
     /// Whether any fault is active.
@@ -155,7 +155,7 @@ impl<P: Protocol> Disk<P> {
 
     #[cold]
     fn slowed(&self, usual: Delay) -> Delay {
-        let slow = self.faults.iter().rev().find_map(|(_, ails)| match ails {
+        let slow = self.faults.iter().rev().find_map(|(_, kind)| match kind {
             DiskFault::Slow { fsync } => Some(*fsync),
             _ => None,
         });
@@ -170,9 +170,9 @@ impl<P: Protocol> Disk<P> {
 
     #[cold]
     fn cannot_store(&self, upto: u64) -> bool {
-        self.faults.iter().any(|(_, ails)| match ails {
+        self.faults.iter().any(|(_, kind)| match kind {
             DiskFault::Fails => true,
-            DiskFault::Full => self.would_hold(upto) > self.size(),
+            DiskFault::Full => self.size_after(upto) > self.size(),
             _ => false,
         })
     }
@@ -186,13 +186,13 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// The number of records or sectors that would be in use if the first `upto` writes were durable.
-    fn would_hold(&self, upto: u64) -> usize {
+    fn size_after(&self, upto: u64) -> usize {
         let written = self.buffered.iter().take(self.covered(upto));
         match P::DISK.files {
-            None => self.log.would_hold(written),
+            None => self.log.size_after(written),
             Some(files) => {
                 let calls: Vec<_> = written.map(|it| (files.call)(it.record())).collect();
-                self.volume.would_hold(&calls)
+                self.volume.size_after(&calls)
             }
         }
     }
@@ -245,55 +245,56 @@ impl<P: Protocol> Disk<P> {
 
     /// Makes the first `upto` writes durable.
     pub(crate) fn settle(&mut self, upto: u64) {
-        self.pass(self.covered(upto), |_| SurvivingWrites::ALL, None);
+        self.drain_buffer(self.covered(upto), |_| SurvivingWrites::ALL, None);
     }
 
-    /// Handles a failed sync of the first `upto` writes. `leave` selects the writes that become durable anyway, and the
+    /// Handles a failed sync of the first `upto` writes. `survivors` selects the writes that become durable anyway, and the
     /// rest are lost permanently. Returns `true` if any write was affected.
     pub(crate) fn fail(
         &mut self,
         upto: u64,
-        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
+        mut survivors: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) -> bool {
         let (covered, has_room) = (self.covered(upto), self.has_room());
-        let leave: ChooseSurvivors<'_> = &mut |lost| {
-            let left = leave(UnsyncedWrites { may_tear: false, has_room, ..lost });
+        let survivors: SurvivorSelector<'_> = &mut |lost| {
+            let left = survivors(UnsyncedWrites { may_tear: false, has_room, ..lost });
             SurvivingWrites { torn: false, ..left }
         };
-        self.pass(covered, leave, losses);
+        self.drain_buffer(covered, survivors, losses);
         covered > 0
     }
 
-    /// Removes the oldest `count` writes from the buffer. `leave` selects which of them become durable.
+    /// Removes the oldest `count` writes from the buffer. `survivors` selects which of them become durable.
     #[inline(always)]
-    fn pass(
+    fn drain_buffer(
         &mut self,
         count: usize,
-        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
+        mut survivors: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         mut losses: LostWrites<'_>,
     ) {
         let written = self.buffered.drain(..count);
         self.settled += count as u64;
         match P::DISK.files {
-            None => self.log.take(written, leave, losses),
+            None => self.log.take(written, survivors, losses),
             Some(files) => {
                 for written in written {
                     let call = (files.call)(written.record());
-                    self.volume.call(call, &mut leave, losses.as_deref_mut());
+                    self.volume.call(call, &mut survivors, losses.as_deref_mut());
                 }
             }
         }
     }
 
-    /// Handles a crash of the machine. `leave` selects which unsynced writes survive.
+    /// Handles a crash of the machine. `survivors` selects which unsynced writes survive.
     pub(crate) fn crash(
         &mut self,
-        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
+        mut survivors: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) {
         let has_room = self.has_room();
-        let leave: ChooseSurvivors<'_> = &mut |lost| leave(UnsyncedWrites { has_room, ..lost });
+        let survivors: SurvivorSelector<'_> =
+            &mut |lost| survivors(UnsyncedWrites { has_room, ..lost });
         if !self.is_clean() {
             // The numbering is only reset if there were unsynced writes. Recorded runs depend on this, because a failed
             // sync derives its random key from the number.
@@ -301,11 +302,11 @@ impl<P: Protocol> Disk<P> {
         }
         let written = self.buffered.drain(..);
         match P::DISK.files {
-            None => self.log.take(written, leave, losses),
+            None => self.log.take(written, survivors, losses),
             Some(files) => {
                 let written: Vec<_> = written.collect();
                 let calls: Vec<_> = written.iter().map(|it| (files.call)(it.record())).collect();
-                self.volume.crash(&calls, leave, losses);
+                self.volume.crash(&calls, survivors, losses);
             }
         }
     }
@@ -313,10 +314,10 @@ impl<P: Protocol> Disk<P> {
     /// Handles a process being killed while its machine keeps running. File writes stay in the page cache. A log has no
     /// visible cache, so its writes become durable instead, as if the next process had synced the log before reading
     /// it. That sync can fail like any other.
-    pub(crate) fn kill(&mut self, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
+    pub(crate) fn kill(&mut self, survivors: SurvivorSelector<'_>, losses: LostWrites<'_>) {
         let written = self.written();
         match P::DISK.files {
-            None if self.sync_fails(written) => drop(self.fail(written, leave, losses)),
+            None if self.sync_fails(written) => drop(self.fail(written, survivors, losses)),
             None => self.settle(written),
             Some(files) => {
                 let last = std::mem::take(&mut self.buffered);
@@ -334,7 +335,7 @@ impl<P: Protocol> Disk<P> {
 
     /// Whether the disk has free space.
     fn has_room(&self) -> bool {
-        !self.faults.iter().any(|(_, ails)| *ails == DiskFault::Full)
+        !self.faults.iter().any(|(_, kind)| *kind == DiskFault::Full)
     }
 
     /// Returns the contents from which a new process recovers.
@@ -405,7 +406,7 @@ mod tests {
     }
 
     #[test]
-    fn a_torn_record_stands_where_one_was_lost() {
+    fn a_torn_record_replaces_the_first_lost_one() {
         let settings = DiskSettings { torn_write: Chance::ALWAYS, ..DiskSettings::default() };
         let mut disk = Disk::<Highest>::new();
         disk.write(1);
@@ -480,7 +481,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_disk_takes_fewer_records_in_the_place_of_all() {
+    fn a_full_disk_accepts_a_smaller_checkpoint() {
         let mut disk = Disk::<Highest>::new();
         (0..3).for_each(|record| disk.write(record));
         disk.settle(disk.written());

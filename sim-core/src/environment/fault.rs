@@ -453,13 +453,13 @@ impl Family {
     /// Whether faults in this family have a duration, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
-        matches!(self.row().1, Persistence::Lasts)
+        matches!(self.row().1, FaultDuration::Lasts)
     }
 
     /// Whether a scenario can start faults in this family from a [trigger](crate::trap::Trigger).
     #[must_use]
     pub const fn may_wait(self) -> bool {
-        matches!(self.row().2, Onset::Any)
+        matches!(self.row().2, StartCondition::Any)
     }
 
     /// Returns how this family affects the availability of existing cluster members. A failing disk does not count as
@@ -469,10 +469,10 @@ impl Family {
         self.row().3
     }
 
-    const fn row(self) -> (&'static str, Persistence, Onset, Option<Outage>) {
-        use Onset::{Any, Timed};
+    const fn row(self) -> (&'static str, FaultDuration, StartCondition, Option<Outage>) {
+        use FaultDuration::{Instant, Lasts};
         use Outage::{Begins, Ends};
-        use Persistence::{Instant, Lasts};
+        use StartCondition::{Any, Timed};
         match self {
             Self::Partition => ("partition", Lasts, Any, None),
             Self::Cut => ("cut", Lasts, Any, None),
@@ -503,13 +503,13 @@ impl Family {
 }
 
 /// Whether a fault has a duration or is instantaneous.
-enum Persistence {
+enum FaultDuration {
     Lasts,
     Instant,
 }
 
 /// Whether a fault must start at a fixed time, or can also be started by a trigger.
-enum Onset {
+enum StartCondition {
     Timed,
     Any,
 }

@@ -10,7 +10,7 @@ mod traffic;
 
 use std::hash::Hash;
 
-pub(crate) use self::positions::{Positions, position};
+pub(crate) use self::positions::{LinkCounters, position};
 pub use self::settings::{LinkSettings, NetworkSettings, Regions};
 pub use self::traffic::Traffic;
 use self::traffic::TrafficQueues;
@@ -57,22 +57,22 @@ pub(crate) struct Network {
     uniform: bool,
     /// Whether messages can take the fast path, which only samples a latency. This requires default settings on all
     /// links, no loss, duplication or reordering, and no active fault.
-    calm: bool,
+    fast_path: bool,
     /// Whether every link that is not cut has the default settings and unlimited capacity.
     plain: bool,
     /// Whether a fault trigger, a trace or another component outside the network needs to see every message.
     inspected: bool,
-    disturbances: Vec<NetworkFault>,
+    faults: Vec<NetworkFault>,
     /// A bit matrix over the first `TABLED_PORTS` endpoints, marking the links that drop or hold back their messages.
     blocked: [u32; TABLED_PORTS as usize],
     /// The queues of links and nodes, if their capacity is limited.
-    lanes: Option<Box<TrafficQueues>>,
+    queues: Option<Box<TrafficQueues>>,
 }
 
 /// A network fault in progress.
 struct NetworkFault {
     fault: usize,
-    kind: Kind,
+    kind: NetworkFaultKind,
     /// For each port, its partition group (starting at one) or its `FROM` and `TO` flags. Zero if the fault does not
     /// affect the port.
     member: Vec<u16>,
@@ -80,7 +80,7 @@ struct NetworkFault {
     blocked: [u32; TABLED_PORTS as usize],
 }
 
-enum Kind {
+enum NetworkFaultKind {
     Partition,
     Cut,
     Clog,
@@ -101,12 +101,12 @@ impl Network {
             seats,
             settings,
             uniform,
-            calm: false,
+            fast_path: false,
             plain: false,
             inspected: false,
-            disturbances: Vec::new(),
+            faults: Vec::new(),
             blocked: [0; TABLED_PORTS as usize],
-            lanes: None,
+            queues: None,
         };
         network.update_fast_paths();
         network
@@ -119,8 +119,8 @@ impl Network {
 
     fn faults_changed(&mut self) {
         self.blocked.fill(0);
-        for disturbance in &self.disturbances {
-            self.blocked.iter_mut().zip(&disturbance.blocked).for_each(|(all, row)| *all |= row);
+        for active in &self.faults {
+            self.blocked.iter_mut().zip(&active.blocked).for_each(|(all, row)| *all |= row);
         }
         self.update_fast_paths();
     }
@@ -128,13 +128,13 @@ impl Network {
     fn update_fast_paths(&mut self) {
         let LinkSettings { loss, duplicate, reorder, .. } = self.settings.link;
         let chances = [loss, duplicate, reorder];
-        let alters_links =
-            |fault: &NetworkFault| matches!(fault.kind, Kind::Changed(_) | Kind::Late(_));
-        self.plain =
-            self.uniform && self.lanes.is_none() && !self.disturbances.iter().any(alters_links);
-        self.calm = self.plain
+        let alters_links = |fault: &NetworkFault| {
+            matches!(fault.kind, NetworkFaultKind::Changed(_) | NetworkFaultKind::Late(_))
+        };
+        self.plain = self.uniform && self.queues.is_none() && !self.faults.iter().any(alters_links);
+        self.fast_path = self.plain
             && !self.inspected
-            && self.disturbances.is_empty()
+            && self.faults.is_empty()
             && chances.into_iter().all(Chance::is_never);
     }
 
@@ -146,13 +146,14 @@ impl Network {
 
     /// Sets the capacity limits of links and nodes, such as bandwidth and processing time.
     pub(crate) fn limit(&mut self, traffic: Traffic) {
-        self.lanes = (traffic != Traffic::default()).then(|| Box::new(TrafficQueues::new(traffic)));
+        self.queues =
+            (traffic != Traffic::default()).then(|| Box::new(TrafficQueues::new(traffic)));
         self.update_fast_paths();
     }
 
     /// The size of a message in bytes, or zero if bandwidth is unlimited.
     pub(crate) fn message_size<T: Hash + ?Sized>(&self, message: &T) -> u64 {
-        if self.lanes.as_ref().is_some_and(|lanes| lanes.limits_bandwidth()) {
+        if self.queues.as_ref().is_some_and(|queues| queues.limits_bandwidth()) {
             size(message)
         } else {
             0
@@ -162,16 +163,16 @@ impl Network {
     /// Whether nodes need time to process a message.
     #[inline]
     pub(crate) fn processes(&self) -> bool {
-        self.lanes.as_ref().is_some_and(|lanes| lanes.processes())
+        self.queues.as_ref().is_some_and(|queues| queues.processes())
     }
 
     /// Queues a message with this hash at a node, and returns when its processing ends. Returns `None` if processing is
     /// instantaneous.
     #[inline]
-    pub(crate) fn handled(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
-        let lanes = self.lanes.as_mut().filter(|lanes| lanes.processes())?;
+    pub(crate) fn enqueue_at_node(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
+        let queues = self.queues.as_mut().filter(|queues| queues.processes())?;
         let message = self.key.about_both(content, now.as_nanos()).about(node.0.into());
-        Some(lanes.handled(node, message, now))
+        Some(queues.enqueue_at_node(node, message, now))
     }
 
     #[inline]
@@ -182,25 +183,25 @@ impl Network {
         }
     }
 
-    /// Samples the latency of a message, or returns `None` if the fast path is disabled. `place` identifies the message
-    /// among those sent at this instant (see [`Positions`]).
+    /// Samples the latency of a message, or returns `None` if the fast path is disabled. `message_id` identifies the message
+    /// among those sent at this instant (see [`LinkCounters`]).
     #[inline(always)]
-    pub(crate) fn fast_path_delay(&self, place: u64, now: Time) -> Option<Duration> {
-        if !self.calm {
+    pub(crate) fn fast_path_delay(&self, message_id: u64, now: Time) -> Option<Duration> {
+        if !self.fast_path {
             return None;
         }
-        Some(self.settings.link.latency.sample(self.key.about_both(place, now.as_nanos())))
+        Some(self.settings.link.latency.sample(self.key.about_both(message_id, now.as_nanos())))
     }
 
     /// Decides whether and when a message of this [size](Self::message_size) arrives.
     #[inline(always)]
     pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
-        let place = positions::place(link.from, link.to, position);
+        let message_id = positions::message_id(link.from, link.to, position);
 
         if self.link_state(link) == LinkState::Cut {
             return Fate::Cut;
         }
-        let message = self.key.about_both(place, now.as_nanos());
+        let message = self.key.about_both(message_id, now.as_nanos());
         if !self.plain {
             return self.fate_on_special_link(link, now, message, size);
         }
@@ -208,7 +209,7 @@ impl Network {
         if happens(message, LOSS, settings.loss) {
             Fate::Lost
         } else {
-            fate_over(settings, message)
+            sample_delivery(settings, message)
         }
     }
 
@@ -216,22 +217,22 @@ impl Network {
     #[inline(never)]
     fn fate_on_special_link(&mut self, link: Link, now: Time, message: Key, size: u64) -> Fate {
         let settings = self.settings_of(link);
-        let lost = match &self.lanes {
+        let lost = match &self.queues {
             None => happens(message, LOSS, settings.loss),
-            Some(lanes) => lanes.loses(key_of(self.key, link), message, now, settings.loss),
+            Some(queues) => queues.loses(key_of(self.key, link), message, now, settings.loss),
         };
-        let fate = if lost { Fate::Lost } else { fate_over(&settings, message) };
-        let fate = if self.disturbances.is_empty() { fate } else { self.delayed(link, fate) };
-        match &mut self.lanes {
+        let fate = if lost { Fate::Lost } else { sample_delivery(&settings, message) };
+        let fate = if self.faults.is_empty() { fate } else { self.delayed(link, fate) };
+        match &mut self.queues {
             None => fate,
-            Some(lanes) => lanes.carry(link, self.key, (now, size), fate),
+            Some(queues) => queues.carry(link, self.key, (now, size), fate),
         }
     }
 
     fn delayed(&self, link: Link, fate: Fate) -> Fate {
         let Fate::Arrives { after, copy } = fate else { return fate };
-        let late = self.disturbances.iter().filter_map(|disturbance| match disturbance.kind {
-            Kind::Late(late) if disturbance.covers(link) => Some(late),
+        let late = self.faults.iter().filter_map(|active| match active.kind {
+            NetworkFaultKind::Late(late) if active.covers(link) => Some(late),
             _ => None,
         });
         let late = late.fold(Duration::ZERO, Duration::saturating_add);
@@ -244,7 +245,7 @@ impl Network {
     #[inline(always)]
     pub(crate) fn link_state(&self, link: Link) -> LinkState {
         let (Port(from), Port(to)) = (link.from, link.to);
-        let is_open = self.disturbances.is_empty()
+        let is_open = self.faults.is_empty()
             || (from < TABLED_PORTS
                 && to < TABLED_PORTS
                 && self.blocked[from as usize] >> to & 1 == 0);
@@ -254,8 +255,8 @@ impl Network {
     #[inline(never)]
     fn link_state_under_faults(&self, link: Link) -> LinkState {
         let mut link_state = LinkState::Open;
-        for disturbance in &self.disturbances {
-            match disturbance.link_state(link) {
+        for active in &self.faults {
+            match active.link_state(link) {
                 LinkState::Cut => return LinkState::Cut,
                 LinkState::Held => link_state = LinkState::Held,
                 LinkState::Open => {}
@@ -269,15 +270,15 @@ impl Network {
         for (group, ports) in (1..).zip(groups) {
             ports.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), group));
         }
-        self.begin(NetworkFault::new(fault, Kind::Partition, member));
+        self.begin(NetworkFault::new(fault, NetworkFaultKind::Partition, member));
     }
 
     pub(crate) fn cut(&mut self, fault: usize, from: &[Endpoint], to: &[Endpoint]) {
-        self.disturb(fault, Kind::Cut, from, to);
+        self.add_link_fault(fault, NetworkFaultKind::Cut, from, to);
     }
 
     pub(crate) fn clog(&mut self, fault: usize, from: &[Endpoint], to: &[Endpoint]) {
-        self.disturb(fault, Kind::Clog, from, to);
+        self.add_link_fault(fault, NetworkFaultKind::Clog, from, to);
     }
 
     pub(crate) fn change(
@@ -287,7 +288,7 @@ impl Network {
         to: &[Endpoint],
         link: LinkSettings,
     ) {
-        self.disturb(fault, Kind::Changed(link), from, to);
+        self.add_link_fault(fault, NetworkFaultKind::Changed(link), from, to);
     }
 
     pub(crate) fn delay(
@@ -297,44 +298,49 @@ impl Network {
         to: &[Endpoint],
         late: Duration,
     ) {
-        self.disturb(fault, Kind::Late(late), from, to);
+        self.add_link_fault(fault, NetworkFaultKind::Late(late), from, to);
     }
 
     /// Ends a network fault.
     pub(crate) fn end(&mut self, fault: usize) {
-        self.disturbances.retain(|disturbance| disturbance.fault != fault);
+        self.faults.retain(|active| active.fault != fault);
         self.faults_changed();
     }
 
     /// Whether any network fault is active.
-    pub(crate) const fn is_disturbed(&self) -> bool {
-        !self.disturbances.is_empty()
+    pub(crate) const fn has_fault(&self) -> bool {
+        !self.faults.is_empty()
     }
 
     /// Ends all network faults. Delays caused by Byzantine nodes remain.
     pub(crate) fn heal(&mut self) {
-        self.disturbances.retain(|disturbance| matches!(disturbance.kind, Kind::Late(_)));
+        self.faults.retain(|active| matches!(active.kind, NetworkFaultKind::Late(_)));
         self.faults_changed();
     }
 
-    fn disturb(&mut self, fault: usize, kind: Kind, from: &[Endpoint], to: &[Endpoint]) {
+    fn add_link_fault(
+        &mut self,
+        fault: usize,
+        kind: NetworkFaultKind,
+        from: &[Endpoint],
+        to: &[Endpoint],
+    ) {
         let mut member = Vec::new();
         from.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), FROM));
         to.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), TO));
         self.begin(NetworkFault::new(fault, kind, member));
     }
 
-    fn begin(&mut self, disturbance: NetworkFault) {
-        self.disturbances.push(disturbance);
+    fn begin(&mut self, active: NetworkFault) {
+        self.faults.push(active);
         self.faults_changed();
     }
 
     fn settings_of(&self, link: Link) -> LinkSettings {
-        let changed =
-            self.disturbances.iter().rev().find_map(|disturbance| match disturbance.kind {
-                Kind::Changed(settings) if disturbance.covers(link) => Some(settings),
-                _ => None,
-            });
+        let changed = self.faults.iter().rev().find_map(|active| match active.kind {
+            NetworkFaultKind::Changed(settings) if active.covers(link) => Some(settings),
+            _ => None,
+        });
         if let Some(settings) = changed {
             return settings;
         }
@@ -365,25 +371,25 @@ impl Network {
 }
 
 impl NetworkFault {
-    fn new(fault: usize, kind: Kind, member: Vec<u16>) -> Self {
+    fn new(fault: usize, kind: NetworkFaultKind, member: Vec<u16>) -> Self {
         let ports = 0..member.len().min(TABLED_PORTS as usize) as u32;
-        let mut disturbance = Self { fault, kind, member, blocked: [0; TABLED_PORTS as usize] };
+        let mut active = Self { fault, kind, member, blocked: [0; TABLED_PORTS as usize] };
         for from in ports.clone() {
             let is_blocked = |to: &u32| {
-                disturbance.link_state(Link { from: Port(from), to: Port(*to) }) != LinkState::Open
+                active.link_state(Link { from: Port(from), to: Port(*to) }) != LinkState::Open
             };
-            disturbance.blocked[from as usize] =
+            active.blocked[from as usize] =
                 ports.clone().filter(is_blocked).fold(0, |row, to| row | 1 << to);
         }
-        disturbance
+        active
     }
 
     #[inline(always)]
     fn link_state(&self, link: Link) -> LinkState {
         match self.kind {
-            Kind::Partition if self.separates(link) => LinkState::Cut,
-            Kind::Cut if self.covers(link) => LinkState::Cut,
-            Kind::Clog if self.covers(link) => LinkState::Held,
+            NetworkFaultKind::Partition if self.separates(link) => LinkState::Cut,
+            NetworkFaultKind::Cut if self.covers(link) => LinkState::Cut,
+            NetworkFaultKind::Clog if self.covers(link) => LinkState::Held,
             _ => LinkState::Open,
         }
     }
@@ -405,12 +411,12 @@ impl NetworkFault {
 /// Returns the random key for decisions about a whole link. It uses position zero, so it cannot collide with the key of
 /// a message, whose position is at least one.
 const fn key_of(network: Key, link: Link) -> Key {
-    network.about(positions::place(link.from, link.to, 0))
+    network.about(positions::message_id(link.from, link.to, 0))
 }
 
 /// Samples the latency, reordering and duplication of a message that is not lost.
 #[inline(always)]
-fn fate_over(settings: &LinkSettings, message: Key) -> Fate {
+fn sample_delivery(settings: &LinkSettings, message: Key) -> Fate {
     let mut after = settings.latency.sample(message);
     if happens(message, REORDER, settings.reorder) {
         after = Duration::from_nanos(after.as_nanos().saturating_mul(10));

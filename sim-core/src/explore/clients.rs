@@ -40,13 +40,13 @@ pub(super) struct ClientObservations<O, R> {
     /// The invocations and completions, if a checker needs them.
     history: Vec<ClientEvent<O, R>>,
     /// The progress of each line of the script, if its expectations are checked.
-    lines: Vec<Progress>,
+    lines: Vec<LineStatus>,
     /// Whether a line started before another line that has an earlier time in the script.
     is_reordered: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Progress {
+enum LineStatus {
     Waiting,
     Running,
     Done,
@@ -89,7 +89,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         let lines = if self.checks_script { self.script.len() } else { 0 };
         ClientObservations {
             history: Vec::new(),
-            lines: vec![Progress::Waiting; lines],
+            lines: vec![LineStatus::Waiting; lines],
             is_reordered: false,
         }
     }
@@ -121,21 +121,21 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     ) -> Result<(), Violation> {
         let running = |client: ClientId| {
             let mut lines = self.script.iter().zip(&observed.lines);
-            lines.position(|(line, is)| line.client == client && *is == Progress::Running)
+            lines.position(|(line, is)| line.client == client && *is == LineStatus::Running)
         };
         match event {
             ClientEvent::Begin(begun) => {
                 let at = self.script[*begun].at;
                 let overtakes = self.script.iter().zip(&observed.lines).any(|(line, is)| {
-                    line.at < at && *is == Progress::Waiting && running(line.client).is_none()
+                    line.at < at && *is == LineStatus::Waiting && running(line.client).is_none()
                 });
                 observed.is_reordered |= overtakes;
-                observed.lines[*begun] = Progress::Running;
+                observed.lines[*begun] = LineStatus::Running;
             }
             ClientEvent::Invoke(..) => {}
             ClientEvent::Complete(client, outcome) => {
                 let Some(index) = running(*client) else { return Ok(()) };
-                observed.lines[index] = Progress::Done;
+                observed.lines[index] = LineStatus::Done;
                 let ScriptLine { task, expect, .. } = &self.script[index];
                 if let Some(expected) = expect.as_ref().filter(|_| !observed.is_reordered) {
                     self.compared[index] = true;

@@ -3,8 +3,8 @@
 use std::hash::Hash;
 
 use super::Explorable;
-use super::node_state::{Environment, HandlerCall, Input, StepResult};
-use super::search::Move;
+use super::node_state::{HandlerCall, Input, StepDecisions, StepResult};
+use super::search::Transition;
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, Sent, SurvivingWrites};
@@ -75,8 +75,8 @@ pub(super) struct CounterexampleBuilder {
     /// Whether the path has taken any step other than starting a node.
     has_begun: bool,
     messages: Vec<SentMessage>,
-    timers: Vec<Timer>,
-    syncs: Vec<Sync>,
+    timers: Vec<TimerRecord>,
+    syncs: Vec<SyncRecord>,
     sent: SmallMap<Sent, u64>,
     steps: SmallMap<(NodeId, StepName), u64>,
     set: SmallMap<(NodeId, String), u64>,
@@ -100,7 +100,7 @@ struct SentMessage {
 }
 
 /// A timer that was set.
-struct Timer {
+struct TimerRecord {
     node: NodeId,
     timer: String,
     nth: u64,
@@ -112,7 +112,7 @@ struct Timer {
 }
 
 /// A disk sync that was started.
-struct Sync {
+struct SyncRecord {
     node: NodeId,
     nth: u64,
     at: Time,
@@ -130,9 +130,9 @@ impl CounterexampleBuilder {
     pub(super) fn add<P: Explorable, C: Client<P> + Clone + Hash>(
         &mut self,
         node: NodeId,
-        step: Move,
+        step: Transition,
         input: &Input<P, C>,
-        environment: &Environment,
+        environment: &StepDecisions,
         result: Option<&StepResult<P, C>>,
     ) {
         self.has_begun |= !matches!(input, Input::Start);
@@ -191,21 +191,21 @@ impl CounterexampleBuilder {
 
     fn synced(&mut self, node: NodeId, goes_on: bool) {
         let (nth, at) = (next(&mut self.fsyncs, node), self.now);
-        self.syncs.extend(goes_on.then_some(Sync { node, nth, at, over: None }));
+        self.syncs.extend(goes_on.then_some(SyncRecord { node, nth, at, over: None }));
     }
 
     fn set(&mut self, node: NodeId, timer: String, shortest: Duration) {
         self.replace(node, &timer);
         let nth = next(&mut self.set, (node, timer.clone()));
         let at = self.now;
-        self.timers.push(Timer { node, timer, nth, at, shortest, fires: false, over: None });
+        self.timers.push(TimerRecord { node, timer, nth, at, shortest, fires: false, over: None });
     }
 
     /// Sets the time of the event that caused the step.
     fn cause<P: Explorable, C: Client<P> + Clone + Hash>(
         &mut self,
         node: NodeId,
-        step: Move,
+        step: Transition,
         input: &Input<P, C>,
     ) {
         match input {
@@ -223,7 +223,7 @@ impl CounterexampleBuilder {
         self.crashes.push(Fault { at: self.now, until: Some(self.now + BEAT), kind });
     }
 
-    fn arrived(&mut self, content: u64, step: Move) {
+    fn arrived(&mut self, content: u64, step: Transition) {
         let mut same = self.messages.iter_mut().filter(|it| it.content == content);
         if step.receives_duplicate() {
             let copied = same.find(|it| it.copy == Some(None));
@@ -264,8 +264,9 @@ impl CounterexampleBuilder {
     }
 
     /// Finds the node's pending timer with the given name.
-    fn timer(&mut self, node: NodeId, timer: &str) -> Option<&mut Timer> {
-        let is_it = |it: &&mut Timer| it.node == node && it.timer == timer && it.over.is_none();
+    fn timer(&mut self, node: NodeId, timer: &str) -> Option<&mut TimerRecord> {
+        let is_it =
+            |it: &&mut TimerRecord| it.node == node && it.timer == timer && it.over.is_none();
         self.timers.iter_mut().find(is_it)
     }
 
@@ -321,7 +322,7 @@ impl SentMessage {
     }
 }
 
-impl Timer {
+impl TimerRecord {
     /// Returns the schedule entry that makes this timer fire at the right time or not at all. Returns `None` if the
     /// timer should not fire, and is too long to do so anyway.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {

@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use super::table::Table;
+use super::table::IntegerMap;
 
 /// A missing cache entry that must be computed before the search can continue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -14,7 +14,7 @@ pub(super) enum CacheMiss {
     /// The outcomes when a node in state `local` receives `envelope`, or takes a step without a message.
     Moves { local: u32, envelope: u32 },
     /// The result when an invariant in state `memory` observes a handler call.
-    Judgement { memory: u32, call: u32 },
+    Check { memory: u32, call: u32 },
 }
 
 /// The placeholder envelope ID for a step that does not receive a message.
@@ -47,7 +47,7 @@ pub(super) enum CheckResult {
 /// Each interned value's contribution to the hashes of a global state, indexed by ID.
 #[derive(Default)]
 pub(super) struct HashTerms {
-    pub(super) memories: Vec<Box<[u64]>>,
+    pub(super) checker_states: Vec<Box<[u64]>>,
     pub(super) locals: Vec<Box<[u64]>>,
     /// Two entries per message: one for the original and one for its duplicate.
     pub(super) in_flight: Vec<Box<[u64]>>,
@@ -68,21 +68,21 @@ pub(super) struct StepMemo {
     pub(super) parts: HashTerms,
     sent: Vec<u32>,
     calls: Vec<u32>,
-    moves: Table,
+    moves: IntegerMap,
     answers: Vec<Range<u32>>,
-    judgements: Table,
+    check_results: IntegerMap,
 }
 
 impl StepMemo {
     /// Returns the memory used, in bytes.
     pub(super) fn size(&self) -> usize {
-        let HashTerms { memories, locals, in_flight } = &self.parts;
-        let parts = memories.iter().chain(locals).chain(in_flight);
+        let HashTerms { checker_states, locals, in_flight } = &self.parts;
+        let parts = checker_states.iter().chain(locals).chain(in_flight);
         let parts: usize = parts.map(|part| size_of_val(part) + size_of_val(&**part)).sum();
         let numbers = (self.sent.len() + self.calls.len()) * size_of::<u32>();
         let outcomes = self.outcomes.len() * size_of::<Outcome>();
         let answers = self.answers.len() * size_of::<Range<u32>>();
-        parts + numbers + outcomes + answers + self.moves.size() + self.judgements.size()
+        parts + numbers + outcomes + answers + self.moves.size() + self.check_results.size()
     }
 
     /// Returns the indexes of a step's outcomes, if they are cached.
@@ -93,13 +93,13 @@ impl StepMemo {
     }
 
     #[inline]
-    pub(super) fn judged(&self, memory: u32, call: u32) -> Option<CheckResult> {
-        let judged = self.judgements.get(pair(memory, call))?;
-        let is_broken = judged & BROKEN != 0;
+    pub(super) fn check_result(&self, memory: u32, call: u32) -> Option<CheckResult> {
+        let check_result = self.check_results.get(pair(memory, call))?;
+        let is_broken = check_result & BROKEN != 0;
         Some(if is_broken {
-            CheckResult::Broken(judged ^ BROKEN)
+            CheckResult::Broken(check_result ^ BROKEN)
         } else {
-            CheckResult::Holds(judged)
+            CheckResult::Holds(check_result)
         })
     }
 
@@ -129,12 +129,12 @@ impl StepMemo {
         self.moves.insert(pair(local, envelope), answer);
     }
 
-    pub(super) fn store_check(&mut self, memory: u32, call: u32, judged: CheckResult) {
-        let judged = match judged {
+    pub(super) fn store_check(&mut self, memory: u32, call: u32, check_result: CheckResult) {
+        let check_result = match check_result {
             CheckResult::Holds(memory) => memory,
             CheckResult::Broken(violation) => violation | BROKEN,
         };
-        self.judgements.insert(pair(memory, call), judged);
+        self.check_results.insert(pair(memory, call), check_result);
     }
 }
 

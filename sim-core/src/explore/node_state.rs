@@ -79,7 +79,7 @@ pub(super) enum Input<P: Protocol, C: Client<P>> {
 
 /// The nondeterministic decisions that determine the outcome of a step.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub(super) struct Environment {
+pub(super) struct StepDecisions {
     /// The outcomes of the random choices. Any further choices return zero.
     pub(super) picks: Vec<u64>,
     /// If set, the process crashes after this many effects of the first handler.
@@ -101,17 +101,17 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
     /// The writes that survived a crash, for each unsynced part of the files.
-    pub(super) left: Vec<CrashOutcomes>,
+    pub(super) left: Vec<CrashOutcome>,
 }
 
 /// The writes to one part of a file that survive a crash, and the choice that selected them.
 #[derive(Clone, Copy)]
-pub(super) struct CrashOutcomes {
+pub(super) struct CrashOutcome {
     pub(super) left: SurvivingWrites,
     pub(super) way: Choice,
 }
 
-impl CrashOutcomes {
+impl CrashOutcome {
     /// Selects outcome number `picked` from all possible ones: any prefix of the writes may survive, and the first lost
     /// write may be torn.
     fn of(lost: UnsyncedWrites, picked: u64) -> Self {
@@ -137,7 +137,7 @@ pub(super) struct HandlerCall<P: Protocol> {
 }
 
 /// A pending call to a handler of the node or of its client.
-enum Call<P: Protocol, C: Client<P>> {
+enum PendingCall<P: Protocol, C: Client<P>> {
     Node(NodeInput<P>),
     Task(C::Task),
     Answer(NodeId, RequestId, Answer<P::Reply>),
@@ -173,7 +173,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         cluster: &Cluster<P::Config>,
         clients: &[Option<ClientId>],
         input: &Input<P, C>,
-        environment: &Environment,
+        environment: &StepDecisions,
     ) -> StepResult<P, C> {
         let (local, sent, calls) = (self.clone(), Vec::new(), Vec::new());
         let (events, choices, left) = (Vec::new(), Vec::new(), Vec::new());
@@ -182,7 +182,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         cx.choices_mut().script(environment.picks.clone());
         let (due, cut, clock) = (VecDeque::new(), environment.cut, environment.clock);
         let left = &environment.left;
-        let mut execution = Execution { cluster, clients, result, cx, due, cut, left, clock };
+        let mut execution = StepExecution { cluster, clients, result, cx, due, cut, left, clock };
         execution.begin(input);
         while let Some(call) = execution.due.pop_front() {
             execution.answer(call);
@@ -197,7 +197,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 
     /// Crashes the process. A log keeps only its synced records. For files, `ways` selects which unsynced writes
     /// survive.
-    fn crash(&mut self, ways: &[u64]) -> Vec<CrashOutcomes> {
+    fn crash(&mut self, ways: &[u64]) -> Vec<CrashOutcome> {
         self.process = None;
         self.incarnation += 1;
         self.timers.clear();
@@ -208,7 +208,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
                 if P::DISK.files.is_none() {
                     return SurvivingWrites::NOTHING;
                 }
-                let place = CrashOutcomes::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
+                let place = CrashOutcome::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
                 remains.push(place);
                 place.left
             },
@@ -219,20 +219,20 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 }
 
 /// A step in progress.
-struct Execution<'a, P: Protocol, C: Client<P>> {
+struct StepExecution<'a, P: Protocol, C: Client<P>> {
     cluster: &'a Cluster<P::Config>,
     /// The colocated client of each node, if any.
     clients: &'a [Option<ClientId>],
     result: StepResult<P, C>,
     cx: Context<P>,
     /// The calls that are still to come at this instant.
-    due: VecDeque<Call<P, C>>,
+    due: VecDeque<PendingCall<P, C>>,
     cut: Option<usize>,
     left: &'a [u64],
     clock: Time,
 }
 
-impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
+impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
     fn begin(&mut self, input: &Input<P, C>) {
         let local = &mut self.result.local;
         let call = match input {
@@ -240,19 +240,19 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                 self.result.left = local.crash(self.left);
                 return;
             }
-            Input::Start => Call::Node(NodeInput::Start),
+            Input::Start => PendingCall::Node(NodeInput::Start),
             Input::Timer(timer) => {
                 cancel(&mut local.timers, *timer);
-                Call::Node(NodeInput::Timer(*timer))
+                PendingCall::Node(NodeInput::Timer(*timer))
             }
             Input::Synced(which) => {
                 let (upto, tag) = local.syncs.remove(*which);
                 local.disk.settle(upto);
-                Call::Node(NodeInput::Disk(DiskDone::Synced(tag)))
+                PendingCall::Node(NodeInput::Disk(DiskDone::Synced(tag)))
             }
             Input::Ask(line, task) => {
                 self.result.events.push(ClientEvent::Begin(*line));
-                Call::Task(task.clone())
+                PendingCall::Task(task.clone())
             }
             Input::Receive(envelope) => {
                 let from = match envelope.from {
@@ -260,26 +260,30 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                     Endpoint::Client(client) => host(client, self.clients),
                 };
                 match envelope.payload.clone() {
-                    Payload::Message(message) => Call::Node(NodeInput::Message(from, message)),
-                    Payload::Request(id, request) => Call::Node(NodeInput::Request(id, request)),
-                    Payload::Answer(id, answer) => Call::Answer(from, id, answer),
+                    Payload::Message(message) => {
+                        PendingCall::Node(NodeInput::Message(from, message))
+                    }
+                    Payload::Request(id, request) => {
+                        PendingCall::Node(NodeInput::Request(id, request))
+                    }
+                    Payload::Answer(id, answer) => PendingCall::Answer(from, id, answer),
                 }
             }
         };
         self.due.push_back(call);
     }
 
-    fn answer(&mut self, call: Call<P, C>) {
+    fn answer(&mut self, call: PendingCall<P, C>) {
         match call {
-            Call::Task(task) => self.drive_client(|client, cx| {
+            PendingCall::Task(task) => self.drive_client(|client, cx| {
                 client.is_busy = true;
                 client.begun += 1;
                 client.machine.next(cx, task);
             }),
-            Call::Answer(from, id, answer) => {
+            PendingCall::Answer(from, id, answer) => {
                 self.drive_client(|client, cx| client.machine.on_answer(cx, from, id, answer));
             }
-            Call::Node(input) => self.call_node(input),
+            PendingCall::Node(input) => self.call_node(input),
         }
     }
 
@@ -391,7 +395,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         let me = self.result.local.me;
         let to = host(id.client, self.clients);
         if to == me {
-            return self.due.push_back(Call::Answer(me, id, answer));
+            return self.due.push_back(PendingCall::Answer(me, id, answer));
         }
         let (from, payload) = (Endpoint::Seat(Seat(me.0)), Payload::Answer(id, answer));
         self.result.sent.push(Envelope { from, to, payload });
@@ -415,7 +419,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                     self.result.events.push(ClientEvent::Complete(client.me, outcome));
                 }
                 ClientAction::Send { to, id, request } if to == me => {
-                    self.due.push_back(Call::Node(NodeInput::Request(id, request)));
+                    self.due.push_back(PendingCall::Node(NodeInput::Request(id, request)));
                 }
                 ClientAction::Send { to, id, request } => {
                     let (from, payload) =

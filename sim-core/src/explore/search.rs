@@ -15,12 +15,12 @@ use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
 use super::stepper::DynStepper;
 use super::symmetry::PermutationHashes;
-use super::table::{SHARDS, Shard, mix};
+use super::table::{HashSetShard, SHARDS, mix};
 use super::{Limits, Progress, SearchReport, SearchResult, StopReason, Unexplorable, Workers};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Move {
+pub(super) struct Transition {
     /// The in-flight message that is received, or `NOTHING`.
     taken: u32,
     /// The outcome of the step.
@@ -34,7 +34,7 @@ pub(super) struct Move {
 /// The placeholder for a step that does not receive a message.
 const NOTHING: u32 = u32::MAX;
 
-impl Move {
+impl Transition {
     /// Whether the received message is a duplicate.
     pub(super) const fn receives_duplicate(&self) -> bool {
         self.taken != NOTHING && self.taken & DUPLICATE != 0
@@ -53,23 +53,23 @@ const IN_FLIGHT: usize = usize::MAX;
 
 /// Returns the hash contribution of the value `number` at position `index` in a state.
 #[inline]
-const fn weight(index: usize, number: u32) -> u64 {
+const fn hash_term(index: usize, number: u32) -> u64 {
     mix((index as u64).wrapping_add(2) << 32 | number as u64)
 }
 
-fn weight_of_budget(left: u64) -> u64 {
-    weight(0, left as u32).wrapping_add(weight(1, (left >> 32) as u32))
+fn budget_hash_term(left: u64) -> u64 {
+    hash_term(0, left as u32).wrapping_add(hash_term(1, (left >> 32) as u32))
 }
 
 /// A batch of states, in the order in which they were found.
-struct Chunk {
+struct StateBatch {
     /// The ID of the first state.
     first: u32,
     words: Vec<u32>,
     ends: Vec<u32>,
 }
 
-impl Chunk {
+impl StateBatch {
     fn state(&self, which: usize) -> &[u32] {
         let from = which.checked_sub(1).map_or(0, |before| self.ends[before]);
         &self.words[from as usize..self.ends[which] as usize]
@@ -82,10 +82,10 @@ const CHUNKS: usize = 64;
 
 /// A state that was not known before the round.
 #[derive(Clone, Copy)]
-struct Candidate {
+struct CandidateState {
     hash: u64,
     parent: u32,
-    step: Move,
+    step: Transition,
     /// The number of symmetric states that this state represents.
     stands_for: u32,
 }
@@ -93,17 +93,17 @@ struct Candidate {
 /// The result of expanding some states.
 #[derive(Default)]
 struct Expansion {
-    fresh: Vec<Candidate>,
+    fresh: Vec<CandidateState>,
     misses: Vec<CacheMiss>,
     /// States that must be expanded again once the missing cache entries have been computed.
     again: Vec<usize>,
     /// The first step that caused a violation, and the index of that violation.
-    broken: Option<(Candidate, u32)>,
+    broken: Option<(CandidateState, u32)>,
     /// Outcomes that may reach new coverage points.
     new_coverage: Vec<u32>,
     transitions: u64,
     /// Scratch space for the states of the invariants after the current step.
-    memories: Vec<u32>,
+    checker_states: Vec<u32>,
     /// Scratch space for the hashes of the global state after the current step.
     hashes: PermutationHashes,
 }
@@ -111,8 +111,8 @@ struct Expansion {
 /// The read-only data that is shared between threads.
 struct SharedView<'a> {
     memo: &'a StepMemo,
-    visited: &'a [Shard],
-    memories: Range<usize>,
+    visited: &'a [HashSetShard],
+    checker_states: Range<usize>,
     nodes: Range<usize>,
     namings: usize,
     never_started: u32,
@@ -136,8 +136,8 @@ struct Expander<'a> {
 impl SharedView<'_> {
     fn hash(&self, state: &[u32]) -> u64 {
         let (fixed, in_flight) = state.split_at(self.nodes.end);
-        let fixed = fixed.iter().enumerate().map(|(index, &number)| weight(index, number));
-        let in_flight = in_flight.iter().map(|&number| weight(IN_FLIGHT, number));
+        let fixed = fixed.iter().enumerate().map(|(index, &number)| hash_term(index, number));
+        let in_flight = in_flight.iter().map(|&number| hash_term(IN_FLIGHT, number));
         fixed.chain(in_flight).fold(0, u64::wrapping_add)
     }
 
@@ -146,7 +146,7 @@ impl SharedView<'_> {
         let (mut hashes, parts) = (PermutationHashes::of_nothing(self.namings), &self.memo.parts);
         if !hashes.is_empty() {
             let all = [
-                (&state[self.memories.clone()], &parts.memories),
+                (&state[self.checker_states.clone()], &parts.checker_states),
                 (&state[self.nodes.clone()], &parts.locals),
                 (&state[self.nodes.end..], &parts.in_flight),
             ];
@@ -157,7 +157,7 @@ impl SharedView<'_> {
         hashes
     }
 
-    fn explore(&self, chunk: &Chunk, states: Vec<usize>) -> Expansion {
+    fn explore(&self, chunk: &StateBatch, states: Vec<usize>) -> Expansion {
         let mut expansion = Expansion::default();
         for which in states {
             let (known, state) = (expansion.fresh.len(), chunk.state(which));
@@ -183,21 +183,21 @@ impl SharedView<'_> {
     }
 
     /// Appends to `words` the state that results from applying `step` to `state`.
-    fn write(&self, state: &[u32], step: Move, words: &mut Vec<u32>) {
+    fn write(&self, state: &[u32], step: Transition, words: &mut Vec<u32>) {
         let outcome = &self.memo.outcomes[step.outcome as usize];
         let cost = outcome.spends + if step.is_copied { Budget::COPY } else { 0 };
         let left = spend(left(state), cost).expect("the budget was sufficient before");
         words.extend([left as u32, (left >> 32) as u32]);
-        let memories = words.len()..words.len() + self.memories.len();
-        words.extend_from_slice(&state[self.memories.start..self.nodes.end]);
+        let checker_states = words.len()..words.len() + self.checker_states.len();
+        words.extend_from_slice(&state[self.checker_states.start..self.nodes.end]);
         for &call in self.memo.calls(outcome) {
-            for memory in &mut words[memories.clone()] {
-                if let Some(CheckResult::Holds(next)) = self.memo.judged(*memory, call) {
+            for memory in &mut words[checker_states.clone()] {
+                if let Some(CheckResult::Holds(next)) = self.memo.check_result(*memory, call) {
                     *memory = next;
                 }
             }
         }
-        words[memories.end + usize::from(step.node)] = outcome.local;
+        words[checker_states.end + usize::from(step.node)] = outcome.local;
         let from = words.len();
         let mut taken = (step.taken != NOTHING).then_some(step.taken);
         let stays = state[self.nodes.end..].iter().copied();
@@ -236,7 +236,7 @@ impl Expander<'_> {
         match self.view.memo.moves(local, envelope) {
             Some(outcomes) => {
                 for outcome in outcomes {
-                    let step = Move { taken, outcome, node: node as u16, is_copied: false };
+                    let step = Transition { taken, outcome, node: node as u16, is_copied: false };
                     self.consider(local, step);
                 }
             }
@@ -252,14 +252,14 @@ impl Expander<'_> {
     }
 
     /// Checks a step against the budget and the invariants, and records the resulting state.
-    fn consider(&mut self, local: u32, step: Move) {
+    fn consider(&mut self, local: u32, step: Transition) {
         let memo = self.view.memo;
         let outcome = &memo.outcomes[step.outcome as usize];
         let Some(left) = spend(self.left, outcome.spends) else { return };
         if let Some(violation) = outcome.broken {
             return self.violate(step, violation);
         }
-        let Some(remembered) = self.judge(outcome, step) else { return };
+        let Some(remembered) = self.check(outcome, step) else { return };
         if outcome.has_new_coverage {
             self.expansion.new_coverage.push(step.outcome);
         }
@@ -270,51 +270,53 @@ impl Expander<'_> {
         }
         let index = self.view.nodes.start + usize::from(step.node);
         let mut hash = self.hash.wrapping_add(remembered);
-        hash = hash.wrapping_add(weight(index, outcome.local)).wrapping_sub(weight(index, local));
+        hash = hash
+            .wrapping_add(hash_term(index, outcome.local))
+            .wrapping_sub(hash_term(index, local));
         for &envelope in sent {
-            hash = hash.wrapping_add(weight(IN_FLIGHT, envelope << 1));
+            hash = hash.wrapping_add(hash_term(IN_FLIGHT, envelope << 1));
         }
         if left != self.left {
-            let change = weight_of_budget(left).wrapping_sub(weight_of_budget(self.left));
+            let change = budget_hash_term(left).wrapping_sub(budget_hash_term(self.left));
             hash = hash.wrapping_add(change);
         }
         if step.taken == NOTHING {
             return self.reach(hash, left, step);
         }
-        hash = hash.wrapping_sub(weight(IN_FLIGHT, step.taken));
+        hash = hash.wrapping_sub(hash_term(IN_FLIGHT, step.taken));
         self.reach(hash, left, step);
         let may_come_again =
             step.taken & DUPLICATE == 0 && memo.envelopes[step.taken as usize >> 1].1;
         if let Some(rest) = spend(left, Budget::COPY).filter(|_| may_come_again) {
-            let change = weight_of_budget(rest).wrapping_sub(weight_of_budget(left));
-            let twin = weight(IN_FLIGHT, step.taken | DUPLICATE);
+            let change = budget_hash_term(rest).wrapping_sub(budget_hash_term(left));
+            let twin = hash_term(IN_FLIGHT, step.taken | DUPLICATE);
             let hash = hash.wrapping_add(change).wrapping_add(twin);
-            self.reach(hash, rest, Move { is_copied: true, ..step });
+            self.reach(hash, rest, Transition { is_copied: true, ..step });
         }
     }
 
     /// Runs the invariants on a step. If all of them hold, returns the resulting change to the hash.
-    fn judge(&mut self, outcome: &Outcome, step: Move) -> Option<u64> {
+    fn check(&mut self, outcome: &Outcome, step: Transition) -> Option<u64> {
         let calls = self.view.memo.calls(outcome);
         if calls.is_empty() {
-            self.expansion.memories.clear();
+            self.expansion.checker_states.clear();
             return Some(0);
         }
-        let before = &self.state[self.view.memories.clone()];
-        let mut memories = std::mem::take(&mut self.expansion.memories);
-        memories.clear();
-        memories.extend_from_slice(before);
+        let before = &self.state[self.view.checker_states.clone()];
+        let mut checker_states = std::mem::take(&mut self.expansion.checker_states);
+        checker_states.clear();
+        checker_states.extend_from_slice(before);
         let mut holds = true;
         for &call in calls {
-            for memory in &mut memories {
-                match self.view.memo.judged(*memory, call) {
+            for memory in &mut checker_states {
+                match self.view.memo.check_result(*memory, call) {
                     Some(CheckResult::Holds(next)) => *memory = next,
                     Some(CheckResult::Broken(violation)) => {
                         self.violate(step, violation);
                         holds = false;
                     }
                     None => {
-                        self.record_miss(CacheMiss::Judgement { memory: *memory, call });
+                        self.record_miss(CacheMiss::Check { memory: *memory, call });
                         holds = false;
                     }
                 }
@@ -324,49 +326,58 @@ impl Expander<'_> {
             }
         }
         let mut change = 0_u64;
-        for (index, (&now, &was)) in self.view.memories.clone().zip(memories.iter().zip(before)) {
+        for (index, (&now, &was)) in
+            self.view.checker_states.clone().zip(checker_states.iter().zip(before))
+        {
             if now != was {
-                change = change.wrapping_add(weight(index, now)).wrapping_sub(weight(index, was));
+                change =
+                    change.wrapping_add(hash_term(index, now)).wrapping_sub(hash_term(index, was));
             }
         }
-        self.expansion.memories = memories;
+        self.expansion.checker_states = checker_states;
         holds.then_some(change)
     }
 
-    fn violate(&mut self, step: Move, violation: u32) {
-        let candidate = Candidate { hash: 0, parent: self.number, step, stands_for: 1 };
+    fn violate(&mut self, step: Transition, violation: u32) {
+        let candidate = CandidateState { hash: 0, parent: self.number, step, stands_for: 1 };
         self.expansion.broken.get_or_insert((candidate, violation));
     }
 
     #[inline]
-    fn reach(&mut self, hash: u64, left: u64, step: Move) {
+    fn reach(&mut self, hash: u64, left: u64, step: Transition) {
         self.expansion.transitions += 1;
         let is_named = !self.hashes.is_empty() && self.have_all_been_up(step);
         let hash = if is_named { self.least_hash(left, step) } else { hash };
-        if !self.view.visited[Shard::of(hash)].contains(hash) {
+        if !self.view.visited[HashSetShard::of(hash)].contains(hash) {
             let stands_for = if is_named { self.expansion.hashes.count_different() } else { 1 };
-            self.expansion.fresh.push(Candidate { hash, parent: self.number, step, stands_for });
+            self.expansion.fresh.push(CandidateState {
+                hash,
+                parent: self.number,
+                step,
+                stands_for,
+            });
         }
     }
 
     /// Whether every node has started at least once after `step`. Nodes start in a fixed order, so symmetry reduction
     /// only applies from then on.
-    fn have_all_been_up(&self, step: Move) -> bool {
+    fn have_all_been_up(&self, step: Transition) -> bool {
         let last = self.view.nodes.end - 1;
         let is_its = self.view.nodes.start + usize::from(step.node) == last;
         is_its || self.state[last] != self.view.never_started
     }
 
     /// Returns the minimum hash, over all renamings, of the state after `step`.
-    fn least_hash(&mut self, left: u64, step: Move) -> u64 {
+    fn least_hash(&mut self, left: u64, step: Transition) -> u64 {
         let (memo, parts) = (self.view.memo, &self.view.memo.parts);
         let outcome = &memo.outcomes[step.outcome as usize];
-        let Expansion { hashes, memories, .. } = &mut *self.expansion;
+        let Expansion { hashes, checker_states, .. } = &mut *self.expansion;
         hashes.copy(&self.hashes);
-        for (&now, &was) in memories.iter().zip(&self.state[self.view.memories.clone()]) {
+        for (&now, &was) in checker_states.iter().zip(&self.state[self.view.checker_states.clone()])
+        {
             if now != was {
-                hashes.add(&parts.memories[now as usize]);
-                hashes.remove(&parts.memories[was as usize]);
+                hashes.add(&parts.checker_states[now as usize]);
+                hashes.remove(&parts.checker_states[was as usize]);
             }
         }
         let local = self.state[self.view.nodes.start + usize::from(step.node)];
@@ -383,7 +394,7 @@ impl Expander<'_> {
         if step.is_copied {
             hashes.add(&parts.in_flight[(step.taken | DUPLICATE) as usize]);
         }
-        hashes.least().wrapping_add(weight_of_budget(left))
+        hashes.least().wrapping_add(budget_hash_term(left))
     }
 }
 
@@ -391,10 +402,10 @@ impl Expander<'_> {
 pub(super) struct Search {
     pub(super) steps: Box<dyn DynStepper>,
     memo: StepMemo,
-    visited: Vec<Shard>,
+    visited: Vec<HashSetShard>,
     /// For each state, its predecessor and the step that led to it.
-    log: Vec<(u32, Move)>,
-    memories: Range<usize>,
+    log: Vec<(u32, Transition)>,
+    checker_states: Range<usize>,
     nodes: Range<usize>,
     /// The local state of the last node before its first start.
     never_started: u32,
@@ -406,11 +417,11 @@ pub(super) struct Search {
 impl Search {
     /// Creates a search. `namings` is the number of symmetric permutations of the nodes.
     pub(super) fn new(steps: Box<dyn DynStepper>, namings: usize) -> Self {
-        let visited = (0..SHARDS).map(|_| Shard::new()).collect();
+        let visited = (0..SHARDS).map(|_| HashSetShard::new()).collect();
         let (memo, log) = (StepMemo::default(), Vec::new());
         let found = SearchResult { stand_for: 1, namings, ..SearchResult::default() };
-        let (memories, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
-        Self { steps, memo, visited, log, memories, nodes, never_started, found, candidates }
+        let (checker_states, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
+        Self { steps, memo, visited, log, checker_states, nodes, never_started, found, candidates }
     }
 
     pub(super) fn run(
@@ -454,39 +465,40 @@ impl Search {
     }
 
     /// Creates the initial state, in which all nodes are down.
-    fn begin(&mut self, budget: &Budget) -> Chunk {
-        let (memories, locals) = self.steps.begin(&mut self.memo);
-        self.memories = BUDGET.end..BUDGET.end + memories.len();
-        self.nodes = self.memories.end..self.memories.end + locals.len();
+    fn begin(&mut self, budget: &Budget) -> StateBatch {
+        let (checker_states, locals) = self.steps.begin(&mut self.memo);
+        self.checker_states = BUDGET.end..BUDGET.end + checker_states.len();
+        self.nodes = self.checker_states.end..self.checker_states.end + locals.len();
         self.never_started = *locals.last().expect("a cluster has at least one node");
         let left = budget.whole();
-        let words = [&[left as u32, (left >> 32) as u32], &memories[..], &locals[..]].concat();
+        let words =
+            [&[left as u32, (left >> 32) as u32], &checker_states[..], &locals[..]].concat();
         let hash = self.view().hash(&words);
-        self.visited[Shard::of(hash)].insert(hash);
-        self.log.push((0, Move { taken: NOTHING, outcome: 0, node: 0, is_copied: false }));
+        self.visited[HashSetShard::of(hash)].insert(hash);
+        self.log.push((0, Transition { taken: NOTHING, outcome: 0, node: 0, is_copied: false }));
         let ends = vec![number(words.len())];
-        Chunk { first: 0, words, ends }
+        StateBatch { first: 0, words, ends }
     }
 
     fn view(&self) -> SharedView<'_> {
-        let (memories, nodes) = (self.memories.clone(), self.nodes.clone());
+        let (checker_states, nodes) = (self.checker_states.clone(), self.nodes.clone());
         let (memo, visited) = (&self.memo, &self.visited);
         let (namings, never_started) = (self.found.namings, self.never_started);
-        SharedView { memo, visited, memories, nodes, namings, never_started }
+        SharedView { memo, visited, checker_states, nodes, namings, never_started }
     }
 
     /// Finds the successors of all states in a round. Returns the first violation, if any.
     fn round(
         &mut self,
-        frontier: &[Chunk],
-        round: &[Chunk],
+        frontier: &[StateBatch],
+        round: &[StateBatch],
         workers: &impl Workers,
-        next: &mut Vec<Chunk>,
-    ) -> Result<Option<(Candidate, u32)>, Unexplorable> {
+        next: &mut Vec<StateBatch>,
+    ) -> Result<Option<(CandidateState, u32)>, Unexplorable> {
         let all = |chunk| (chunk, (0..chunk_len(chunk)).collect());
-        let mut todo: Vec<(&Chunk, Vec<usize>)> = round.iter().map(all).collect();
+        let mut todo: Vec<(&StateBatch, Vec<usize>)> = round.iter().map(all).collect();
         while !todo.is_empty() {
-            let chunks: Vec<&Chunk> = todo.iter().map(|(chunk, _)| *chunk).collect();
+            let chunks: Vec<&StateBatch> = todo.iter().map(|(chunk, _)| *chunk).collect();
             let view = self.view();
             let mut expansions = workers.share(todo, |(chunk, states)| view.explore(chunk, states));
             self.found.transitions += expansions.iter().map(|it| it.transitions).sum::<u64>();
@@ -524,22 +536,22 @@ impl Search {
     /// Marks the new states as visited and adds them to the next frontier.
     fn keep(
         &mut self,
-        frontier: &[Chunk],
+        frontier: &[StateBatch],
         expansions: &[Expansion],
         workers: &impl Workers,
-        next: &mut Vec<Chunk>,
+        next: &mut Vec<StateBatch>,
     ) {
         let shards = self.visited.iter_mut().enumerate().collect();
-        let new: Vec<Vec<Candidate>> =
-            workers.share(shards, |(index, shard): (usize, &mut Shard)| {
+        let new: Vec<Vec<CandidateState>> =
+            workers.share(shards, |(index, shard): (usize, &mut HashSetShard)| {
                 let fresh = expansions.iter().flat_map(|expansion| &expansion.fresh);
-                let own = fresh.filter(|it| Shard::of(it.hash) == index);
+                let own = fresh.filter(|it| HashSetShard::of(it.hash) == index);
                 own.filter(|it| shard.insert(it.hash)).copied().collect()
             });
         let fresh: usize = expansions.iter().map(|it| it.fresh.capacity()).sum();
         let new = new.concat();
         // The new candidates are briefly stored twice, during `concat`.
-        let candidates = (fresh + 2 * new.len()) * size_of::<Candidate>();
+        let candidates = (fresh + 2 * new.len()) * size_of::<CandidateState>();
         self.candidates = self.candidates.max(candidates);
         self.found.stand_for += new.iter().map(|it| u64::from(it.stands_for)).sum::<u64>();
         let mut first = number(self.log.len());
@@ -550,9 +562,9 @@ impl Search {
             first += number(part.len());
         }
         let view = self.view();
-        next.extend(workers.share(parts, |(first, part): (u32, &[Candidate])| {
+        next.extend(workers.share(parts, |(first, part): (u32, &[CandidateState])| {
             let ends = Vec::with_capacity(part.len());
-            let mut chunk = Chunk { first, words: Vec::new(), ends };
+            let mut chunk = StateBatch { first, words: Vec::new(), ends };
             for candidate in part {
                 let parent = candidate.parent;
                 let home = frontier.partition_point(|chunk| chunk.first <= parent) - 1;
@@ -566,7 +578,7 @@ impl Search {
     }
 
     /// Returns the path from the initial state to `last`.
-    fn route(&self, last: Candidate) -> Vec<Move> {
+    fn route(&self, last: CandidateState) -> Vec<Transition> {
         let mut route = vec![last.step];
         let mut state = last.parent;
         while state > 0 {
@@ -578,12 +590,12 @@ impl Search {
         route
     }
 
-    fn progress(&self, frontier: &[Chunk], next: &[Chunk]) -> Progress {
-        let states = |chunks: &[Chunk]| chunks.iter().map(chunk_len).sum::<usize>() as u64;
+    fn progress(&self, frontier: &[StateBatch], next: &[StateBatch]) -> Progress {
+        let states = |chunks: &[StateBatch]| chunks.iter().map(chunk_len).sum::<usize>() as u64;
         let chunks = frontier.iter().chain(next);
         let kept: usize = chunks.map(|chunk| 4 * (chunk.words.len() + chunk.ends.len())).sum();
-        let visited: usize = self.visited.iter().map(Shard::size_soon).sum();
-        let log = self.log.len() * size_of::<(u32, Move)>();
+        let visited: usize = self.visited.iter().map(HashSetShard::size_soon).sum();
+        let log = self.log.len() * size_of::<(u32, Transition)>();
         Progress {
             states: self.log.len() as u64,
             depth: self.found.depth,
@@ -599,6 +611,6 @@ impl Search {
     }
 }
 
-fn chunk_len(chunk: &Chunk) -> usize {
+fn chunk_len(chunk: &StateBatch) -> usize {
     chunk.ends.len()
 }

@@ -8,9 +8,9 @@ use super::budget::Budget;
 use super::clients::{ClientChecks, ClientEvent, ClientObservations, ScriptLine, Violation};
 use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
-use super::node_state::{Envelope, Environment, HandlerCall, Input, NodeState, StepResult};
-use super::search::Move;
-use super::table::{Table, mix};
+use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
+use super::search::Transition;
+use super::table::{IntegerMap, mix};
 use super::{Explorable, Model, Unexplorable};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
@@ -41,7 +41,7 @@ pub(super) trait DynStepper {
     fn points(&self, call: u32) -> Vec<&'static str>;
 
     /// Re-executes a path, passing each step to `builder`.
-    fn replay(&self, route: &[Move], builder: &mut CounterexampleBuilder);
+    fn replay(&self, route: &[Transition], builder: &mut CounterexampleBuilder);
 
     /// The violated property, and the explanation.
     fn violation(&self, violation: u32) -> (&'static str, String);
@@ -49,13 +49,13 @@ pub(super) trait DynStepper {
 
 /// Assigns a sequential ID to each distinct value.
 struct Interner<T> {
-    numbers: Table,
+    numbers: IntegerMap,
     values: Vec<T>,
 }
 
 impl<T> Interner<T> {
     fn new() -> Self {
-        Self { numbers: Table::default(), values: Vec::new() }
+        Self { numbers: IntegerMap::default(), values: Vec::new() }
     }
 
     /// Returns the ID of the value with this hash, inserting the value if it is new.
@@ -77,7 +77,7 @@ impl<T> Interner<T> {
 struct StepInputs<P: Protocol, C: Client<P>> {
     local: u32,
     input: Input<P, C>,
-    environment: Environment,
+    environment: StepDecisions,
 }
 
 /// The state of a checker on one path.
@@ -104,7 +104,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     locals: Interner<NodeState<P, C>>,
     envelopes: Interner<Envelope<P>>,
     /// All distinct checker states seen so far.
-    memories: Interner<CheckerState<P, C>>,
+    checker_states: Interner<CheckerState<P, C>>,
     calls: Vec<Observation<P, C>>,
     client_checks: ClientChecks<C::Asked, C::Told>,
     sources: Vec<StepInputs<P, C>>,
@@ -143,7 +143,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             budget: model.budget,
             locals: Interner::new(),
             envelopes: Interner::new(),
-            memories: Interner::new(),
+            checker_states: Interner::new(),
             calls: Vec::new(),
             sources: Vec::new(),
             violations: Vec::new(),
@@ -213,12 +213,12 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     ) -> Result<(), Unexplorable> {
         let mut picks = Vec::new();
         loop {
-            let environment = Environment { picks, ..Environment::default() };
+            let environment = StepDecisions { picks, ..StepDecisions::default() };
             let result = self.execute(local, input, &environment)?;
             let choices = result.as_ref().map_or_else(|_| Vec::new(), |it| it.choices.clone());
             if let (Ok(result), Some(cost)) = (&result, self.budget.crash()) {
                 for cut in result.calls.first().map_or_else(Vec::new, |call| cuts(&call.effects)) {
-                    let environment = Environment { cut: Some(cut), ..environment.clone() };
+                    let environment = StepDecisions { cut: Some(cut), ..environment.clone() };
                     let result = self.execute(local, input, &environment)?;
                     self.add_all(local, input, environment, result, spends + cost, memo)?;
                 }
@@ -234,7 +234,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         &mut self,
         local: u32,
         input: &Input<P, C>,
-        mut environment: Environment,
+        mut environment: StepDecisions,
         mut result: Result<StepResult<P, C>, String>,
         spends: u64,
         memo: &mut StepMemo,
@@ -255,10 +255,10 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         &self,
         number: u32,
         input: &Input<P, C>,
-        environment: &Environment,
+        environment: &StepDecisions,
     ) -> Result<Result<StepResult<P, C>, String>, Unexplorable> {
         let local = self.locals.get(number);
-        let execute = |environment: &Environment| {
+        let execute = |environment: &StepDecisions| {
             let step = || local.step(&self.cluster, &self.clients, input, environment);
             let said = |panic: Box<dyn Any + Send>| {
                 format!("a handler panicked: {}", panic_message(&*panic))
@@ -274,7 +274,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
         // The search does not model time. Detect a dependency on the clock by repeating the step at a later time.
         let later = Time::ZERO + Duration::from_secs(1_000_000);
-        let again = execute(&Environment { clock: later, ..environment.clone() });
+        let again = execute(&StepDecisions { clock: later, ..environment.clone() });
         let is_same = again.is_ok_and(|again| {
             content(&again.local) == content(&result.local)
                 && content(&again.sent) == content(&result.sent)
@@ -286,7 +286,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         &mut self,
         local: u32,
         input: &Input<P, C>,
-        environment: Environment,
+        environment: StepDecisions,
         result: Result<StepResult<P, C>, String>,
         spends: u64,
         memo: &mut StepMemo,
@@ -318,7 +318,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     }
 
     fn judge(&mut self, memory: u32, call: u32, memo: &mut StepMemo) -> CheckResult {
-        let judged = match (self.memories.get(memory), &self.calls[call as usize]) {
+        let check_result = match (self.checker_states.get(memory), &self.calls[call as usize]) {
             (CheckerState::Invariant(name, invariant), Observation::Handler(call)) => {
                 let (name, mut invariant) = (*name, invariant.copy());
                 let step = Step {
@@ -336,7 +336,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
                 let mut observed = observed.clone();
                 let check = &mut || {
                     self.client_checks.observe(&mut observed, events)?;
-                    let is_known = self.memories.numbers.get(content(&observed)).is_some();
+                    let is_known = self.checker_states.numbers.get(content(&observed)).is_some();
                     if is_known { Ok(()) } else { self.client_checks.judge(&observed) }
                 };
                 without_panic("a checker of the history", check)
@@ -344,7 +344,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             }
             _ => Ok(memory),
         };
-        match judged {
+        match check_result {
             Ok(memory) => CheckResult::Holds(memory),
             Err((property, message)) => CheckResult::Broken(self.violate(property, message)),
         }
@@ -357,12 +357,12 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         memo: &mut StepMemo,
     ) -> u32 {
         let hash = content(&(name, invariant.memory()));
-        if let Some(known) = self.memories.numbers.get(hash) {
+        if let Some(known) = self.checker_states.numbers.get(hash) {
             return known;
         }
         let part = terms(&self.names, &|names| content(&(name, invariant.memory_under(names))));
-        memo.parts.memories.push(part);
-        self.memories.number(hash, || CheckerState::Invariant(name, invariant))
+        memo.parts.checker_states.push(part);
+        self.checker_states.number(hash, || CheckerState::Invariant(name, invariant))
     }
 
     fn observed(
@@ -371,11 +371,11 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         memo: &mut StepMemo,
     ) -> u32 {
         let hash = content(&observed);
-        if let Some(known) = self.memories.numbers.get(hash) {
+        if let Some(known) = self.checker_states.numbers.get(hash) {
             return known;
         }
-        memo.parts.memories.push(terms(&self.names, &|names| names.hash(&observed)));
-        self.memories.number(hash, || CheckerState::Clients(observed))
+        memo.parts.checker_states.push(terms(&self.names, &|names| names.hash(&observed)));
+        self.checker_states.number(hash, || CheckerState::Clients(observed))
     }
 }
 
@@ -391,15 +391,15 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
 
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>) {
         let invariants = std::mem::take(&mut self.fresh);
-        let mut memories: Vec<u32> =
+        let mut checker_states: Vec<u32> =
             invariants.into_iter().map(|(name, it)| self.memory(name, it, memo)).collect();
         if self.client_checks.is_enabled() {
-            memories.push(self.observed(self.client_checks.initial(), memo));
+            checker_states.push(self.observed(self.client_checks.initial(), memo));
         }
         let nodes = self.cluster.size();
         let local = |node| NodeState::new(NodeId(node), nodes, self.clients[node as usize]);
         let locals: Vec<NodeState<P, C>> = (0..nodes).map(local).collect();
-        (memories, locals.into_iter().map(|local| self.local(local, memo)).collect())
+        (checker_states, locals.into_iter().map(|local| self.local(local, memo)).collect())
     }
 
     fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), Unexplorable> {
@@ -415,9 +415,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
                 self.explore(local, &input, 0, memo)?;
                 memo.store_moves(local, envelope);
             }
-            CacheMiss::Judgement { memory, call } => {
-                let judged = self.judge(memory, call, memo);
-                memo.store_check(memory, call, judged);
+            CacheMiss::Check { memory, call } => {
+                let check_result = self.judge(memory, call, memo);
+                memo.store_check(memory, call, check_result);
             }
         }
         Ok(())
@@ -432,7 +432,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
         points.collect()
     }
 
-    fn replay(&self, route: &[Move], builder: &mut CounterexampleBuilder) {
+    fn replay(&self, route: &[Transition], builder: &mut CounterexampleBuilder) {
         for &step in route {
             let StepInputs { local, input, environment } = &self.sources[step.outcome as usize];
             let result = self.execute(*local, input, environment).ok().and_then(Result::ok);

@@ -4,19 +4,19 @@
 const EMPTY: u64 = 0;
 
 /// A hash map from `u64` to `u32`.
-pub(super) struct Table {
+pub(super) struct IntegerMap {
     /// (key + 1, value) pairs. The offset keeps zero free to mark an empty slot.
     slots: Vec<(u64, u32)>,
     len: usize,
 }
 
-impl Default for Table {
+impl Default for IntegerMap {
     fn default() -> Self {
         Self { slots: vec![(EMPTY, 0); 64], len: 0 }
     }
 }
 
-impl Table {
+impl IntegerMap {
     #[inline]
     pub(super) fn get(&self, key: u64) -> Option<u32> {
         let key = key.wrapping_add(1);
@@ -62,12 +62,12 @@ impl Table {
 pub(super) const SHARDS: usize = 16;
 
 /// One shard of a set of hashes.
-pub(super) struct Shard {
+pub(super) struct HashSetShard {
     slots: Vec<u64>,
     len: usize,
 }
 
-impl Shard {
+impl HashSetShard {
     pub(super) fn new() -> Self {
         Self { slots: vec![EMPTY; 1 << 10], len: 0 }
     }
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_table_grows_and_forgets_nothing() {
-        let mut table = Table::default();
+        let mut table = IntegerMap::default();
         (0..1_000).for_each(|key| table.insert(u64::from(key) << 32, key));
         assert!((0..1_000).all(|key| table.get(u64::from(key) << 32) == Some(key)));
         assert_eq!(table.get(7), None);
@@ -151,10 +151,10 @@ mod tests {
 
     #[test]
     fn insert_reports_whether_a_hash_is_new() {
-        let mut shard = Shard::new();
+        let mut shard = HashSetShard::new();
         assert!((0..5_000).all(|hash| shard.insert(mix(hash))));
         assert!(!(0..5_000).any(|hash| shard.insert(mix(hash))));
         assert!(!shard.contains(mix(5_000)));
-        assert_eq!(Shard::of(u64::MAX), SHARDS - 1);
+        assert_eq!(HashSetShard::of(u64::MAX), SHARDS - 1);
     }
 }

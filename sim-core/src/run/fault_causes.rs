@@ -24,14 +24,14 @@ impl FaultCauses {
         self.0.is_empty()
     }
 
-    pub(crate) fn hold(&mut self, holder: FaultCause) {
-        self.0.push(holder);
+    pub(crate) fn hold(&mut self, cause: FaultCause) {
+        self.0.push(cause);
     }
 
     /// Removes a reason, and returns `true` if it was present and was the last one.
-    pub(crate) fn release(&mut self, holder: FaultCause) -> bool {
+    pub(crate) fn release(&mut self, cause: FaultCause) -> bool {
         let before = self.0.len();
-        self.0.retain(|held| *held != holder);
+        self.0.retain(|held| *held != cause);
         self.0.len() < before && self.0.is_empty()
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::contract::choice::Stream;
+use crate::contract::choice::ChoiceStream;
 use crate::contract::context::Effect;
 use crate::contract::protocol::{DiskDone, Protocol};
 use crate::environment::adversary::Adversary;
@@ -36,7 +36,7 @@ pub(crate) struct Node<P: Protocol> {
     pub(crate) clock: Clock,
     pub(crate) timers: Timers<P::Timer>,
     /// The source of the process's random choices.
-    pub(crate) choices: Stream,
+    pub(crate) choices: ChoiceStream,
     /// The key from which this incarnation's random numbers are derived.
     pub(crate) key: Key,
     /// How many syncs this incarnation has started.
@@ -131,7 +131,7 @@ pub(crate) struct ActiveAdversary<P: Protocol> {
     /// Distinguishes this adversary's random numbers from those of other adversaries on the same node.
     pub(crate) about: u64,
     pub(crate) adversary: Box<dyn Adversary<P>>,
-    pub(crate) choices: Stream,
+    pub(crate) choices: ChoiceStream,
 }
 
 impl<P: Protocol> Node<P> {
@@ -144,7 +144,7 @@ impl<P: Protocol> Node<P> {
             disk: Disk::new(),
             clock,
             timers: Timers::new(),
-            choices: Stream::new(Key::new(0)),
+            choices: ChoiceStream::new(Key::new(0)),
             key: Key::new(0),
             syncs: 0,
             waiting: VecDeque::new(),

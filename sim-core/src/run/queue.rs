@@ -12,7 +12,7 @@ use crate::values::time::Time;
 
 /// A sequence number that breaks ties between simultaneous events: first come, first served.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Arrival(u64);
+pub(crate) struct ArrivalNumber(u64);
 
 const SLOT_BITS: u32 = 24;
 const ARRIVAL_BITS: u32 = 40;
@@ -38,7 +38,7 @@ enum Slot<E> {
 /// An event that has left the queue, but is still in its slot until it is [taken](Queue::take).
 pub(crate) struct PoppedEvent {
     pub(crate) time: Time,
-    pub(crate) arrival: Arrival,
+    pub(crate) arrival: ArrivalNumber,
     slot: u32,
 }
 
@@ -58,28 +58,28 @@ impl<E> Queue<E> {
 
     /// Allocates the number that breaks ties between simultaneous events. It is sequential, unless ties are shuffled.
     #[inline(always)]
-    pub(crate) fn arrive(&mut self) -> Arrival {
+    pub(crate) fn arrive(&mut self) -> ArrivalNumber {
         let first = self.arrive_first();
         match self.ties {
             None => first,
             Some(key) => {
                 let drawn = key.about(first.0).draw().word() >> (u64::BITS - ARRIVAL_BITS);
-                Arrival(drawn | FIRST_ARRIVALS)
+                ArrivalNumber(drawn | FIRST_ARRIVALS)
             }
         }
     }
 
     /// Allocates a sequential arrival number, which sorts before all random ones.
-    pub(crate) fn arrive_first(&mut self) -> Arrival {
+    pub(crate) fn arrive_first(&mut self) -> ArrivalNumber {
         // This cannot wrap, because the assertion below fails long before the counter overflows.
         self.arrivals = self.arrivals.wrapping_add(1);
         assert!(self.arrivals < FIRST_ARRIVALS, "the run has queued more than 2³⁹ events");
-        Arrival(self.arrivals)
+        ArrivalNumber(self.arrivals)
     }
 
     /// Queues an entry ahead of all others at the same time, without using up an arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
-        self.push_outlined(time, Arrival(0), event);
+        self.push_outlined(time, ArrivalNumber(0), event);
     }
 
     /// Queues an event ahead of shuffled events at the same time. The fault schedule uses this to keep its order.
@@ -96,7 +96,7 @@ impl<E> Queue<E> {
 
     /// An out-of-line copy of [`push_as`](Self::push_as), which keeps the generated code small.
     #[inline(never)]
-    fn push_outlined(&mut self, time: Time, arrival: Arrival, event: E) {
+    fn push_outlined(&mut self, time: Time, arrival: ArrivalNumber, event: E) {
         self.push_as(time, arrival, || event);
     }
 
@@ -114,7 +114,12 @@ impl<E> Queue<E> {
 
     /// Queues an event with an arrival number that was allocated earlier.
     #[inline(always)]
-    pub(crate) fn push_as(&mut self, time: Time, arrival: Arrival, event: impl FnOnce() -> E) {
+    pub(crate) fn push_as(
+        &mut self,
+        time: Time,
+        arrival: ArrivalNumber,
+        event: impl FnOnce() -> E,
+    ) {
         let slot = self.occupy(event);
         let place = arrival.0 << SLOT_BITS | u64::from(slot);
         self.keys.push(u128::from(time.as_nanos()) << 64 | u128::from(place));
@@ -179,8 +184,8 @@ const fn time_of(key: u128) -> Time {
     Time::from_nanos((key >> 64) as u64)
 }
 
-const fn arrival_of(key: u128) -> Arrival {
-    Arrival(key as u64 >> SLOT_BITS)
+const fn arrival_of(key: u128) -> ArrivalNumber {
+    ArrivalNumber(key as u64 >> SLOT_BITS)
 }
 
 const fn slot_of(key: u128) -> u32 {
@@ -191,7 +196,7 @@ const fn slot_of(key: u128) -> u32 {
 mod tests {
     use super::*;
 
-    fn pop<E>(queue: &mut Queue<E>, end: Time) -> Option<(Time, Arrival, E)> {
+    fn pop<E>(queue: &mut Queue<E>, end: Time) -> Option<(Time, ArrivalNumber, E)> {
         queue.pop_until(end).map(|popped| (popped.time, popped.arrival, queue.take(popped)))
     }
 
@@ -214,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_place_taken_earlier_comes_first() {
+    fn an_earlier_arrival_number_comes_first() {
         let mut queue = Queue::new();
         let early = queue.arrive();
         queue.push(Time::ZERO, || "late");
@@ -231,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_keeps_its_order_before_all_that_is_drawn() {
+    fn scheduled_faults_precede_shuffled_events() {
         let mut queue = Queue::new();
         queue.clear(Some(Key::new(9)));
         (0..20).for_each(|_| queue.push(Time::ZERO, || "drawn"));
@@ -244,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seeded_order_is_another_one_and_repeats() {
+    fn shuffled_ties_are_reproducible() {
         let order = |ties| {
             let mut queue = Queue::new();
             queue.clear(ties);

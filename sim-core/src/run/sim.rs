@@ -35,7 +35,7 @@ use crate::observe::history::History;
 use crate::observe::trace::{Trace, TraceEvent};
 use crate::run::counters::Counters;
 use crate::run::node::{Input, Node, Status};
-use crate::run::queue::{Arrival, Queue};
+use crate::run::queue::{ArrivalNumber, Queue};
 use crate::run::scheduler::DelayPredicate;
 use crate::run::timers::{Deadline, TimerEntryAction};
 use crate::values::hash::content;
@@ -241,9 +241,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.deadlines.watch(name, *within, goal.must_last());
         }
         self.arm_traps();
-        self.reset_seats();
+        self.reset_machines();
         self.plan_reseeds(reseeds);
-        self.plan_beginning();
+        self.queue_initial_events();
     }
 
     /// Sets the capacity limits of links and nodes. Call this before the first event, because it does not affect
@@ -475,7 +475,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         );
     }
 
-    fn reset_seats(&mut self) {
+    fn reset_machines(&mut self) {
         let seats = self.state.world.seats();
         self.nodes.truncate(seats as usize);
         for seat in (0..seats).map(Seat) {
@@ -489,8 +489,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.create_clients();
     }
 
-    fn plan_beginning(&mut self) {
-        self.state.plan_beginning(&mut |at, planned| {
+    fn queue_initial_events(&mut self) {
+        self.state.queue_initial_events(&mut |at, planned| {
             let event = match planned {
                 InitialEvent::FaultBegins(fault) => Event::FaultBegins { fault },
                 InitialEvent::FaultEnds(fault) => Event::FaultEnds { fault },
@@ -561,15 +561,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// was cancelled or postponed. They are neither counted nor traced. A postponed timer is queued again.
     #[inline(always)]
     fn handle_internal(&mut self, event: &Event<P>, due: Deadline) -> bool {
-        let surfaced = match *event {
+        let action = match *event {
             Event::Timer { seat, slot } => {
-                let surfaced = self.nodes[seat.index()].timers.surface(slot, due);
-                if let TimerEntryAction::Later((deadline, arrival)) = surfaced {
+                let action = self.nodes[seat.index()].timers.on_due(slot, due);
+                if let TimerEntryAction::Later((deadline, arrival)) = action {
                     self.queue.push_as(deadline, arrival, || Event::Timer { seat, slot });
                 }
-                surfaced
+                action
             }
-            Event::ClientTimer { client } => self.surface_client_timer(client, due),
+            Event::ClientTimer { client } => self.on_client_timer_due(client, due),
             Event::Reseed { seed } => {
                 self.reseed(seed);
                 return true;
@@ -577,12 +577,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             _ => return false,
         };
 
-        !matches!(surfaced, TimerEntryAction::Fires)
+        !matches!(action, TimerEntryAction::Fires)
     }
 
     // The handlers called from here are `#[inline(never)]`, to leave more registers for the delivery of messages.
     #[inline(always)]
-    fn dispatch(&mut self, arrival: Arrival, event: Event<P>) {
+    fn dispatch(&mut self, arrival: ArrivalNumber, event: Event<P>) {
         match event {
             Event::Message { .. } => unreachable!("`next_event` dispatches messages itself"),
             Event::Scheduled { from, to, hash, message } => {

@@ -4,7 +4,7 @@
 //! The arrival number is allocated when the timer is set, so this does not affect the order of ties. Arrival numbers
 //! are never reused, so an entry with an unexpected number is stale: its timer was reset, or its process has ended.
 
-use crate::run::queue::Arrival;
+use crate::run::queue::ArrivalNumber;
 use crate::values::hash::content;
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
@@ -12,7 +12,7 @@ use crate::values::time::{Duration, Time};
 use std::collections::BTreeSet;
 use std::hash::Hash;
 
-pub(crate) type Deadline = (Time, Arrival);
+pub(crate) type Deadline = (Time, ArrivalNumber);
 
 pub(crate) struct Timers<T> {
     slots: Vec<Slot<T>>,
@@ -134,9 +134,9 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 
     /// Decides what to do with a queue entry of this slot that has become due.
     #[inline]
-    pub(crate) fn surface(&mut self, slot: u32, due: Deadline) -> TimerEntryAction {
+    pub(crate) fn on_due(&mut self, slot: u32, due: Deadline) -> TimerEntryAction {
         let slot = self.slots.get_mut(slot as usize);
-        slot.map_or(TimerEntryAction::Stale, |slot| slot.expiry.surface(due))
+        slot.map_or(TimerEntryAction::Stale, |slot| slot.expiry.on_due(due))
     }
 
     /// Fires the timer in a slot and returns its name, or `None` if it was cancelled or reset while the node was busy.
@@ -173,7 +173,7 @@ impl TimerState {
 
     /// Decides what to do with a queue entry that has become due.
     #[inline]
-    pub(crate) fn surface(&mut self, due: Deadline) -> TimerEntryAction {
+    pub(crate) fn on_due(&mut self, due: Deadline) -> TimerEntryAction {
         if self.queued != Some(due) {
             return TimerEntryAction::Stale;
         }
@@ -229,8 +229,8 @@ mod tests {
         let (slot, queued) = set(&mut timers, Timer::Election, first);
         assert!(queued);
         assert_eq!(set(&mut timers, Timer::Election, second), (slot, false));
-        assert_eq!(timers.surface(slot, first), TimerEntryAction::Later(second));
-        assert_eq!(timers.surface(slot, second), TimerEntryAction::Fires);
+        assert_eq!(timers.on_due(slot, first), TimerEntryAction::Later(second));
+        assert_eq!(timers.on_due(slot, second), TimerEntryAction::Fires);
         assert_eq!(timers.fire(slot, second), Some(Timer::Election));
         assert_eq!(timers.fire(slot, second), None);
     }
@@ -242,9 +242,9 @@ mod tests {
         let (late, early) = (at(30, &mut queue), at(10, &mut queue));
         let (slot, _) = set(&mut timers, Timer::Heartbeat, late);
         assert_eq!(set(&mut timers, Timer::Heartbeat, early), (slot, true));
-        assert_eq!(timers.surface(slot, early), TimerEntryAction::Fires);
+        assert_eq!(timers.on_due(slot, early), TimerEntryAction::Fires);
         assert!(timers.fire(slot, early).is_some());
-        assert_eq!(timers.surface(slot, late), TimerEntryAction::Stale);
+        assert_eq!(timers.on_due(slot, late), TimerEntryAction::Stale);
     }
 
     #[test]
@@ -253,7 +253,7 @@ mod tests {
         let mut timers = Timers::new();
         let deadline = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, deadline);
-        assert_eq!(timers.surface(slot, deadline), TimerEntryAction::Fires);
+        assert_eq!(timers.on_due(slot, deadline), TimerEntryAction::Fires);
         timers.cancel(Timer::Election);
         assert_eq!(timers.fire(slot, deadline), None);
     }
@@ -265,9 +265,9 @@ mod tests {
         let old = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, old);
         timers.clear();
-        assert_eq!(timers.surface(slot, old), TimerEntryAction::Stale);
+        assert_eq!(timers.on_due(slot, old), TimerEntryAction::Stale);
         let (slot, _) = set(&mut timers, Timer::Election, at(20, &mut queue));
-        assert_eq!(timers.surface(slot, old), TimerEntryAction::Stale);
+        assert_eq!(timers.on_due(slot, old), TimerEntryAction::Stale);
     }
 
     #[test]

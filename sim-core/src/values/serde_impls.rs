@@ -9,7 +9,9 @@ use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 
 use crate::values::chance::{Chance, Delay};
 use crate::values::time::Duration;
-use crate::values::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
+use crate::values::units::{
+    Bandwidth, Between, DelayParameters, Drift, Ppm, Rate, Shift, UnitError,
+};
 
 /// Implements `Deserialize` through `FromStr`, given a description of the expected syntax.
 macro_rules! deserialize_from_str {
@@ -104,7 +106,7 @@ impl<'de> Visitor<'de> for DelayVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Delay, A::Error> {
-        let mut shape = DelayShape::default();
+        let mut shape = DelayParameters::default();
         while let Some(ParameterName(part)) = map.next_key()? {
             let length = Some(map.next_value()?);
             if let Some(slot) = shape.slot(&part) {
@@ -122,10 +124,10 @@ struct ParameterName(String);
 impl<'de> Deserialize<'de> for ParameterName {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let part = String::deserialize(deserializer)?;
-        if DelayShape::PARTS.contains(&part.as_str()) {
+        if DelayParameters::PARTS.contains(&part.as_str()) {
             Ok(Self(part))
         } else {
-            Err(D::Error::unknown_field(&part, DelayShape::PARTS))
+            Err(D::Error::unknown_field(&part, DelayParameters::PARTS))
         }
     }
 }

@@ -12,7 +12,7 @@ use std::str::FromStr;
 
 pub use self::bandwidth::Bandwidth;
 #[cfg(feature = "serde")]
-pub(crate) use self::durations::DelayShape;
+pub(crate) use self::durations::DelayParameters;
 use crate::values::time::Duration;
 
 /// An error from parsing a quantity. It is displayed as the problem and a suggested fix, separated by a semicolon.

@@ -395,7 +395,7 @@ fn goal(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
     let mut world = world(1, ms(1), until);
     world = with_permanent(world, 200, FaultKind::Heal);
     let mut setup = test_setup(1, &world, remembers);
-    let goal = ValueStored { what: 1, since: None, lasting };
+    let goal = StoredValueChecker { what: 1, since: None, lasting };
     setup.goals.push(("remembered", ms(within), Box::new(goal)));
     let run = simulate(setup).0;
     (run.violation().cloned(), run.judged_goals().count())
@@ -404,9 +404,13 @@ fn goal(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
 #[test]
 fn a_goal_must_be_reached_in_time_after_the_last_fault() {
     assert_eq!(goal(500, false, 2_000), (None, 1), "reached at 600 ms, due at 700 ms");
-    let (missed, judged) = goal(350, false, 2_000);
+    let (missed, checked) = goal(350, false, 2_000);
     let missed = missed.unwrap();
-    assert_eq!((missed.property, missed.time, judged), ("remembered", at(600), 1), "due at 550 ms");
+    assert_eq!(
+        (missed.property, missed.time, checked),
+        ("remembered", at(600), 1),
+        "due at 550 ms"
+    );
     assert_eq!(
         missed.message,
         "not satisfied within 350ms of the last fault: no node has stored 1"
@@ -418,30 +422,30 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
 #[test]
 fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1]) };
-    let judged = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
+    let checked = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
         let mut world = with_permanent(world(2, ms(1), until), 200, kind.clone());
         world.faults[0].until = heals_at.map(at);
         let mut setup = test_setup(1, &world, remembers);
-        let goal = ValueStored { what: 1, since: None, lasting: false };
+        let goal = StoredValueChecker { what: 1, since: None, lasting: false };
         setup.goals.push(("remembered", ms(within), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.message.clone())
     };
     let lost = |length| {
         Some(format!("not satisfied in the last {length} of the run: no node has stored 1"))
     };
-    assert_eq!(judged(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
-    assert_eq!(judged(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
-    assert_eq!(judged(&cut, Some(300), 500, 2_000), None, "the cut ended");
+    assert_eq!(checked(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
+    assert_eq!(checked(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
+    assert_eq!(checked(&cut, Some(300), 500, 2_000), None, "the cut ended");
     // When the run is short, the final period in which the property must hold shrinks to half the time since the last
     // fault.
-    assert_eq!(judged(&cut, None, 1_000, 2_000), lost("900ms"));
-    assert_eq!(judged(&cut, None, 1_300, 1_700), lost("750ms"));
+    assert_eq!(checked(&cut, None, 1_000, 2_000), lost("900ms"));
+    assert_eq!(checked(&cut, None, 1_300, 1_700), lost("750ms"));
     let never =
         Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
-    assert_eq!(judged(&cut, None, 300, 500), never, "both windows end with the run");
+    assert_eq!(checked(&cut, None, 300, 500), never, "both windows end with the run");
     let (seats, ails) = (vec![sim_core::Seat(1)], DiskFault::Slow { fsync: ms(10).into() });
     for kind in [FaultKind::Leave { seats: seats.clone() }, FaultKind::Disk { seats, ails }] {
-        assert_eq!(judged(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
+        assert_eq!(checked(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
     }
 }
 
@@ -459,7 +463,7 @@ fn a_goal_is_notified_of_crashes() {
     let lost = |crashes_at| {
         let world = with_permanent(world(1, ms(1), 850), crashes_at, crash(0));
         let mut setup = test_setup(1, &world, remembers);
-        let goal = ValueStored { what: 1, since: None, lasting: true };
+        let goal = StoredValueChecker { what: 1, since: None, lasting: true };
         setup.goals.push(("remembered", ms(100), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.property)
     };

@@ -214,13 +214,13 @@ impl<P: Protocol, F: FnMut(&Step<'_, P>) -> Result<(), String>> Invariant<P> for
 }
 
 /// A liveness property that is met when a node has the given value in memory.
-pub(crate) struct ValueStored {
+pub(crate) struct StoredValueChecker {
     pub(crate) what: u64,
     pub(crate) since: Option<Time>,
     pub(crate) lasting: bool,
 }
 
-impl Goal<TestNode> for ValueStored {
+impl Goal<TestNode> for StoredValueChecker {
     fn observe(&mut self, step: &Step<'_, TestNode>) {
         let there = step.state.is_some_and(|node| node.memory.contains(&self.what));
         self.since = there.then(|| self.since.unwrap_or(step.time));

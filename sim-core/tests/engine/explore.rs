@@ -194,12 +194,12 @@ fn a_process_crashes_between_any_two_effects() {
 
 /// An invariant which requires that every number that was sent has also been written to disk.
 #[derive(Clone, Default, Hash)]
-struct SentIsWritten {
+struct WriteBeforeSendInvariant {
     durable: std::collections::BTreeSet<u32>,
     sent: std::collections::BTreeSet<u32>,
 }
 
-impl Invariant<Node> for SentIsWritten {
+impl Invariant<Node> for WriteBeforeSendInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         for effect in step.effects {
             match effect {
@@ -215,9 +215,9 @@ impl Invariant<Node> for SentIsWritten {
 
 /// An invariant that is violated when a node has received exactly these messages, in this order.
 #[derive(Clone, Hash)]
-struct NeverReceived(Vec<u32>);
+struct ForbiddenSequence(Vec<u32>);
 
-impl Invariant<Node> for NeverReceived {
+impl Invariant<Node> for ForbiddenSequence {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         match step.state {
             Some(node) if node.received == self.0 => {
@@ -259,7 +259,7 @@ fn violation_replays_in_a_run(
 }
 
 fn never(received: &[u32]) -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {
-    Box::new(NeverReceived(received.to_vec()))
+    Box::new(ForbiddenSequence(received.to_vec()))
 }
 
 #[test]
@@ -299,7 +299,7 @@ fn copies_timers_syncs_and_crashes_replay_in_a_run() {
         }
     };
     let written = || -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {
-        Box::<SentIsWritten>::default()
+        Box::<WriteBeforeSendInvariant>::default()
     };
     violation_replays_in_a_run(crashes(1), "sent_is_written", written);
     let mut correct = crashes(0)();
@@ -350,9 +350,9 @@ fn an_exploration_stops_at_its_limits() {
 }
 
 /// Runs each part of the work in a thread of its own.
-struct Threads;
+struct ThreadWorkers;
 
-impl Workers for Threads {
+impl Workers for ThreadWorkers {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let run = &run;
         thread::scope(|scope| {
@@ -375,7 +375,7 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
             model.invariants.push(("never_heard", never(&received)));
             model
         };
-        let (alone, parallel) = (search(make()), search_by(make(), &Threads));
+        let (alone, parallel) = (search(make()), search_by(make(), &ThreadWorkers));
         assert_eq!(alone, parallel);
         assert_eq!(matches!(alone.ending, StopReason::Complete), received == [4]);
     }

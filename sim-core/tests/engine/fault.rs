@@ -7,7 +7,7 @@ use sim_core::world::World;
 use sim_core::{Context, NodeId, Seat, Status};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
-fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
         cx.broadcast(me.memory.len() as u64);
@@ -47,7 +47,7 @@ fn start(seats: Vec<Seat>) -> FaultKind {
 
 #[test]
 fn a_crashed_process_sends_and_receives_nothing_until_it_restarts() {
-    let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, crash(0)), beats));
+    let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, crash(0)), heartbeats));
     assert_eq!(log.timed("s1 <- s0").len(), 3 + 4, "until 30 ms, and from 65 ms on");
     assert_eq!(log.when("s1 <- s0 1"), [11_000, 66_000], "after the restart it counts from one");
     assert_eq!(run.counters().to_the_down, 2, "the messages of 41 and 51 ms");
@@ -59,7 +59,7 @@ fn the_end_of_one_outage_does_not_end_another() {
     let disk = disk_fault(0, DiskFault::Fails);
     let world = with_fault(two(100), 35, 75, crash(0));
     let world = with_fault(with_fault(world, 40, 50, crash(0)), 45, 60, disk);
-    let (run, log) = simulate(test_setup(1, &world, beats));
+    let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [75_000]);
     assert_eq!(run.counters().faults[Family::Crash as usize], 1, "the process was already down");
 }
@@ -67,21 +67,22 @@ fn the_end_of_one_outage_does_not_end_another() {
 #[test]
 fn overlapping_crashes_end_with_the_last_one() {
     let world = with_fault(with_fault(two(100), 35, 55, crash(0)), 45, 75, crash(0));
-    let (_, log) = simulate(test_setup(1, &world, beats));
+    let (_, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [75_000]);
 }
 
 #[test]
 fn overlapping_pauses_end_with_the_last_one() {
     let world = with_fault(two(100), 25, 55, at_seat(0, pause));
-    let (_, log) = simulate(test_setup(1, &with_fault(world, 45, 75, at_seat(0, pause)), beats));
+    let (_, log) =
+        simulate(test_setup(1, &with_fault(world, 45, 75, at_seat(0, pause)), heartbeats));
     assert_eq!(log.when("s1 <- s0 3"), [76_000], "the beat that was due at 30 ms");
 }
 
 #[test]
 fn a_crash_without_an_end_lasts_until_a_restart() {
     let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_seat(0, restart));
-    let (run, log) = simulate(test_setup(1, &world, beats));
+    let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
     assert_eq!(run.status(Seat(0)), Status::Up);
     assert_eq!(run.counters().faults[Family::Restart as usize], 1);
@@ -89,9 +90,9 @@ fn a_crash_without_an_end_lasts_until_a_restart() {
 
 #[test]
 fn restarting_a_running_process_changes_nothing() {
-    let calm = log_of(1, &two(100), beats);
+    let calm = log_of(1, &two(100), heartbeats);
     for fault in [at_seat(0, restart), at_seat(0, start), at_seat(0, resume)] {
-        let (run, log) = simulate(test_setup(1, &with_permanent(two(100), 35, fault), beats));
+        let (run, log) = simulate(test_setup(1, &with_permanent(two(100), 35, fault), heartbeats));
         assert_eq!(log.starting("s1 <- s0"), calm.starting("s1 <- s0"));
         assert_eq!(run.counters().faults.iter().sum::<u64>(), 0, "it did not count");
     }
@@ -100,23 +101,23 @@ fn restarting_a_running_process_changes_nothing() {
 #[test]
 fn the_end_of_a_crash_does_not_restart_a_running_process() {
     let world = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_seat(0, restart));
-    let log = log_of(1, &world, beats);
+    let log = log_of(1, &world, heartbeats);
     assert_eq!(log.when("s0! restarts"), [45_000]);
 }
 
 #[test]
 fn faults_at_time_zero_take_effect() {
-    let (_, crashed) = simulate(test_setup(1, &with_fault(two(100), 0, 55, crash(0)), beats));
+    let (_, crashed) = simulate(test_setup(1, &with_fault(two(100), 0, 55, crash(0)), heartbeats));
     assert_eq!(crashed.when("s1 <- s0 1"), [66_000]);
     let (_, paused) =
-        simulate(test_setup(1, &with_fault(two(100), 0, 55, at_seat(0, pause)), beats));
+        simulate(test_setup(1, &with_fault(two(100), 0, 55, at_seat(0, pause)), heartbeats));
     assert_eq!(paused.when("s1 <- s0 1"), [56_000]);
 }
 
 #[test]
 fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
     let (run, log) =
-        simulate(test_setup(1, &with_fault(two(100), 15, 45, at_seat(0, pause)), beats));
+        simulate(test_setup(1, &with_fault(two(100), 15, 45, at_seat(0, pause)), heartbeats));
     assert_eq!(log.when("s0 timer 1"), [10_000, 45_000, 55_000, 65_000, 75_000, 85_000, 95_000]);
     let waited: Vec<_> =
         log.timed("s0 <- s1").into_iter().filter(|beat| beat.0 == at(45).as_nanos()).collect();
@@ -136,16 +137,16 @@ fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
 fn a_pause_without_an_end_lasts_until_it_is_resumed() {
     let world =
         with_permanent(with_permanent(two(100), 15, at_seat(0, pause)), 45, at_seat(0, resume));
-    assert_eq!(log_of(1, &world, beats).when("s0 timer 1")[1], 45_000);
+    assert_eq!(log_of(1, &world, heartbeats).when("s0 timer 1")[1], 45_000);
     let forever = with_permanent(two(100), 15, at_seat(0, pause));
-    let (run, log) = simulate(test_setup(1, &forever, beats));
+    let (run, log) = simulate(test_setup(1, &forever, heartbeats));
     assert_eq!((log.when("s0 timer 1").len(), run.status(Seat(0))), (1, Status::Paused));
 }
 
 #[test]
 fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
     let world = with_fault(two(100), 15, 60, at_seat(0, pause));
-    let (_, log) = simulate(test_setup(1, &with_fault(world, 35, 75, crash(0)), beats));
+    let (_, log) = simulate(test_setup(1, &with_fault(world, 35, 75, crash(0)), heartbeats));
     assert_eq!(log.when("s0! crashes"), [35_000]);
     assert_eq!(log.when("s0! restarts"), [75_000]);
     let heard: Vec<u64> = log.timed("s0 <- s1").iter().map(|beat| beat.0 / 1_000_000).collect();
@@ -155,7 +156,7 @@ fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
 #[test]
 fn the_end_of_a_pause_cut_short_by_a_crash_does_not_end_a_later_pause() {
     let world = with_fault(with_fault(two(100), 15, 60, at_seat(0, pause)), 20, 30, crash(0));
-    let log = log_of(1, &with_fault(world, 45, 85, at_seat(0, pause)), beats);
+    let log = log_of(1, &with_fault(world, 45, 85, at_seat(0, pause)), heartbeats);
     assert_eq!(log.when("s0 timer 1"), [10_000, 40_000, 85_000, 95_000]);
 }
 
@@ -164,7 +165,7 @@ fn a_node_that_left_never_returns() {
     let world = with_permanent(two(100), 35, at_seat(0, leave));
     let world =
         with_permanent(with_permanent(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
-    let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), beats));
+    let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), heartbeats));
     assert_eq!(run.status(Seat(0)), Status::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
     assert!(!log.has("s0! restarts"));
@@ -173,13 +174,13 @@ fn a_node_that_left_never_returns() {
 #[test]
 fn a_crashed_node_can_leave_too() {
     let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
-    let (run, log) = simulate(test_setup(1, &world, beats));
+    let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(run.status(Seat(0)), Status::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
 
-/// Like `beats`, with 100 added to each number.
-fn upgraded_beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+/// Like `heartbeats`, with 100 added to each number.
+fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
         cx.broadcast(100 + me.memory.len() as u64);
@@ -189,10 +190,10 @@ fn upgraded_beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// A run of two nodes that start with `beats` and can be upgraded to `upgraded_beats`.
+/// A run of two nodes that start with `heartbeats` and can be upgraded to `upgraded_heartbeats`.
 fn upgraded(world: &World) -> (TestSimulation, EventLog) {
-    let mut setup = test_setup(1, world, beats);
-    setup.upgrades = vec![upgraded_beats];
+    let mut setup = test_setup(1, world, heartbeats);
+    setup.upgrades = vec![upgraded_heartbeats];
     simulate(setup)
 }
 
@@ -236,8 +237,8 @@ fn an_upgrade_of_a_crashed_node_takes_effect_at_its_restart() {
 fn the_next_run_starts_with_the_old_version_again() {
     let world = with_permanent(two(100), 35, upgrade());
     let setup = || {
-        let mut setup = test_setup(1, &world, beats);
-        setup.upgrades = vec![upgraded_beats];
+        let mut setup = test_setup(1, &world, heartbeats);
+        setup.upgrades = vec![upgraded_heartbeats];
         setup
     };
     let (mut simulation, _) = simulate(setup());
@@ -280,7 +281,7 @@ fn a_mid_step_crash_without_such_a_step_happens_at_the_end_of_the_fault() {
 #[test]
 fn a_fault_of_several_seats_affects_all_of_them() {
     let both = FaultKind::Crash { seats: vec![Seat(0), Seat(1)], mid_step: false };
-    let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, both), beats));
+    let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, both), heartbeats));
     assert_eq!(log.when("s1! restarts"), log.when("s0! restarts"));
     assert_eq!(run.counters().faults[Family::Crash as usize], 2);
 }
@@ -308,11 +309,11 @@ fn more_events_at_one_instant_than_allowed_are_a_runaway() {
 fn more_events_than_a_run_may_have_are_a_runaway() {
     let mut world = two(10_000);
     world.limits.events = 500;
-    let (run, _) = simulate(test_setup(1, &world, beats));
+    let (run, _) = simulate(test_setup(1, &world, heartbeats));
     let violation = run.violation().unwrap();
     assert_eq!(violation.property, builtin::NO_RUNAWAY);
     let remedy = "if this is expected, raise limits.events";
     assert_eq!(violation.message, format!("more than 500 events in one run; {remedy}"));
     world.limits.events = 5_000;
-    assert_eq!(simulate(test_setup(1, &world, beats)).0.violation(), None, "within the limit");
+    assert_eq!(simulate(test_setup(1, &world, heartbeats)).0.violation(), None, "within the limit");
 }

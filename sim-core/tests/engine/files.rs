@@ -137,9 +137,9 @@ fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
 /// An invariant that is violated if the write to the second sector survives a crash but the write to the first does
 /// not.
 #[derive(Clone, Hash)]
-struct InOrder;
+struct SectorOrderInvariant;
 
-impl Invariant<Writer> for InOrder {
+impl Invariant<Writer> for SectorOrderInvariant {
     fn observe(&mut self, step: &Step<'_, Writer>) -> Result<(), String> {
         let found = step.state.and_then(|state| state.found.read("a"));
         match found {
@@ -152,7 +152,7 @@ impl Invariant<Writer> for InOrder {
 fn searched(syncs: &'static [&'static str]) -> StopReason {
     let mut model = Model::<Writer, NoClient>::new(Cluster::new(vec![syncs]));
     model.budget = Budget { crashes: 1, ..Budget::default() };
-    model.invariants.push(("in_order", Box::new(InOrder)));
+    model.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
     let go_on = |_: &_| ControlFlow::Continue(());
     Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap().ending
 }
@@ -170,7 +170,7 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     let schedule = sim_core::schedule::Schedule::new(&example.decisions);
     let mut setup = Setup::<Writer, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
     setup.decider = Some(std::rc::Rc::new(std::cell::RefCell::new(schedule)));
-    setup.invariants.push(("in_order", Box::new(InOrder)));
+    setup.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
     setup.script = Vec::<Scripted<_, _>>::new();
     let mut run = Simulation::new(setup);
     run.run();

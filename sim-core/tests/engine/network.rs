@@ -10,7 +10,7 @@ use sim_core::world::{Endpoint, LinkSettings, World};
 use sim_core::{Context, Duration, NodeId, Seat};
 
 /// Each node broadcasts its next number every millisecond.
-fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
         cx.broadcast(me.memory.len() as u64);
@@ -54,7 +54,7 @@ fn latencies(latency: Delay) -> Vec<u64> {
 
 /// Returns the (sender, receiver) pairs for which a message arrives between `from` and `to` milliseconds.
 fn links(world: &World, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
-    let log = log_of(1, world, beats);
+    let log = log_of(1, world, heartbeats);
     let mut seen = BTreeSet::new();
     for (time, line) in log.lines() {
         if time <= at(from) || time > at(to) {
@@ -171,10 +171,10 @@ fn a_cut_is_one_way() {
 fn messages_in_flight_when_a_cut_begins_are_lost_too() {
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1]) };
     let world = with_fault(world(2, ms(5), 60), 20, 40, cut);
-    let (run, log) = simulate(test_setup(1, &world, beats));
+    let (run, log) = simulate(test_setup(1, &world, heartbeats));
     let arrivals = |from, to| {
-        let beats = log.timed("s1 <- s0");
-        beats
+        let heartbeats = log.timed("s1 <- s0");
+        heartbeats
             .into_iter()
             .filter(|beat| (at(from)..=at(to)).contains(&sim_core::Time::from_nanos(beat.0)))
             .count()
@@ -190,7 +190,7 @@ fn messages_in_flight_when_a_cut_begins_are_lost_too() {
 fn a_clog_holds_messages_and_releases_them_in_order() {
     let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
     let world = with_fault(world(2, us(100), 60), 20, 40, clog);
-    let (run, log) = simulate(test_setup(1, &world, beats));
+    let (run, log) = simulate(test_setup(1, &world, heartbeats));
     let received = log.timed("s1 <- s0");
     let numbers: Vec<String> = received.iter().map(|beat| beat.1.clone()).collect();
     let expected: Vec<String> = (1..=59).map(|beat| format!("s1 <- s0 {beat}")).collect();
@@ -205,7 +205,7 @@ fn a_clog_holds_messages_and_releases_them_in_order() {
 fn overlapping_clogs_release_their_messages_with_the_last_one() {
     let clog = || FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
     let world = with_fault(with_fault(world(2, us(100), 60), 20, 30, clog()), 25, 40, clog());
-    let log = log_of(1, &world, beats);
+    let log = log_of(1, &world, heartbeats);
     let at_the_end =
         log.timed("s1 <- s0").iter().filter(|beat| beat.0 == at(40).as_nanos()).count();
     assert_eq!(at_the_end, 20);
@@ -217,7 +217,7 @@ fn one_link_may_differ_from_all_others() {
     let ends = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
     let slow = LinkSettings { latency: ms(20).into(), ..LinkSettings::default() };
     world.network.overrides.insert(ends, slow);
-    let log = log_of(1, &world, beats);
+    let log = log_of(1, &world, heartbeats);
     let first = |line| log.when(line)[0];
     assert_eq!(first("s1 <- s0 1"), 21_000);
     assert_eq!([first("s0 <- s1 1"), first("s2 <- s0 1"), first("s1 <- s2 1")], [2_000; 3]);
@@ -229,7 +229,7 @@ fn latencies_between_regions_come_from_their_matrix() {
     world.network.regions.of = vec![Some(0), Some(0), Some(1)];
     world.network.regions.latency =
         [((0, 0), ms(2).into()), ((0, 1), ms(30).into()), ((1, 0), ms(40).into())].into();
-    let log = log_of(1, &world, beats);
+    let log = log_of(1, &world, heartbeats);
     let first = |line| log.when(line)[0];
     assert_eq!(first("s1 <- s0 1"), 3_000, "within a region");
     assert_eq!(first("s2 <- s0 1"), 31_000, "to the other region");
@@ -244,7 +244,7 @@ fn a_link_fault_changes_how_messages_travel_and_ends() {
     let from_to = |link| FaultKind::Link { from: seats(&[0]), to: seats(&[1]), link };
     let world = with_fault(world(2, us(100), 60), 10, 40, from_to(slow));
     let world = with_fault(world, 20, 30, from_to(lossy));
-    let log = log_of(1, &world, beats);
+    let log = log_of(1, &world, heartbeats);
     let sent_at = |millis: u64| log.when(&format!("s1 <- s0 {millis}"));
     assert_eq!(sent_at(5), [5_100]);
     assert_eq!(sent_at(15), [15_700]);
@@ -273,7 +273,7 @@ fn healing_ends_every_fault_of_the_network() {
     let healed = with_permanent(faulty, 30, FaultKind::Heal);
     assert_eq!(links(&healed, 11, 29), BTreeSet::new());
     assert_eq!(links(&healed, 30, 60), all_but(3, &[]));
-    let log = log_of(1, &healed, beats);
+    let log = log_of(1, &healed, heartbeats);
     assert!(log.has("s2 <- s1 15"), "clogged messages arrive");
 }
 

@@ -20,13 +20,13 @@ fn works(node: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 /// A liveness property that is met when no request is pending.
 #[derive(Default)]
-struct Idle {
+struct QuiescenceChecker {
     since: Option<Time>,
     is_undone_by_requests: bool,
     lacks: Option<&'static str>,
 }
 
-impl Goal<TestNode> for Idle {
+impl Goal<TestNode> for QuiescenceChecker {
     fn observe(&mut self, step: &Step<'_, TestNode>) {
         let is_idle = step.state.is_some_and(|node| node.memory.is_empty());
         self.since = is_idle.then(|| self.since.unwrap_or(step.time));
@@ -54,7 +54,7 @@ impl Goal<TestNode> for Idle {
 }
 
 /// Runs for 1000 ms with one request and a 100 ms liveness deadline, and describes the result.
-fn result(goal: Idle, sent_at: u64, takes: u64) -> String {
+fn result(goal: QuiescenceChecker, sent_at: u64, takes: u64) -> String {
     let mut setup = test_setup(0, &world(1, ms(1), 1_000), works);
     setup.script.push(request(sent_at, 0, takes));
     setup.goals.push(("idle", ms(100), Box::new(goal)));
@@ -68,7 +68,7 @@ fn result(goal: Idle, sent_at: u64, takes: u64) -> String {
 
 #[test]
 fn a_goal_that_requests_undo_gets_its_time_after_the_last_one() {
-    let goal = || Idle { is_undone_by_requests: true, ..Idle::default() };
+    let goal = || QuiescenceChecker { is_undone_by_requests: true, ..QuiescenceChecker::default() };
     assert_eq!(result(goal(), 500, 100), "held: 1");
     assert_eq!(
         result(goal(), 500, 101),
@@ -80,12 +80,13 @@ fn a_goal_that_requests_undo_gets_its_time_after_the_last_one() {
 #[test]
 fn other_goals_count_from_the_last_fault() {
     let expected = "violated: not satisfied within 100ms of the last fault: a request is pending";
-    assert_eq!(result(Idle::default(), 500, 1), expected);
+    assert_eq!(result(QuiescenceChecker::default(), 500, 1), expected);
 }
 
 #[test]
 fn a_goal_that_cannot_be_reached_is_not_checked() {
-    let goal = || Idle { lacks: Some("there is no worker"), ..Idle::default() };
+    let goal =
+        || QuiescenceChecker { lacks: Some("there is no worker"), ..QuiescenceChecker::default() };
     assert_eq!(result(goal(), 0, 5_000), "not checked: there is no worker");
     assert_eq!(result(goal(), 0, 10), "held: 1");
 }

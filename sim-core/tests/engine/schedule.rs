@@ -177,7 +177,7 @@ fn a_crash_happens_between_the_chosen_effects() {
 #[test]
 fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     let goal = |setup: &mut TestSetup| {
-        let goal = ValueStored { what: 5, since: None, lasting: false };
+        let goal = StoredValueChecker { what: 5, since: None, lasting: false };
         setup.goals.push(("five", ms(30), Box::new(goal)));
         let choice = ScheduledDecision::Choice { seat: Seat(0), nth: 4, is: 5 };
         let step = StepName::Message(Kind(0));

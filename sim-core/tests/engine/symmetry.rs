@@ -34,9 +34,9 @@ impl Responders {
 
 /// n0 sends a message to all other nodes, and notes which of them answer.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Poll(Responders);
+struct PollingNode(Responders);
 
-impl Protocol for Poll {
+impl Protocol for PollingNode {
     type Config = Responders;
     type Message = ();
     type Timer = Never;
@@ -66,7 +66,7 @@ const ASKED: SymmetryRelation = |_, one, other| one != NodeId(0) && other != Nod
 
 /// Explores all runs of four nodes.
 fn search(notes: Responders, alike: SymmetryRelation) -> SearchResult {
-    let mut model = Model::<Poll, NoClient>::new(Cluster::new(vec![notes; 4]));
+    let mut model = Model::<PollingNode, NoClient>::new(Cluster::new(vec![notes; 4]));
     model.alike = alike;
     let go_on = |_: &_| ControlFlow::Continue(());
     let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on);

@@ -198,9 +198,9 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
 #[test]
 fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
     /// Records the trap's random keys, and replaces them with a constant.
-    struct FixedDraw(Vec<Key>);
+    struct FixedKeyDecider(Vec<Key>);
 
-    impl Decider for FixedDraw {
+    impl Decider for FixedKeyDecider {
         fn trap(&mut self, trap: usize, drawn: Key) -> Key {
             assert_eq!(trap, 0);
             self.0.push(drawn);
@@ -212,7 +212,7 @@ fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
     let set = Trap::set(started(), crash(&[Seat(1)]), at(90));
     world.traps = vec![Trap { chance: Chance::from_percent(50), ..set }];
     let mut setup = test_setup(3, &world, sends);
-    let decider = Rc::new(RefCell::new(FixedDraw(Vec::new())));
+    let decider = Rc::new(RefCell::new(FixedKeyDecider(Vec::new())));
     setup.decider = Some(decider.clone());
     let (run, _) = simulate(setup);
     let likely = Key::new(7).draw().chance(Chance::from_percent(50));

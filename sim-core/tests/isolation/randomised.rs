@@ -8,7 +8,7 @@ const LISTS: [char; 3] = ['x', 'y', 'z'];
 
 /// The size of a random history. `operations` is the maximum per transaction.
 #[derive(Clone, Copy)]
-struct Shape {
+struct HistoryParameters {
     transactions: usize,
     lists: usize,
     operations: usize,
@@ -17,7 +17,7 @@ struct Shape {
 /// Generates a history from a simulated buggy store. Transactions usually read from a snapshot, but sometimes from the
 /// current state. Committed appends are sometimes lost, and aborted ones sometimes kept. `garble` adds impossible
 /// reads. There is no final read of all lists.
-fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
+fn random_transactions(draw: &mut Draw, shape: HistoryParameters) -> Vec<Transaction> {
     let mut below = |bound: usize| draw.below(bound as u64) as usize;
     let many = shape.transactions;
     let mut lists = [vec![], vec![], vec![]];
@@ -117,7 +117,7 @@ fn the_checker_agrees_with_the_definition_of_each_level() {
     let shapes = [(2, 3, 5), (3, 2, 3), (3, 3, 4), (4, 2, 3)];
     for (transactions, lists, operations) in shapes.into_iter().cycle().take(10_000) {
         let transactions =
-            random_transactions(&mut draw, Shape { transactions, lists, operations });
+            random_transactions(&mut draw, HistoryParameters { transactions, lists, operations });
         for (level, verdicts) in LEVELS.into_iter().zip(&mut verdicts) {
             let expected = allows(level, &transactions);
             let text = || format!("{level:?}, {expected}: {}", written(&transactions));

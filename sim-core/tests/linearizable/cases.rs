@@ -220,8 +220,8 @@ fn equal_writes_of_unknown_outcome_may_be_seen_only_together() {
          2..    c2  put x 1    ?
          3..4   c3  get x      2",
     );
-    assert!(linearizable::<List>(&history));
-    assert_eq!(check::<List>(&history), Verdict::Linearizable);
+    assert!(linearizable::<AppendOnlyList>(&history));
+    assert_eq!(check::<AppendOnlyList>(&history), Verdict::Linearizable);
 }
 
 #[test]

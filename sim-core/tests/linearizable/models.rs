@@ -83,9 +83,9 @@ impl Model for UnhintedRegisters {
 
 /// A single append-only list, in which a put appends and returns the new length, and a get returns the sum. Unlike a
 /// register, it never forgets a write, and identical writes return different results.
-pub(crate) struct List;
+pub(crate) struct AppendOnlyList;
 
-impl Model for List {
+impl Model for AppendOnlyList {
     type Operation = Request;
     type Result = Reply;
     type Key = ();

@@ -3,9 +3,9 @@
 use super::*;
 
 /// The xorshift64* random number generator (Vigna 2016).
-struct Random(u64);
+struct XorShiftRng(u64);
 
-impl Random {
+impl XorShiftRng {
     fn below(&mut self, bound: u64) -> u64 {
         self.0 ^= self.0 >> 12;
         self.0 ^= self.0 << 25;
@@ -20,7 +20,7 @@ impl Random {
 
 /// The parameters of a random history.
 #[derive(Clone, Copy)]
-struct Shape {
+struct HistoryParameters {
     operations: u64,
     clients: u64,
     keys: u64,
@@ -40,7 +40,7 @@ enum ClientState {
 }
 
 /// Generates a history of concurrent clients using a shared map with atomic operations.
-fn random<M>(random: &mut Random, shape: Shape) -> History<Request, Reply>
+fn random<M>(random: &mut XorShiftRng, shape: HistoryParameters) -> History<Request, Reply>
 where
     M: Model<Operation = Request, Result = Reply>,
 {
@@ -101,7 +101,7 @@ where
     record(events)
 }
 
-fn random_request(random: &mut Random, shape: Shape, serial: u64) -> Request {
+fn random_request(random: &mut XorShiftRng, shape: HistoryParameters, serial: u64) -> Request {
     let key = ['x', 'y', 'z', 'u', 'v', 'w'][random.below(shape.keys) as usize];
     let new = if shape.unique { serial } else { 1 + random.below(2) };
     let old = if shape.unique { 1 + random.below(serial) } else { 1 + random.below(2) };
@@ -115,7 +115,7 @@ fn random_request(random: &mut Random, shape: Shape, serial: u64) -> Request {
 
 /// Fabricates a result without applying the operation. A write is acknowledged, and a read returns an arbitrary value
 /// that may be stale, belong to another key or never have been stored.
-fn make_up(random: &mut Random, asked: Request, written: &[u64]) -> Reply {
+fn make_up(random: &mut XorShiftRng, asked: Request, written: &[u64]) -> Reply {
     match asked {
         Request::Put(..) | Request::Delete(_) => Reply::Done,
         Request::Get(_) if random.one_in(4) => Reply::Value(None),
@@ -124,7 +124,7 @@ fn make_up(random: &mut Random, asked: Request, written: &[u64]) -> Reply {
     }
 }
 
-fn shapes() -> Vec<Shape> {
+fn shapes() -> Vec<HistoryParameters> {
     let mut shapes = Vec::new();
     for operations in [3, 5, 6, 7] {
         for keys in [1, 2] {
@@ -132,7 +132,7 @@ fn shapes() -> Vec<Shape> {
                 for wrong_results in [None, Some(2), Some(5)] {
                     for failures in [4, 12] {
                         let clients = 3;
-                        shapes.push(Shape {
+                        shapes.push(HistoryParameters {
                             operations,
                             clients,
                             keys,
@@ -150,7 +150,7 @@ fn shapes() -> Vec<Shape> {
 
 /// Compares the checker with the reference, and returns the numbers of good and bad histories.
 fn compare<M>(
-    shapes: Vec<Shape>,
+    shapes: Vec<HistoryParameters>,
     seeds: u64,
     mut judge: impl FnMut(&History<Request, Reply>, &Verdict),
 ) -> (u32, u32)
@@ -161,7 +161,7 @@ where
     let (mut good, mut bad) = (0, 0);
     for shape in shapes {
         for seed in 1..=seeds {
-            let history = random::<M>(&mut Random(seed * 0x9e37_79b9), shape);
+            let history = random::<M>(&mut XorShiftRng(seed * 0x9e37_79b9), shape);
             let expected = linearizable::<M>(&history);
             assert!(
                 expected || shape.wrong_results.is_some(),
@@ -201,7 +201,7 @@ fn the_checker_agrees_with_the_definition_without_hints() {
 
 #[test]
 fn the_checker_agrees_with_the_definition_on_an_append_only_list() {
-    let (good, bad) = compare::<List>(shapes(), 25, |_, _| ());
+    let (good, bad) = compare::<AppendOnlyList>(shapes(), 25, |_, _| ());
     assert!(good > 375, "{good} good histories");
     assert!(bad > 250, "{bad} bad histories");
 }
@@ -209,7 +209,7 @@ fn the_checker_agrees_with_the_definition_on_an_append_only_list() {
 #[test]
 fn a_window_is_contradictory_and_minimal() {
     let mut sizes = BTreeMap::<usize, u32>::new();
-    let calm = Shape {
+    let calm = HistoryParameters {
         operations: 8,
         clients: 2,
         keys: 1,
@@ -217,7 +217,7 @@ fn a_window_is_contradictory_and_minimal() {
         wrong_results: Some(4),
         failures: 30,
     };
-    let unique = Shape { unique: true, ..calm };
+    let unique = HistoryParameters { unique: true, ..calm };
     compare::<Registers>([shapes(), vec![calm, unique]].concat(), 300, |history, verdict| {
         let Verdict::Violated(found) = verdict else { return };
         let end = found.stuck.ended.expect("the stuck operation returned").order;
@@ -239,7 +239,7 @@ fn a_window_is_contradictory_and_minimal() {
 
 #[test]
 fn long_histories_of_correct_systems_are_linearizable() {
-    let shape = Shape {
+    let shape = HistoryParameters {
         operations: 2_000,
         clients: 5,
         keys: 6,
@@ -250,7 +250,8 @@ fn long_histories_of_correct_systems_are_linearizable() {
     let mut checker = Checker::<Registers>::new(BUDGET);
     for seed in 1..=50 {
         for unique in [true, false] {
-            let history = random::<Registers>(&mut Random(seed), Shape { unique, ..shape });
+            let history =
+                random::<Registers>(&mut XorShiftRng(seed), HistoryParameters { unique, ..shape });
             assert_eq!(checker.check(&history), Verdict::Linearizable, "seed {seed}");
         }
     }
@@ -258,7 +259,7 @@ fn long_histories_of_correct_systems_are_linearizable() {
 
 #[test]
 fn the_explanation_of_a_long_history_is_short() {
-    let shape = Shape {
+    let shape = HistoryParameters {
         operations: 1_000,
         clients: 4,
         keys: 5,
@@ -268,7 +269,7 @@ fn the_explanation_of_a_long_history_is_short() {
     };
     let mut checker = Checker::<Registers>::new(BUDGET);
     for seed in 1..=50 {
-        let history = random::<Registers>(&mut Random(seed), shape);
+        let history = random::<Registers>(&mut XorShiftRng(seed), shape);
         let verdict = checker.check(&history);
         let Verdict::Violated(found) = verdict else { panic!("seed {seed}: {verdict:?}") };
         let text = found.to_string();

@@ -1,8 +1,8 @@
 //! Lists all anomalies in a history, rather than stopping at the first.
 
 use super::budget::WorkBudget;
-use super::choices::Choices;
-use super::reads::Versions;
+use super::choices::WriterAssignment;
+use super::reads::VersionHistory;
 use super::{
     Finding, Level, RequiredOrder, Transactions, Verdict, cycle, dependencies, inference, proof,
 };
@@ -10,7 +10,7 @@ use super::{
 impl Transactions {
     /// Returns all anomalies that the model forbids: every invalid read, and one short cycle of each kind from each
     /// strongly connected component of the dependency graph. See [`judge_while`](Self::judge_while) for `budget` and
-    /// `goes_on`.
+    /// `should_continue`.
     ///
     /// ```
     /// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions};
@@ -30,22 +30,23 @@ impl Transactions {
     pub fn anomalies(
         &self,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         budget: u64,
-        goes_on: &dyn Fn() -> bool,
+        should_continue: &dyn Fn() -> bool,
     ) -> Vec<Finding> {
-        let effort = WorkBudget::new(budget, goes_on);
+        let effort = WorkBudget::new(budget, should_continue);
         let mut found: Vec<Finding> = self.reads.direct_anomalies(level).cloned().collect();
         let sources = self.reads.sources();
-        let (versions, wrong) = sources.all_versions(&Choices::new(&sources, &self.transactions));
+        let (versions, wrong) =
+            sources.all_versions(&WriterAssignment::new(&sources, &self.transactions));
         found.extend(wrong.into_iter().filter_map(|verdict| match verdict {
             Verdict::Violated(found) => Some(found),
             _ => None,
         }));
-        let cycles = self.cycles(&versions, level, keeps, effort);
+        let cycles = self.cycles(&versions, level, required_order, effort);
         let reduced = cycles
             .into_iter()
-            .map(|it| proof::reduced(self, &versions, it, effort, (level, keeps)));
+            .map(|it| proof::reduced(self, &versions, it, effort, (level, required_order)));
         for cycle in reduced {
             if !found.contains(&cycle) {
                 found.push(cycle);
@@ -59,20 +60,20 @@ impl Transactions {
     pub(super) fn shortest_cycle(
         &self,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         budget: u64,
     ) -> Option<Finding> {
         let sources = self.reads.sources();
-        let versions = sources.versions(&Choices::new(&sources, &self.transactions)).ok();
+        let versions = sources.versions(&WriterAssignment::new(&sources, &self.transactions)).ok();
         let versions = versions.filter(|_| level >= Level::Snapshot)?;
-        let edges = dependencies::known(&self.transactions, &versions, level, keeps);
+        let edges = dependencies::known(&self.transactions, &versions, level, required_order);
         let found = cycle::of_any_kind(&edges, &versions)?;
         Some(proof::reduced(
             self,
             &versions,
             found,
             WorkBudget::new(budget, &|| true),
-            (level, keeps),
+            (level, required_order),
         ))
     }
 
@@ -80,27 +81,29 @@ impl Transactions {
     /// order.
     fn cycles(
         &self,
-        versions: &Versions,
+        versions: &VersionHistory,
         level: Level,
-        keeps: RequiredOrder,
+        required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Vec<Finding> {
         let mut found: Vec<Finding> = Vec::new();
         if level >= Level::Snapshot {
             found.extend(cycle::lost_updates(versions).take(cycle::MAX_CYCLES));
-            let mut edges = dependencies::known(&self.transactions, versions, level, keeps);
+            let mut edges =
+                dependencies::known(&self.transactions, versions, level, required_order);
             if !edges.has_cycle() {
                 self.infer(versions, &mut edges, effort);
             }
             found.extend(cycle::all(&edges, versions));
         } else if level >= Level::ReadCommitted {
-            let known = dependencies::known(&self.transactions, versions, level, keeps);
+            let known = dependencies::known(&self.transactions, versions, level, required_order);
             let all =
                 inference::infer(&self.transactions, versions, known, level, effort.unbounded());
             found.extend(all.err().map_or_else(Vec::new, |edges| cycle::all(&edges, versions)));
         }
         if found.is_empty()
-            && let Verdict::Violated(one) = self.check_versions(versions, level, keeps, effort)
+            && let Verdict::Violated(one) =
+                self.check_versions(versions, level, required_order, effort)
         {
             found.push(one);
         }

@@ -4,14 +4,14 @@
 #[derive(Clone, Copy)]
 pub(super) struct WorkBudget<'a> {
     left: u64,
-    /// The number of steps since `goes_on` was last called.
+    /// The number of steps since `should_continue` was last called.
     since: u64,
-    goes_on: &'a dyn Fn() -> bool,
+    should_continue: &'a dyn Fn() -> bool,
 }
 
 impl<'a> WorkBudget<'a> {
-    pub(super) const fn new(steps: u64, goes_on: &'a dyn Fn() -> bool) -> Self {
-        Self { left: steps, since: 0, goes_on }
+    pub(super) const fn new(steps: u64, should_continue: &'a dyn Fn() -> bool) -> Self {
+        Self { left: steps, since: 0, should_continue }
     }
 
     /// Returns a copy that is limited to `steps`.
@@ -30,7 +30,7 @@ impl<'a> WorkBudget<'a> {
         self.since += steps;
         if self.since >= CANCEL_CHECK_INTERVAL {
             self.since = 0;
-            return (self.goes_on)().then_some(());
+            return (self.should_continue)().then_some(());
         }
         Some(())
     }

@@ -4,13 +4,13 @@
 //! writers to reads. The most likely writer is tried first: the last one to be invoked before the read returned.
 
 use super::Transaction;
-use super::reads::Sources;
+use super::reads::CandidateWriters;
 
 /// The currently assumed writer for each ambiguous read.
-pub(super) struct Choices(Vec<Choice>);
+pub(super) struct WriterAssignment(Vec<AmbiguousRead>);
 
 /// A read with several possible writers, and the one that is currently assumed.
-struct Choice {
+struct AmbiguousRead {
     /// The index of the read.
     read: usize,
     /// The candidate writers. `None` stands for the initial value.
@@ -18,8 +18,8 @@ struct Choice {
     chosen: usize,
 }
 
-impl Choices {
-    pub(super) fn new(sources: &Sources<'_>, transactions: &[Transaction]) -> Self {
+impl WriterAssignment {
+    pub(super) fn new(sources: &CandidateWriters<'_>, transactions: &[Transaction]) -> Self {
         let mut choices = Vec::new();
         for (index, read) in sources.reads() {
             let is_initial = sources.may_be_initial(read);
@@ -39,7 +39,7 @@ impl Choices {
                 let is_late = invoked > returned;
                 (is_late, if is_late { invoked } else { u64::MAX - invoked })
             });
-            choices.push(Choice { read: index, sources: found, chosen: 0 });
+            choices.push(AmbiguousRead { read: index, sources: found, chosen: 0 });
         }
         Self(choices)
     }

@@ -5,17 +5,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::list_append::{Lists, Record, values};
+use super::list_append::{ListInterner, TransactionRecord, values};
 use super::{Anomaly, Dependency, Fate, Finding, Kind, RequiredOrder};
 use crate::check::rows::{Columns, Row};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
 /// An anomaly, together with the data needed to describe it in terms of the original operations.
 pub(super) struct Counterexample<'a> {
-    pub(super) records: &'a [Record],
-    pub(super) lists: &'a Lists<'a>,
+    pub(super) records: &'a [TransactionRecord],
+    pub(super) lists: &'a ListInterner<'a>,
     pub(super) found: Finding,
-    pub(super) keeps: RequiredOrder,
+    pub(super) required_order: RequiredOrder,
 }
 
 impl<'a> Counterexample<'a> {
@@ -151,8 +151,8 @@ impl<'a> Counterexample<'a> {
     /// Describes the most direct dependency of `later` on `earlier`, if there is one.
     fn dependency(&self, earlier: u32, later: u32) -> Option<String> {
         let (one, other) = (self.record(earlier), self.record(later));
-        let is_kept = self.keeps == RequiredOrder::Time
-            || self.keeps == RequiredOrder::Sessions && one.id.client == other.id.client;
+        let is_kept = self.required_order == RequiredOrder::Time
+            || self.required_order == RequiredOrder::Sessions && one.id.client == other.id.client;
         let seen = self.appends(earlier).find(|(list, _)| self.sees(later, earlier, list));
         let missed =
             self.appends(later).find(|(list, _)| self.misses(earlier, later, list) == Some(true));
@@ -165,7 +165,7 @@ impl<'a> Counterexample<'a> {
         Some(self.sentence(kind, earlier, later, list))
     }
 
-    fn record(&self, index: u32) -> &'a Record {
+    fn record(&self, index: u32) -> &'a TransactionRecord {
         &self.records[index as usize]
     }
 

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use super::graph::{Dependency, Edge, Edges, Graph, Kind, NONE, Vertex};
-use super::reads::Versions;
+use super::graph::{AdjacencyLists, Dependency, DependencyGraph, Edge, Kind, NONE, Vertex};
+use super::reads::VersionHistory;
 use super::{Finding, witnesses};
 
 /// An anomaly in a history: either an invalid read or a dependency cycle.
@@ -134,7 +134,7 @@ impl Finding {
 
 /// Finds pairs of transactions that read the same version of a register and then both wrote to it. Whichever came
 /// first, each missed the other's write.
-pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding> {
+pub(super) fn lost_updates(versions: &VersionHistory) -> impl Iterator<Item = Finding> {
     versions.objects.iter().filter(|object| !object.is_list).flat_map(|object| {
         let has_written = |reader: u32| object.writers.binary_search(&reader).is_ok();
         let read = object.reads.iter().filter(|(reader, _)| has_written(*reader));
@@ -160,35 +160,38 @@ pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding>
 
 /// Returns a shortest cycle of the most severe kind, together with the transactions whose reads justify its edges. The
 /// graph must have a cycle.
-pub(super) fn find(edges: &Edges, versions: &Versions) -> Finding {
+pub(super) fn find(edges: &DependencyGraph, versions: &VersionHistory) -> Finding {
     let (found, cycle) = most_severe(edges, versions);
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
 /// Returns a shortest cycle of any kind, together with the transactions whose reads justify its edges. Returns `None`
 /// if the graph is acyclic.
-pub(super) fn of_any_kind(edges: &Edges, versions: &Versions) -> Option<Finding> {
+pub(super) fn of_any_kind(edges: &DependencyGraph, versions: &VersionHistory) -> Option<Finding> {
     let cycle = shortest(edges, &edges.graph(|_| true))?;
     let found = Finding::of_cycle(dependencies(edges, versions, &cycle));
     Some(Finding { among: witnesses::of(edges, versions, &cycle), ..found })
 }
 
 /// Returns a shortest cycle of the most severe kind, and the indexes of its edges.
-pub(super) fn most_severe(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>) {
+pub(super) fn most_severe(
+    edges: &DependencyGraph,
+    versions: &VersionHistory,
+) -> (Finding, Vec<u32>) {
     let mut cycles =
-        KINDS.iter().filter_map(|counts| shortest(edges, &edges.graph(|edge| counts(edge.kind))));
+        KINDS.iter().filter_map(|include| shortest(edges, &edges.graph(|edge| include(edge.kind))));
     let cycle = cycles.next().unwrap_or_default();
     (Finding::of_cycle(dependencies(edges, versions, &cycle)), cycle)
 }
 
 /// Returns one short cycle of each kind from each strongly connected component.
-pub(super) fn all(edges: &Edges, versions: &Versions) -> Vec<Finding> {
+pub(super) fn all(edges: &DependencyGraph, versions: &VersionHistory) -> Vec<Finding> {
     let mut found: Vec<Finding> = Vec::new();
-    for counts in KINDS {
+    for include in KINDS {
         let mut is_done = vec![false; edges.count as usize];
         for _ in 0..MAX_CYCLES {
             let is_new = |edge: &Edge| {
-                counts(edge.kind) && !is_done[edge.from as usize] && !is_done[edge.to as usize]
+                include(edge.kind) && !is_done[edge.from as usize] && !is_done[edge.to as usize]
             };
             let (after, before) = (edges.graph(is_new), edges.graph_back(is_new));
             let Some(cycle) = shortest(edges, &after) else { break };
@@ -220,7 +223,7 @@ const KINDS: [fn(Option<Kind>) -> bool; 4] = [
 ];
 
 /// Marks the vertices that are reachable from `begin`.
-fn reached(all: &Edges, graph: &Graph, begin: Vertex) -> Vec<bool> {
+fn reached(all: &DependencyGraph, graph: &AdjacencyLists, begin: Vertex) -> Vec<bool> {
     let mut reached = vec![false; all.count as usize];
     let mut open = vec![begin];
     while let Some(vertex) = open.pop() {
@@ -232,7 +235,7 @@ fn reached(all: &Edges, graph: &Graph, begin: Vertex) -> Vec<bool> {
 }
 
 /// Returns the edges of the shortest cycle that a bounded search finds, or `None` if the graph is acyclic.
-fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
+fn shortest(all: &DependencyGraph, graph: &AdjacencyLists) -> Option<Vec<u32>> {
     let mut is_open = vec![true; all.count as usize];
     for vertex in graph.order(all) {
         is_open[vertex as usize] = false;
@@ -244,7 +247,7 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     let mut best: Option<Vec<u32>> = None;
     let mut steps = 0;
     // For each vertex: the last search that reached it, the edge that it used, and the distance.
-    let mut came = vec![(0, NONE, 0_u32); all.count as usize];
+    let mut reached_by = vec![(0, NONE, 0_u32); all.count as usize];
     let mut queue: Vec<Vertex> = Vec::new();
     for (walk, &begin) in (1_u32..).zip(&open) {
         let bound =
@@ -257,18 +260,18 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
         let mut next = 0;
         'walk: while let Some(&vertex) = queue.get(next) {
             next += 1;
-            let far = if vertex == begin { 0 } else { came[vertex as usize].2 };
+            let far = if vertex == begin { 0 } else { reached_by[vertex as usize].2 };
             if far + 1 >= bound {
                 break;
             }
             for &(edge, to) in graph.after(vertex) {
                 steps += 1;
-                if !is_open[to as usize] || came[to as usize].0 == walk {
+                if !is_open[to as usize] || reached_by[to as usize].0 == walk {
                     continue;
                 }
-                came[to as usize] = (walk, edge, far + 1);
+                reached_by[to as usize] = (walk, edge, far + 1);
                 if to == begin {
-                    best = Some(trace_back(all, &came, begin));
+                    best = Some(trace_back(all, &reached_by, begin));
                     break 'walk;
                 }
                 queue.push(to);
@@ -278,15 +281,15 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     best
 }
 
-fn trace_back(all: &Edges, came: &[(u32, u32, u32)], begin: Vertex) -> Vec<u32> {
-    let mut path = vec![came[begin as usize].1];
+fn trace_back(all: &DependencyGraph, reached_by: &[(u32, u32, u32)], begin: Vertex) -> Vec<u32> {
+    let mut path = vec![reached_by[begin as usize].1];
     loop {
         let from = all.edges[path[path.len() - 1] as usize].from;
         if from == begin {
             path.reverse();
             return path;
         }
-        path.push(came[from as usize].1);
+        path.push(reached_by[from as usize].1);
     }
 }
 
@@ -294,7 +297,11 @@ fn trace_back(all: &Edges, came: &[(u32, u32, u32)], begin: Vertex) -> Vec<u32> 
 const MAX_EDGE_VISITS: u64 = 20_000_000;
 
 /// Converts a cycle of edges into dependencies between transactions, skipping the auxiliary (relay) vertices.
-fn dependencies(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<Dependency> {
+fn dependencies(
+    all: &DependencyGraph,
+    versions: &VersionHistory,
+    cycle: &[u32],
+) -> Vec<Dependency> {
     let edges: Vec<Edge> = cycle.iter().map(|&edge| all.edges[edge as usize]).collect();
     // Start at a vertex that represents a transaction, rather than at an auxiliary (relay) vertex.
     let first = edges.iter().position(|edge| all.transaction(edge.from).is_some()).unwrap_or(0);

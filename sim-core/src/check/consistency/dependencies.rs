@@ -1,20 +1,20 @@
 //! Builds the dependencies that follow directly from reads, session order and real-time order.
 
-use super::graph::{Edges, Kind, NONE, VertexLayout};
-use super::reads::{Object, Versions};
+use super::graph::{DependencyGraph, Kind, NONE, VertexLayout};
+use super::reads::{ObjectVersions, VersionHistory};
 use super::{Fate, Level, RequiredOrder, Transaction};
 
 /// Builds the graph of directly observed dependencies, before any inference.
 pub(super) fn known(
     transactions: &[Transaction],
-    versions: &Versions,
+    versions: &VersionHistory,
     level: Level,
-    keeps: RequiredOrder,
-) -> Edges {
+    required_order: RequiredOrder,
+) -> DependencyGraph {
     let count = u32::try_from(transactions.len()).expect("fewer than 2^32 transactions");
     let layout = VertexLayout { is_split: level == Level::Snapshot };
     let all = if layout.is_split { 2 * count } else { count };
-    let mut edges = Edges { layout, transactions: count, count: all, edges: Vec::new() };
+    let mut edges = DependencyGraph { layout, transactions: count, count: all, edges: Vec::new() };
     if layout.is_split {
         for transaction in 0..count {
             let (from, to) = (layout.start(transaction), layout.commit(transaction));
@@ -36,21 +36,26 @@ pub(super) fn known(
         }
         add_list(&mut edges, index, object, is_strong);
     }
-    if keeps != RequiredOrder::Nothing
+    if required_order != RequiredOrder::Nothing
         || matches!(level, Level::ReadCommitted | Level::ReadAtomic | Level::Causal)
     {
         add_sessions(&mut edges, transactions, versions);
     }
-    if keeps == RequiredOrder::Time {
+    if required_order == RequiredOrder::Time {
         add_time(&mut edges, transactions, versions);
     }
     edges
 }
 
-/// Adds the write order that a list's reads reveal and, if `with_misses` is set, the anti-dependencies.
-fn add_list(edges: &mut Edges, index: u32, object: &Object, with_misses: bool) {
+/// Adds the write order that a list's reads reveal and, if `with_anti_dependencies` is set, the anti-dependencies.
+fn add_list(
+    edges: &mut DependencyGraph,
+    index: u32,
+    object: &ObjectVersions,
+    with_anti_dependencies: bool,
+) {
     let layout = edges.layout;
-    let Object { writers, ordered, is_list, reads, .. } = object;
+    let ObjectVersions { writers, ordered, is_list, reads, .. } = object;
     if !is_list {
         return;
     }
@@ -62,7 +67,7 @@ fn add_list(edges: &mut Edges, index: u32, object: &Object, with_misses: bool) {
     if let Some(&last) = chain.last() {
         unread.iter().for_each(|&writer| overwrites(last, writer));
     }
-    if !with_misses {
+    if !with_anti_dependencies {
         return;
     }
     let mut indexes: Vec<(u32, u32)> =
@@ -113,7 +118,11 @@ fn add_list(edges: &mut Edges, index: u32, object: &Object, with_misses: bool) {
 
 /// Orders each transaction after the last committed transaction in its session. Those with an unknown outcome are
 /// skipped, because they may take effect later.
-pub(super) fn add_sessions(edges: &mut Edges, transactions: &[Transaction], versions: &Versions) {
+pub(super) fn add_sessions(
+    edges: &mut DependencyGraph,
+    transactions: &[Transaction],
+    versions: &VersionHistory,
+) {
     let layout = edges.layout;
     for (before, transaction) in in_sessions(transactions, versions) {
         if let Some(before) = before {
@@ -125,7 +134,7 @@ pub(super) fn add_sessions(edges: &mut Edges, transactions: &[Transaction], vers
 /// Returns (previous committed transaction in the session, transaction) for each transaction that took effect.
 pub(super) fn in_sessions(
     transactions: &[Transaction],
-    versions: &Versions,
+    versions: &VersionHistory,
 ) -> Vec<(Option<u32>, u32)> {
     let sessions = transactions.iter().map(|transaction| transaction.session).max();
     let mut last = vec![None; sessions.map_or(0, |last| last as usize + 1)];
@@ -143,7 +152,7 @@ pub(super) fn in_sessions(
 }
 
 /// Orders each transaction after all transactions that returned before it was invoked.
-fn add_time(edges: &mut Edges, transactions: &[Transaction], versions: &Versions) {
+fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions: &VersionHistory) {
     let layout = edges.layout;
     let mut moments = Vec::with_capacity(2 * transactions.len());
     for (index, transaction) in (0..).zip(transactions) {

@@ -3,7 +3,7 @@
 //! Each transaction is one vertex, or two (start and commit) under snapshot isolation. There are also *relay* vertices,
 //! which keep the graph small: a relay stands for an edge from each of its predecessors to each of its successors.
 
-use super::table::Table;
+use super::table::MultiMap;
 
 /// How a transaction depends on another one. Adya calls the first three write, read and anti-dependencies.
 ///
@@ -111,7 +111,7 @@ pub(super) struct Edge {
 pub(super) const NONE: u32 = u32::MAX;
 
 /// The dependency graph as a list of edges.
-pub(super) struct Edges {
+pub(super) struct DependencyGraph {
     pub(super) layout: VertexLayout,
     pub(super) transactions: u32,
     /// The number of vertices, including the auxiliary ones that do not belong to a transaction.
@@ -119,7 +119,7 @@ pub(super) struct Edges {
     pub(super) edges: Vec<Edge>,
 }
 
-impl Edges {
+impl DependencyGraph {
     pub(super) fn relay(&mut self) -> Vertex {
         self.count += 1;
         self.count - 1
@@ -138,40 +138,40 @@ impl Edges {
         self.graph(|_| true).order(self).len() < self.count as usize
     }
 
-    /// Builds adjacency lists from the edges for which `counts` returns `true`.
-    pub(super) fn graph(&self, counts: impl Fn(&Edge) -> bool + Copy) -> Graph {
-        self.sorted(counts, |edge| (edge.from, edge.to))
+    /// Builds adjacency lists from the edges for which `include` returns `true`.
+    pub(super) fn graph(&self, include: impl Fn(&Edge) -> bool + Copy) -> AdjacencyLists {
+        self.sorted(include, |edge| (edge.from, edge.to))
     }
 
     /// Like [`graph`](Self::graph), but with the edges reversed.
-    pub(super) fn graph_back(&self, counts: impl Fn(&Edge) -> bool + Copy) -> Graph {
-        self.sorted(counts, |edge| (edge.to, edge.from))
+    pub(super) fn graph_back(&self, include: impl Fn(&Edge) -> bool + Copy) -> AdjacencyLists {
+        self.sorted(include, |edge| (edge.to, edge.from))
     }
 
     fn sorted(
         &self,
-        counts: impl Fn(&Edge) -> bool + Copy,
+        include: impl Fn(&Edge) -> bool + Copy,
         ends: impl Fn(&Edge) -> (Vertex, Vertex) + Copy,
-    ) -> Graph {
-        let counted = (0..).zip(&self.edges).filter(|(_, edge)| counts(edge));
+    ) -> AdjacencyLists {
+        let counted = (0..).zip(&self.edges).filter(|(_, edge)| include(edge));
         let rows = counted.map(|(index, edge)| {
             let (vertex, other) = ends(edge);
             (vertex, (index, other))
         });
-        Graph(Table::new(self.count as usize, rows))
+        AdjacencyLists(MultiMap::new(self.count as usize, rows))
     }
 }
 
 /// Adjacency lists of (edge index, neighbour) pairs.
-pub(super) struct Graph(Table<(u32, Vertex)>);
+pub(super) struct AdjacencyLists(MultiMap<(u32, Vertex)>);
 
-impl Graph {
+impl AdjacencyLists {
     pub(super) fn after(&self, vertex: Vertex) -> &[(u32, Vertex)] {
         self.0.of(vertex)
     }
 
     /// Sorts the vertices topologically. Vertices that are on a cycle, or reachable from one, are left out.
-    pub(super) fn order(&self, all: &Edges) -> Vec<Vertex> {
+    pub(super) fn order(&self, all: &DependencyGraph) -> Vec<Vertex> {
         let mut missing = vec![0_u32; all.count as usize];
         for vertex in 0..all.count {
             for &(_, to) in self.after(vertex) {

@@ -10,21 +10,21 @@
 //! a fixed point.
 
 use super::budget::WorkBudget;
-use super::graph::{Edge, Edges, Kind, NONE, Vertex};
+use super::graph::{DependencyGraph, Edge, Kind, NONE, Vertex};
 use super::reach::Reachability;
-use super::reads::{Object, Versions};
-use super::table::Table;
+use super::reads::{ObjectVersions, VersionHistory};
+use super::table::MultiMap;
 use super::{Fate, Level, Transaction};
 
 /// Adds the edges implied by a model weaker than snapshot isolation. Returns the edges and whether inference was
 /// complete, or `Err` if they contain a cycle.
 pub(super) fn infer(
     transactions: &[Transaction],
-    versions: &Versions,
-    mut edges: Edges,
+    versions: &VersionHistory,
+    mut edges: DependencyGraph,
     level: Level,
     effort: WorkBudget<'_>,
-) -> Result<(Edges, bool), Edges> {
+) -> Result<(DependencyGraph, bool), DependencyGraph> {
     match level {
         // Writes may take effect out of session order, but nothing can be read before it is written.
         Level::ReadCommitted => {
@@ -64,8 +64,8 @@ pub(super) fn infer(
 }
 
 /// Whether list reads already determine every relevant write order, so that no search is needed.
-pub(super) fn is_fully_ordered(versions: &Versions, level: Level) -> bool {
-    versions.objects.iter().all(|object: &Object| {
+pub(super) fn is_fully_ordered(versions: &VersionHistory, level: Level) -> bool {
+    versions.objects.iter().all(|object: &ObjectVersions| {
         let unread = object.writers.len() - object.ordered;
         object.writers.is_empty() || object.is_list && (level == Level::Serializable || unread < 2)
     })
@@ -74,8 +74,8 @@ pub(super) fn is_fully_ordered(versions: &Versions, level: Level) -> bool {
 /// Returns the new edges that the graph implies under snapshot isolation or serializability, or `None` if computing
 /// them would need too much memory.
 pub(super) fn follows(
-    versions: &Versions,
-    edges: &Edges,
+    versions: &VersionHistory,
+    edges: &DependencyGraph,
     effort: WorkBudget<'_>,
 ) -> Option<Vec<Edge>> {
     let graph = edges.graph(|_| true);
@@ -86,10 +86,10 @@ pub(super) fn follows(
 
 /// Returns the edges implied by each read, given which writers precede it.
 fn implied(
-    versions: &Versions,
-    edges: &Edges,
+    versions: &VersionHistory,
+    edges: &DependencyGraph,
     reach: &Reachability,
-    with_misses: bool,
+    with_anti_dependencies: bool,
 ) -> Vec<Edge> {
     let layout = edges.layout;
     let mut found = Vec::new();
@@ -98,7 +98,7 @@ fn implied(
     let mut ends: Vec<usize> = Vec::new();
     for (position, object) in (0..).zip(&versions.objects) {
         // Reads reveal the order of all appends to this list, so there is nothing to infer.
-        if object.is_list && object.writers.len() == object.ordered && with_misses {
+        if object.is_list && object.writers.len() == object.ordered && with_anti_dependencies {
             continue;
         }
         writers.clear();
@@ -154,7 +154,7 @@ fn implied(
                         }
                     }
                 }
-                if !with_misses {
+                if !with_anti_dependencies {
                     continue;
                 }
                 // Find the first writer in the chain that follows the version that was read.
@@ -179,17 +179,21 @@ fn implied(
 
 /// Returns the edges implied by read atomic, where a transaction sees only those it reads from and its predecessors in
 /// the session.
-fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edges) -> Vec<Edge> {
+fn seen_directly(
+    transactions: &[Transaction],
+    versions: &VersionHistory,
+    edges: &DependencyGraph,
+) -> Vec<Edge> {
     let objects = || (0..).zip(&versions.objects);
     // Index the reads (with their writers) and the writes by transaction. Both are sorted by object.
     let reads = objects().flat_map(|(position, object)| {
         object.reads.iter().map(move |&(reader, source)| (reader, (position, source)))
     });
-    let reads: Table<(u32, Option<u32>)> = Table::new(transactions.len(), reads);
+    let reads: MultiMap<(u32, Option<u32>)> = MultiMap::new(transactions.len(), reads);
     let writes = objects().flat_map(|(position, object)| {
         object.writers.iter().map(move |&writer| (writer, position))
     });
-    let writes: Table<u32> = Table::new(transactions.len(), writes);
+    let writes: MultiMap<u32> = MultiMap::new(transactions.len(), writes);
     let layout = edges.layout;
     let mut found = Vec::new();
     let mut sees = |seen: u32, reader: u32, (object, source): (u32, Option<u32>)| {
@@ -223,7 +227,7 @@ fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edge
     let happened =
         (0..).zip(transactions).filter(|(position, _)| versions.happened[*position as usize]);
     let of_session = happened.map(|(position, transaction)| (transaction.session, position));
-    let sessions: Table<u32> = Table::new(count.unwrap_or(0), of_session);
+    let sessions: MultiMap<u32> = MultiMap::new(count.unwrap_or(0), of_session);
     for session in (0..).take(count.unwrap_or(0)) {
         for &transaction in sessions.of(session) {
             for &read in reads.of(transaction) {

@@ -31,9 +31,9 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 /// /// A transaction that reads one list and appends to another.
 /// type Asked = (&'static str, &'static str);
 ///
-/// fn reading(id: RequestId, (read, append): &Asked, told: Option<&Vec<u64>>) -> Option<Reading> {
+/// fn reading(id: RequestId, (read, append): &Asked, reply: Option<&Vec<u64>>) -> Option<Reading> {
 ///     let object = |name: &str| Value::Name(name.to_owned());
-///     let found = told.map(|found| Value::List(found.iter().copied().map(Value::Number).collect()));
+///     let found = reply.map(|found| Value::List(found.iter().copied().map(Value::Number).collect()));
 ///     let accesses = vec![
 ///         Access::Read { object: object(read), found },
 ///         Access::Append { object: object(append), value: Value::Name(id.to_string()) },
@@ -51,22 +51,26 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 /// for client in [0, 1].map(ClientId) {
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
-/// let judged = |level| ListAppend::new(level, RequiredOrder::Time, reading).judge(&history);
-/// assert_eq!(judged(Level::Snapshot), Judgement::Holds);
-/// assert!(matches!(judged(Level::Serializable), Judgement::Violated(_)));
+/// let verdict = |level| ListAppend::new(level, RequiredOrder::Time, reading).judge(&history);
+/// assert_eq!(verdict(Level::Snapshot), Judgement::Holds);
+/// assert!(matches!(verdict(Level::Serializable), Judgement::Violated(_)));
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ListAppend<O, R> {
     level: Level,
-    keeps: RequiredOrder,
+    required_order: RequiredOrder,
     reading: ReadingOf<O, R>,
 }
 
 impl<O, R> ListAppend<O, R> {
     /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.
     #[must_use]
-    pub const fn new(level: Level, keeps: RequiredOrder, reading: ReadingOf<O, R>) -> Self {
-        Self { level, keeps, reading }
+    pub const fn new(
+        level: Level,
+        required_order: RequiredOrder,
+        reading: ReadingOf<O, R>,
+    ) -> Self {
+        Self { level, required_order, reading }
     }
 }
 
@@ -76,14 +80,18 @@ const BUDGET: u64 = 50_000_000;
 impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> Judgement {
         let operations = history.operations();
-        let record = |operation| Record::of(operation, self.reading);
-        let records: Vec<Record> = operations.iter().map(record).collect();
-        let mut lists = Lists::default();
-        match lists.judge(&records, self.level, self.keeps) {
+        let record = |operation| TransactionRecord::of(operation, self.reading);
+        let records: Vec<TransactionRecord> = operations.iter().map(record).collect();
+        let mut lists = ListInterner::default();
+        match lists.judge(&records, self.level, self.required_order) {
             Verdict::Holds => Judgement::Holds,
             Verdict::Violated(found) => {
-                let counterexample =
-                    Counterexample { records: &records, lists: &lists, found, keeps: self.keeps };
+                let counterexample = Counterexample {
+                    records: &records,
+                    lists: &lists,
+                    found,
+                    required_order: self.required_order,
+                };
                 Judgement::Violated(counterexample.text(operations))
             }
             Verdict::Exhausted => Judgement::Unknown(
@@ -96,7 +104,7 @@ impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
 }
 
 /// A type-erased transaction.
-pub(super) struct Record {
+pub(super) struct TransactionRecord {
     pub(super) id: RequestId,
     pub(super) fate: Fate,
     /// The positions of the invocation and the return in the history's sequence of events.
@@ -105,15 +113,17 @@ pub(super) struct Record {
     pub(super) accesses: Option<Vec<history::Access>>,
 }
 
-impl Record {
+impl TransactionRecord {
     fn of<O, R>(operation: &Operation<O, R>, reading: ReadingOf<O, R>) -> Self {
-        let (fate, told) = match &operation.outcome {
-            Outcome::Ok(told) => (Fate::Committed, Some(told)),
+        let (fate, reply) = match &operation.outcome {
+            Outcome::Ok(reply) => (Fate::Committed, Some(reply)),
             Outcome::Refused => (Fate::Undone, None),
             Outcome::Unknown => (Fate::Unknown, None),
         };
-        let (fate, accesses) = match reading(operation.id, &operation.asked, told) {
-            Some(reading) if reading.declined && told.is_some() => (Fate::Undone, reading.accesses),
+        let (fate, accesses) = match reading(operation.id, &operation.asked, reply) {
+            Some(reading) if reading.declined && reply.is_some() => {
+                (Fate::Undone, reading.accesses)
+            }
             Some(reading) => (fate, reading.accesses),
             None => (fate, Some(Vec::new())),
         };
@@ -125,10 +135,10 @@ impl Record {
 
 /// The lists in a history, keyed by name.
 #[derive(Default)]
-pub(super) struct Lists<'a>(BTreeMap<&'a Value, List<'a>>);
+pub(super) struct ListInterner<'a>(BTreeMap<&'a Value, InternedList<'a>>);
 
 #[derive(Default)]
-struct List<'a> {
+struct InternedList<'a> {
     number: u32,
     /// Each value's ID, and whether a transaction has appended it.
     values: BTreeMap<&'a Value, (u32, bool)>,
@@ -137,8 +147,13 @@ struct List<'a> {
     numbers: Vec<u32>,
 }
 
-impl<'a> Lists<'a> {
-    fn judge(&mut self, records: &'a [Record], level: Level, keeps: RequiredOrder) -> Verdict {
+impl<'a> ListInterner<'a> {
+    fn judge(
+        &mut self,
+        records: &'a [TransactionRecord],
+        level: Level,
+        required_order: RequiredOrder,
+    ) -> Verdict {
         let mut history = Transactions::default();
         for record in records {
             if let Err(why) = self.add(record, &mut history) {
@@ -148,11 +163,11 @@ impl<'a> Lists<'a> {
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }
         }
-        match history.judge_keeping(level, keeps, BUDGET) {
+        match history.judge_keeping(level, required_order, BUDGET) {
             // The checker reports the most severe kind of cycle. Show a shorter cycle instead if there is one, because
             // it is easier to read.
             Verdict::Violated(found) if !found.cycle.is_empty() && found.among.len() > 2 => {
-                let short = history.shortest_cycle(level, keeps, BUDGET);
+                let short = history.shortest_cycle(level, required_order, BUDGET);
                 Verdict::Violated(
                     short.filter(|it| it.among.len() < found.among.len()).unwrap_or(found),
                 )
@@ -162,7 +177,11 @@ impl<'a> Lists<'a> {
     }
 
     /// Adds a transaction to the history, or returns the reason why it cannot be checked.
-    fn add(&mut self, record: &'a Record, history: &mut Transactions) -> Result<(), &'static str> {
+    fn add(
+        &mut self,
+        record: &'a TransactionRecord,
+        history: &mut Transactions,
+    ) -> Result<(), &'static str> {
         // For each access: the list, the value appended (if any) and the values read.
         let mut numbered: Vec<(u32, Option<u32>, Vec<u32>)> = Vec::new();
         for access in
@@ -197,9 +216,9 @@ impl<'a> Lists<'a> {
         Ok(())
     }
 
-    fn list(&mut self, name: &'a Value) -> &mut List<'a> {
+    fn list(&mut self, name: &'a Value) -> &mut InternedList<'a> {
         let number = self.0.len() as u32;
-        self.0.entry(name).or_insert_with(|| List { number, ..List::default() })
+        self.0.entry(name).or_insert_with(|| InternedList { number, ..InternedList::default() })
     }
 
     /// Looks up a list's name by ID.
@@ -215,7 +234,7 @@ impl<'a> Lists<'a> {
     }
 }
 
-impl<'a> List<'a> {
+impl<'a> InternedList<'a> {
     fn entry(&mut self, value: &'a Value) -> &mut (u32, bool) {
         let number = self.values.len() as u32;
         self.values.entry(value).or_insert((number, false))

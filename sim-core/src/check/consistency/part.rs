@@ -1,12 +1,12 @@
 //! Extracts a subset of the transactions as a self-contained history.
 
-use super::reads::{Object, Reads, Versions};
+use super::reads::{AccessLog, ObjectVersions, VersionHistory};
 use super::{Dependency, Fate, Finding, Transaction, Transactions};
 
 /// A subset of a history's transactions, renumbered from zero.
 pub(super) struct SubHistory {
     pub(super) history: Transactions,
-    pub(super) versions: Versions,
+    pub(super) versions: VersionHistory,
     /// Each transaction's index in the full history.
     names: Vec<u32>,
     /// The number of selected transactions. Any after these are placeholders for omitted writers.
@@ -18,13 +18,13 @@ type Read = (u32, Option<u32>);
 
 impl SubHistory {
     /// Extracts the transactions at the given indexes, which must be sorted.
-    pub(super) fn of(whole: &Transactions, versions: &Versions, indexes: &[u32]) -> Self {
+    pub(super) fn of(whole: &Transactions, versions: &VersionHistory, indexes: &[u32]) -> Self {
         let transactions: Vec<Transaction> =
             indexes.iter().map(|index| whole.transactions[*index as usize]).collect();
         let happened = transactions.iter().map(|it| it.fate == Fate::Committed).collect();
         let mut part = Self {
-            history: Transactions { transactions, reads: Reads::default() },
-            versions: Versions { objects: Vec::new(), happened },
+            history: Transactions { transactions, reads: AccessLog::default() },
+            versions: VersionHistory { objects: Vec::new(), happened },
             names: indexes.to_vec(),
             count: indexes.len(),
         };
@@ -58,10 +58,10 @@ impl SubHistory {
     /// reveal it.
     fn list(
         &mut self,
-        whole: &Object,
+        whole: &ObjectVersions,
         mut reads: Vec<Read>,
         index: impl Fn(u32) -> Option<u32>,
-    ) -> Object {
+    ) -> ObjectVersions {
         let (chain, rest) = whole.writers.split_at(whole.ordered);
         // Each writer's one-based position in the list.
         let mut order: Vec<(u32, usize)> = Vec::new();
@@ -86,17 +86,17 @@ impl SubHistory {
         }
         let unread = rest.iter().filter_map(|writer| index(*writer));
         let writers = kept.iter().map(|(_, writer)| *writer).chain(unread).collect();
-        Object { name: whole.name, writers, ordered, is_list: true, reads }
+        ObjectVersions { name: whole.name, writers, ordered, is_list: true, reads }
     }
 
     /// Restricts a register to the selected transactions. If a read's writer was omitted, a placeholder is added that
     /// performs only that write and is concurrent with everything.
     fn register(
         &mut self,
-        whole: &Object,
+        whole: &ObjectVersions,
         mut reads: Vec<Read>,
         index: impl Fn(u32) -> Option<u32>,
-    ) -> Object {
+    ) -> ObjectVersions {
         let mut writers: Vec<u32> = whole.writers.iter().filter_map(|it| index(*it)).collect();
         let own = self.names.len();
         for (_, source) in &mut reads {
@@ -106,18 +106,18 @@ impl SubHistory {
                 others.filter(|(_, name)| **name == writer).map(|(other, _)| other).next()
             });
             let known = known.unwrap_or_else(|| {
-                let other = self.stand_in(writer);
+                let other = self.add_placeholder(writer);
                 writers.push(other);
                 other
             });
             self.versions.happened[known as usize] = true;
             *source = Some(known);
         }
-        Object { name: whole.name, writers, ordered: 0, is_list: false, reads }
+        ObjectVersions { name: whole.name, writers, ordered: 0, is_list: false, reads }
     }
 
     /// Adds a placeholder for an omitted writer.
-    fn stand_in(&mut self, writer: u32) -> u32 {
+    fn add_placeholder(&mut self, writer: u32) -> u32 {
         let transactions = &mut self.history.transactions;
         let session = transactions.iter().map(|it| it.session + 1).max().unwrap_or(0);
         let (fate, invoked, returned) = (Fate::Committed, 0, u64::MAX);

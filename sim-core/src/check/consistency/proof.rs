@@ -6,37 +6,37 @@
 
 use super::budget::WorkBudget;
 use super::part::SubHistory;
-use super::reads::Versions;
+use super::reads::VersionHistory;
 use super::{Anomaly, Fate, Finding, Level, RequiredOrder, Transactions, Verdict};
 use crate::check::minimal;
 
 /// Returns a minimal proof of the anomaly, or `found` unchanged if shrinking takes too long.
 pub(super) fn reduced(
     history: &Transactions,
-    versions: &Versions,
+    versions: &VersionHistory,
     found: Finding,
     effort: WorkBudget<'_>,
-    (level, keeps): (Level, RequiredOrder),
+    (level, required_order): (Level, RequiredOrder),
 ) -> Finding {
     let mut left = effort.at_most(PROOF_STEPS);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
         let near = SubHistory::of(history, versions, candidates);
         // Returns a subset's anomaly, if it has one. The outer `None` means that the budget is exhausted.
-        let mut judged = |indexes: &[u32]| {
+        let mut check_subset = |indexes: &[u32]| {
             let part = SubHistory::of(&near.history, &near.versions, indexes);
             left.spend(STEPS * (1 + indexes.len() as u64))?;
             let effort = left.at_most(SUBSET_STEPS);
-            Some(match part.history.check_versions(&part.versions, level, keeps, effort) {
+            Some(match part.history.check_versions(&part.versions, level, required_order, effort) {
                 Verdict::Violated(it) => Some(part.whole(it)),
                 _ => None,
             })
         };
         let indexes: Vec<u32> = (0..).zip(candidates).map(|(index, _)| index).collect();
-        let anomaly = anomaly.or_else(|| Some(judged(&indexes)??.anomaly))?;
-        let is_it = |found: Option<Finding>| found.is_some_and(|found| found.anomaly == anomaly);
+        let anomaly = anomaly.or_else(|| Some(check_subset(&indexes)??.anomaly))?;
+        let is_match = |found: Option<Finding>| found.is_some_and(|found| found.anomaly == anomaly);
         // Once the budget is exhausted, accept every subset so that the search ends quickly.
-        let kept = minimal::part(&indexes, |indexes| judged(indexes).is_none_or(is_it));
-        judged(&kept).flatten().map(|proof| near.named(proof))
+        let kept = minimal::part(&indexes, |indexes| check_subset(indexes).is_none_or(is_match));
+        check_subset(&kept).flatten().map(|proof| near.named(proof))
     };
     // These transactions may show a different anomaly of equal severity, which is also acceptable.
     let likely = with_readers(history, versions, &found.among);
@@ -54,7 +54,7 @@ const STEPS: u64 = 64;
 
 /// Extends `among` with the readers of transactions whose outcome is unknown, since only a read proves that they
 /// committed.
-fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> Vec<u32> {
+fn with_readers(history: &Transactions, versions: &VersionHistory, among: &[u32]) -> Vec<u32> {
     let is_open = |index: &u32| history.transactions[*index as usize].fate == Fate::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
     let mut all = among.to_vec();

@@ -5,8 +5,8 @@
 //! vector clock.
 
 use super::budget::WorkBudget;
-use super::graph::{Edge, Edges, Graph, Kind, NONE, Vertex};
-use super::reads::Versions;
+use super::graph::{AdjacencyLists, DependencyGraph, Edge, Kind, NONE, Vertex};
+use super::reads::VersionHistory;
 
 /// Answers in constant time whether one vertex of the dependency graph precedes another.
 pub(super) struct Reachability {
@@ -25,9 +25,9 @@ impl Reachability {
     /// Builds the index from a graph and a topological order. Returns `None` if it would need too much memory or exceed
     /// the budget.
     pub(super) fn new(
-        versions: &Versions,
-        all: &Edges,
-        graph: &Graph,
+        versions: &VersionHistory,
+        all: &DependencyGraph,
+        graph: &AdjacencyLists,
         order: &[Vertex],
         mut effort: WorkBudget<'_>,
     ) -> Option<Self> {
@@ -38,7 +38,7 @@ impl Reachability {
         // session.
         let mut previous = vec![NONE; count];
         let has_sessions = all.edges.iter().any(|edge| edge.kind == Some(Kind::Session));
-        let goes_on = |edge: &Edge| {
+        let extends_chain = |edge: &Edge| {
             let [from, to] = [edge.from, edge.to].map(|vertex| all.transaction(vertex).is_some());
             match edge.kind {
                 None | Some(Kind::Session) => true,
@@ -73,7 +73,7 @@ impl Reachability {
             positions[vertex as usize] =
                 (u32::try_from(chain).expect("there are no more chains than vertices"), position);
             for &(edge, to) in graph.after(vertex) {
-                if goes_on(&all.edges[edge as usize]) {
+                if extends_chain(&all.edges[edge as usize]) {
                     previous[to as usize] = vertex;
                 }
             }

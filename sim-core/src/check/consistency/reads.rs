@@ -6,16 +6,16 @@
 
 use std::collections::BTreeMap;
 
-use super::choices::Choices;
+use super::choices::WriterAssignment;
 use super::{Access, Anomaly, Fate, Finding, Level, Verdict};
 
 /// Collects the reads and writes of all transactions that have been added to a history.
 #[derive(Default)]
-pub(super) struct Reads {
+pub(super) struct AccessLog {
     reads: Vec<Read>,
     writes: Vec<Write>,
     fates: Vec<Fate>,
-    lists: Vec<List>,
+    lists: Vec<LongestRead>,
     /// Maps an object to its index in `lists`.
     indexes: BTreeMap<u32, usize>,
     /// The initial values that were set explicitly.
@@ -46,14 +46,14 @@ pub(super) struct Write {
     pub(super) is_last: bool,
 }
 
-struct List {
+struct LongestRead {
     object: u32,
     /// The longest version of the list that was read.
     values: Vec<u32>,
     reader: u32,
 }
 
-impl Reads {
+impl AccessLog {
     /// Adds the accesses of a transaction.
     pub(super) fn add(&mut self, transaction: u32, fate: Fate, accesses: &[Access<'_>]) {
         self.fates.push(fate);
@@ -123,7 +123,7 @@ impl Reads {
     /// Checks that a read agrees with the longest version of the list so far, and extends that version if possible.
     fn add_list(&mut self, reader: u32, object: u32, values: &[u32]) {
         let index = *self.indexes.entry(object).or_insert_with(|| {
-            self.lists.push(List { object, values: Vec::new(), reader });
+            self.lists.push(LongestRead { object, values: Vec::new(), reader });
             self.lists.len() - 1
         });
         let longest = &mut self.lists[index];
@@ -157,12 +157,12 @@ impl Reads {
     }
 
     /// Indexes the writes so that the possible writers of each read can be looked up.
-    pub(super) fn sources(&self) -> Sources<'_> {
+    pub(super) fn sources(&self) -> CandidateWriters<'_> {
         let written = WriteIndex::new(self.writes.clone());
         let indexes: Vec<(usize, usize)> =
             self.reads.iter().map(|read| written.find(read)).collect();
         let initial = self.initial(&indexes);
-        Sources { reads: self, written, indexes, initial }
+        CandidateWriters { reads: self, written, indexes, initial }
     }
 
     /// Infers the initial values that were not set explicitly, since a history may start with existing data. If exactly
@@ -184,8 +184,8 @@ impl Reads {
 }
 
 /// The reads of a history, with all writes that each may have seen.
-pub(super) struct Sources<'a> {
-    reads: &'a Reads,
+pub(super) struct CandidateWriters<'a> {
+    reads: &'a AccessLog,
     written: WriteIndex,
     /// For each read, the index of its object and of the first write of its value.
     indexes: Vec<(usize, usize)>,
@@ -193,7 +193,7 @@ pub(super) struct Sources<'a> {
     initial: BTreeMap<u32, Option<u32>>,
 }
 
-impl Sources<'_> {
+impl CandidateWriters<'_> {
     /// Yields each read with its index.
     pub(super) fn reads(&self) -> impl Iterator<Item = (usize, &Read)> {
         self.reads.reads.iter().enumerate()
@@ -246,7 +246,7 @@ impl Sources<'_> {
     }
 
     /// Matches every read to its writer, using `choices` for ambiguous reads. Fails on the first invalid read.
-    pub(super) fn versions(&self, choices: &Choices) -> Result<Versions, Verdict> {
+    pub(super) fn versions(&self, choices: &WriterAssignment) -> Result<VersionHistory, Verdict> {
         match self.all_versions(choices) {
             (versions, wrong) if wrong.is_empty() => Ok(versions),
             (_, mut wrong) => Err(wrong.swap_remove(0)),
@@ -254,12 +254,16 @@ impl Sources<'_> {
     }
 
     /// Like [`versions`](Self::versions), but skips invalid reads and lists, and returns their verdicts separately.
-    pub(super) fn all_versions(&self, choices: &Choices) -> (Versions, Vec<Verdict>) {
+    pub(super) fn all_versions(
+        &self,
+        choices: &WriterAssignment,
+    ) -> (VersionHistory, Vec<Verdict>) {
         let written = &self.written;
         let mut wrong: Vec<Verdict> = Vec::new();
         let mut happened: Vec<bool> =
             self.reads.fates.iter().map(|fate| *fate == Fate::Committed).collect();
-        let mut objects: Vec<Object> = written.objects.iter().map(|it| Object::new(it.0)).collect();
+        let mut objects: Vec<ObjectVersions> =
+            written.objects.iter().map(|it| ObjectVersions::new(it.0)).collect();
         let mut choices = choices.iter().peekable();
         for ((number, read), &(index, write)) in self.reads().zip(&self.indexes) {
             let Read { transaction, object, value } = *read;
@@ -323,11 +327,11 @@ impl Sources<'_> {
             object.writers.extend(others);
             object.writers[object.ordered..].sort_unstable();
         }
-        (Versions { objects, happened }, wrong)
+        (VersionHistory { objects, happened }, wrong)
     }
 
     /// Returns the transactions that appended to a list, in order, and marks them as having taken effect.
-    fn chain(&self, list: &List, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
+    fn chain(&self, list: &LongestRead, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
         let index = self.written.object(list.object);
         let mut chain: Vec<u32> = Vec::new();
         let mut before: Option<Write> = None;
@@ -357,7 +361,7 @@ impl Sources<'_> {
     }
 }
 
-impl Reads {
+impl AccessLog {
     /// Returns the writer of an unambiguous read, given all writes of its value. Fails if the read is invalid.
     fn writer(
         &self,
@@ -454,8 +458,8 @@ impl WriteIndex {
     fn value(&self, index: usize, value: u32) -> usize {
         let writes = self.to(index);
         let found = writes.partition_point(|write| write.value < value);
-        let is_it = writes.get(found).is_some_and(|write| write.value == value);
-        if is_it { self.objects[index].1 + found } else { NOT_FOUND }
+        let is_match = writes.get(found).is_some_and(|write| write.value == value);
+        if is_match { self.objects[index].1 + found } else { NOT_FOUND }
     }
 
     /// Returns the indexes of a read's object and of the first write of its value.
@@ -467,11 +471,11 @@ impl WriteIndex {
     /// Returns all writes with the same object and value as the write at index `first`.
     fn same(&self, first: usize) -> &[Write] {
         let Some(writes) = self.writes.get(first..) else { return &[] };
-        let is_it =
+        let is_match =
             |write: &Write| (write.object, write.value) == (writes[0].object, writes[0].value);
         // Fast path: most values are written only once.
-        let is_one = !writes.get(1).is_some_and(is_it);
-        &writes[..if is_one { 1 } else { writes.partition_point(is_it) }]
+        let is_one = !writes.get(1).is_some_and(is_match);
+        &writes[..if is_one { 1 } else { writes.partition_point(is_match) }]
     }
 }
 
@@ -500,14 +504,14 @@ impl Access<'_> {
 }
 
 /// The versions of every object, counting only transactions that took effect.
-pub(super) struct Versions {
-    pub(super) objects: Vec<Object>,
+pub(super) struct VersionHistory {
+    pub(super) objects: Vec<ObjectVersions>,
     /// Whether each transaction took effect.
     pub(super) happened: Vec<bool>,
 }
 
 /// The versions of one object: the initial version and one for each writer.
-pub(super) struct Object {
+pub(super) struct ObjectVersions {
     pub(super) name: u32,
     /// The transactions that wrote to the object. For a list, the first `ordered` of them are in version order.
     pub(super) writers: Vec<u32>,
@@ -518,7 +522,7 @@ pub(super) struct Object {
     pub(super) reads: Vec<(u32, Option<u32>)>,
 }
 
-impl Object {
+impl ObjectVersions {
     const fn new(name: u32) -> Self {
         Self { name, writers: Vec::new(), ordered: 0, is_list: false, reads: Vec::new() }
     }

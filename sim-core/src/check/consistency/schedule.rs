@@ -13,24 +13,28 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use super::budget::WorkBudget;
-use super::graph::{Edges, Graph, NONE, Vertex};
-use super::reads::Versions;
-use super::table::Table;
+use super::graph::{AdjacencyLists, DependencyGraph, NONE, Vertex};
+use super::reads::VersionHistory;
+use super::table::MultiMap;
 use super::{Finding, Transaction, Verdict};
 
 /// Whether the heuristic finds a valid order close to the order in which the transactions returned.
 pub(super) fn follows_return_order(
     transactions: &[Transaction],
-    versions: &Versions,
-    edges: &Edges,
+    versions: &VersionHistory,
+    edges: &DependencyGraph,
     effort: WorkBudget<'_>,
 ) -> bool {
-    Schedule::new(versions, edges).try_return_order(transactions, effort)
+    OrderSearch::new(versions, edges).try_return_order(transactions, effort)
 }
 
 /// Searches exhaustively for a valid order that respects all edges.
-pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: WorkBudget<'_>) -> Verdict {
-    match Schedule::new(versions, edges).exists(&mut effort) {
+pub(super) fn search(
+    versions: &VersionHistory,
+    edges: &DependencyGraph,
+    mut effort: WorkBudget<'_>,
+) -> Verdict {
+    match OrderSearch::new(versions, edges).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,
         Some(false) => Verdict::Violated(Finding::of_no_order(Vec::new())),
@@ -44,12 +48,12 @@ const MIN_BACKTRACK: usize = 32;
 type Version = u32;
 
 /// The state of a search that builds an order of the transactions from front to back.
-struct Schedule<'a> {
-    edges: &'a Edges,
-    graph: Graph,
+struct OrderSearch<'a> {
+    edges: &'a DependencyGraph,
+    graph: AdjacencyLists,
     /// Each transaction's reads and writes, as (object, version) pairs.
-    reads: Table<(u32, Version)>,
-    writes: Table<(u32, Version)>,
+    reads: MultiMap<(u32, Version)>,
+    writes: MultiMap<(u32, Version)>,
     /// The number of unscheduled predecessors of each vertex.
     missing: Vec<u32>,
     is_scheduled: Vec<bool>,
@@ -66,7 +70,7 @@ struct Schedule<'a> {
     /// The unscheduled vertices whose predecessors are all scheduled.
     open: BTreeSet<Vertex>,
     /// Extra predecessors that the heuristic has imposed on each vertex.
-    sooner: BTreeMap<Vertex, Vec<Vertex>>,
+    earlier: BTreeMap<Vertex, Vec<Vertex>>,
     /// The extra constraints that have been tried so far.
     tried: BTreeSet<(Vertex, Vertex)>,
 }
@@ -86,7 +90,7 @@ enum Blocker {
 
 /// A change to the constraints that may resolve a deadlock.
 #[derive(Clone, Copy)]
-enum Repair {
+enum ConstraintChange {
     /// Reverse the current order of two vertices, so that the first precedes the second.
     Swap(Vertex, Vertex),
     /// Undo an earlier reversal that did not help.
@@ -96,14 +100,14 @@ enum Repair {
 /// Reverse indexes, used to find out why no vertex can be scheduled.
 struct ReverseIndex {
     /// The incoming edges of each vertex.
-    graph: Graph,
+    graph: AdjacencyLists,
     /// The writer of each version, and its readers.
     writers: Vec<u32>,
-    readers: Table<u32>,
+    readers: MultiMap<u32>,
 }
 
 impl ReverseIndex {
-    fn new(schedule: &Schedule<'_>) -> Self {
+    fn new(schedule: &OrderSearch<'_>) -> Self {
         let edges = schedule.edges;
         let mut writers = vec![NONE; schedule.unread.len()];
         let mut readers = Vec::new();
@@ -114,16 +118,20 @@ impl ReverseIndex {
             let read = schedule.reads.of(transaction).iter();
             readers.extend(read.map(|&(_, version)| (version, transaction)));
         }
-        let readers = Table::new(writers.len(), readers.into_iter());
+        let readers = MultiMap::new(writers.len(), readers.into_iter());
         Self { graph: edges.graph_back(|_| true), writers, readers }
     }
 
     /// Finds a cycle of vertices that wait for each other, and returns a repair that breaks it.
-    fn find_repair(&self, schedule: &Schedule<'_>, effort: &mut WorkBudget<'_>) -> Option<Repair> {
+    fn find_repair(
+        &self,
+        schedule: &OrderSearch<'_>,
+        effort: &mut WorkBudget<'_>,
+    ) -> Option<ConstraintChange> {
         let layout = schedule.edges.layout;
         let mut seen: BTreeMap<Vertex, usize> = BTreeMap::new();
         // For each vertex on the path, the repair that would stop it from waiting for the next.
-        let mut choices: Vec<Option<Repair>> = Vec::new();
+        let mut choices: Vec<Option<ConstraintChange>> = Vec::new();
         let mut vertex = *schedule.open.first()?;
         let begins = loop {
             effort.spend(1)?;
@@ -142,10 +150,13 @@ impl ReverseIndex {
                 Blocker::NotCurrent(version) => {
                     (layout.commit(self.writers[version as usize]), None)
                 }
-                Blocker::Vertex(next) => (next, Some(Repair::Undo(next, vertex))),
+                Blocker::Vertex(next) => (next, Some(ConstraintChange::Undo(next, vertex))),
                 Blocker::Held(holder) => {
                     let start = layout.start(schedule.edges.layout.transaction(vertex));
-                    (layout.commit(holder), Some(Repair::Swap(start, layout.start(holder))))
+                    (
+                        layout.commit(holder),
+                        Some(ConstraintChange::Swap(start, layout.start(holder))),
+                    )
                 }
                 Blocker::Unread(version) => {
                     let readers =
@@ -154,8 +165,8 @@ impl ReverseIndex {
                         .into_iter()
                         .find(|reader| !is_scheduled(*reader) && *reader != vertex)?;
                     let writer = self.writers[version as usize];
-                    let choice =
-                        (writer != NONE).then(|| Repair::Swap(vertex, layout.commit(writer)));
+                    let choice = (writer != NONE)
+                        .then(|| ConstraintChange::Swap(vertex, layout.commit(writer)));
                     (next, choice)
                 }
             };
@@ -165,21 +176,23 @@ impl ReverseIndex {
         let choices = || choices[begins..].iter().flatten();
         // Prefer the untried reversal that needs the least backtracking.
         let new = choices().filter(|repair| {
-            matches!(repair, Repair::Swap(sooner, later)
-                if schedule.is_scheduled[*later as usize] && !schedule.tried.contains(&(*sooner, *later)))
+            matches!(repair, ConstraintChange::Swap(earlier, later)
+                if schedule.is_scheduled[*later as usize] && !schedule.tried.contains(&(*earlier, *later)))
         });
         let latest = new.max_by_key(|repair| match repair {
-            Repair::Swap(_, later) | Repair::Undo(_, later) => schedule.positions[*later as usize],
+            ConstraintChange::Swap(_, later) | ConstraintChange::Undo(_, later) => {
+                schedule.positions[*later as usize]
+            }
         });
         if latest.is_some() {
             return latest.copied();
         }
-        choices().find(|repair| matches!(repair, Repair::Undo(..))).copied()
+        choices().find(|repair| matches!(repair, ConstraintChange::Undo(..))).copied()
     }
 }
 
-impl<'a> Schedule<'a> {
-    fn new(versions: &Versions, edges: &'a Edges) -> Self {
+impl<'a> OrderSearch<'a> {
+    fn new(versions: &VersionHistory, edges: &'a DependencyGraph) -> Self {
         let takes_part = |transaction: u32| versions.happened[transaction as usize];
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
         let mut current = Vec::with_capacity(versions.objects.len());
@@ -233,8 +246,8 @@ impl<'a> Schedule<'a> {
             edges,
             open: (0..edges.count).filter(is_open).collect(),
             graph,
-            reads: Table::new(count, reads.into_iter()),
-            writes: Table::new(count, writes.into_iter()),
+            reads: MultiMap::new(count, reads.into_iter()),
+            writes: MultiMap::new(count, writes.into_iter()),
             missing,
             scheduled: is_scheduled.iter().filter(|is_scheduled| **is_scheduled).count(),
             positions: vec![0; is_scheduled.len()],
@@ -243,16 +256,17 @@ impl<'a> Schedule<'a> {
             current,
             unread,
             is_contested,
-            sooner: BTreeMap::new(),
+            earlier: BTreeMap::new(),
             tried: BTreeSet::new(),
         }
     }
 
     /// Returns why a vertex cannot be scheduled yet, ignoring its incoming edges.
     fn blocker(&self, vertex: Vertex) -> Option<Blocker> {
-        if !self.sooner.is_empty() {
-            let sooner = self.sooner.get(&vertex).into_iter().flatten();
-            if let Some(&next) = sooner.into_iter().find(|next| !self.is_scheduled[**next as usize])
+        if !self.earlier.is_empty() {
+            let earlier = self.earlier.get(&vertex).into_iter().flatten();
+            if let Some(&next) =
+                earlier.into_iter().find(|next| !self.is_scheduled[**next as usize])
             {
                 return Some(Blocker::Vertex(next));
             }
@@ -402,7 +416,7 @@ impl<'a> Schedule<'a> {
                 // Every repair for this cycle has failed. Backtrack, and reschedule that stretch in a shuffled order.
                 restarts += 1;
                 until = until.max(self.scheduled + MIN_BACKTRACK);
-                self.sooner.clear();
+                self.earlier.clear();
                 self.tried.clear();
                 for _ in 0..MIN_BACKTRACK << (restarts % 6) {
                     let Some((vertex, before)) = scheduled.pop() else { break };
@@ -416,13 +430,13 @@ impl<'a> Schedule<'a> {
                 continue;
             };
             let later = match repair {
-                Repair::Swap(sooner, later) => {
-                    self.sooner.entry(later).or_default().push(sooner);
-                    self.tried.insert((sooner, later));
+                ConstraintChange::Swap(earlier, later) => {
+                    self.earlier.entry(later).or_default().push(earlier);
+                    self.tried.insert((earlier, later));
                     later
                 }
-                Repair::Undo(sooner, later) => {
-                    self.sooner.entry(later).or_default().retain(|other| *other != sooner);
+                ConstraintChange::Undo(earlier, later) => {
+                    self.earlier.entry(later).or_default().retain(|other| *other != earlier);
                     later
                 }
             };

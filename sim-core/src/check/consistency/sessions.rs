@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use super::graph::{Dependency, Edge, Edges, Kind, NONE, VertexLayout};
-use super::reads::Versions;
-use super::table::Table;
+use super::graph::{Dependency, DependencyGraph, Edge, Kind, NONE, VertexLayout};
+use super::reads::VersionHistory;
+use super::table::MultiMap;
 use super::{Anomaly, Fate, Finding, Level, Transaction, cycle, dependencies};
 
 /// A session's accesses to one object so far.
@@ -21,9 +21,9 @@ struct SessionState {
 }
 
 /// Returns a violation of the session guarantee `level`, if the history contains one.
-pub(super) fn judge(
+pub(super) fn find_violation(
     transactions: &[Transaction],
-    versions: &Versions,
+    versions: &VersionHistory,
     level: Level,
 ) -> Option<Finding> {
     // Index the accesses by transaction, as (object, is a write, writer observed). Reads come before writes.
@@ -31,7 +31,7 @@ pub(super) fn judge(
         let reads = object.reads.iter().map(move |&(reader, it)| (reader, (index, false, it)));
         reads.chain(object.writers.iter().map(move |&writer| (writer, (index, true, None))))
     });
-    let accesses: Table<(u32, bool, Option<u32>)> = Table::new(transactions.len(), accesses);
+    let accesses: MultiMap<(u32, bool, Option<u32>)> = MultiMap::new(transactions.len(), accesses);
     let mut pasts: BTreeMap<(u32, u32), SessionState> = BTreeMap::new();
     let mut orders: Vec<Edge> = Vec::new();
     let count = u32::try_from(transactions.len()).expect("fewer than 2^32 transactions");
@@ -122,7 +122,7 @@ pub(super) fn judge(
 
 /// Reports a session that reads the initial version after it has already written or read a later one.
 fn stale_read(
-    versions: &Versions,
+    versions: &VersionHistory,
     object: u32,
     writer: u32,
     reader: Option<u32>,
@@ -149,7 +149,7 @@ fn stale_read(
 const MAX_READERS: usize = 100;
 
 /// Finds a cycle in the ordering constraints on one object's writes.
-fn find_cycle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Finding> {
+fn find_cycle(versions: &VersionHistory, orders: &[Edge], transactions: u32) -> Option<Finding> {
     let mut writers: Vec<u32> = orders.iter().flat_map(|edge| [edge.from, edge.to]).collect();
     writers.sort_unstable();
     writers.dedup();
@@ -163,7 +163,7 @@ fn find_cycle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option
     let local = |edge: &Edge| Edge { from: index(edge.from), to: index(edge.to), ..*edge };
     let edges = orders.iter().map(local).collect();
     let layout = VertexLayout { is_split: false };
-    let edges = Edges { layout, transactions, count, edges };
+    let edges = DependencyGraph { layout, transactions, count, edges };
     if !edges.has_cycle() {
         return None;
     }

@@ -7,20 +7,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::budget::WorkBudget;
-use super::reads::Sources;
+use super::reads::CandidateWriters;
 use super::{Fate, Finding, RequiredOrder, Transaction, Verdict};
 use crate::check::minimal;
 
 /// Searches for a serial order of transactions on registers.
 pub(super) fn search(
     transactions: &[Transaction],
-    sources: &Sources<'_>,
-    keeps: RequiredOrder,
+    sources: &CandidateWriters<'_>,
+    required_order: RequiredOrder,
     mut effort: WorkBudget<'_>,
 ) -> Verdict {
     let mut left = effort.at_most(PROOF_STEPS);
     let all = vec![true; transactions.len()];
-    match Search::new(transactions, sources, keeps, &all).exists(&mut effort) {
+    match SerialOrderSearch::new(transactions, sources, required_order, &all).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,
         Some(false) => {
@@ -31,7 +31,9 @@ pub(super) fn search(
                 }
                 let mut among = vec![false; indexes.len()];
                 part.iter().for_each(|&index| among[index as usize] = true);
-                Search::new(transactions, sources, keeps, &among).exists(&mut left) == Some(false)
+                SerialOrderSearch::new(transactions, sources, required_order, &among)
+                    .exists(&mut left)
+                    == Some(false)
             });
             Verdict::Violated(Finding::of_no_order(among))
         }
@@ -43,7 +45,7 @@ const PROOF_STEPS: u64 = 1 << 24;
 
 /// A transaction's reads and final writes, as (object index, value) pairs.
 #[derive(Clone, Default)]
-struct Step {
+struct TransactionAccesses {
     reads: Vec<(usize, Option<u32>)>,
     writes: Vec<(usize, u32)>,
     invoked: u64,
@@ -52,8 +54,8 @@ struct Step {
 }
 
 /// A depth-first search for a serial order in which every read returns the current value.
-struct Search {
-    steps: Vec<Step>,
+struct SerialOrderSearch {
+    steps: Vec<TransactionAccesses>,
     /// The committed transactions, grouped into sequences that must each be applied in order.
     sequences: Vec<Vec<usize>>,
     /// Transactions with an unknown outcome, as (transaction, sequence, position that it must follow).
@@ -64,15 +66,15 @@ struct Search {
 }
 
 /// The position in each sequence, which optional transactions have been applied, and the value of each object.
-type State = (Vec<usize>, Vec<bool>, Vec<Option<u32>>);
+type SearchState = (Vec<usize>, Vec<bool>, Vec<Option<u32>>);
 
-impl Search {
+impl SerialOrderSearch {
     /// Prepares a search over a subset of the transactions. A read is only checked if all its possible writers are in
     /// the subset.
     fn new(
         transactions: &[Transaction],
-        sources: &Sources<'_>,
-        keeps: RequiredOrder,
+        sources: &CandidateWriters<'_>,
+        required_order: RequiredOrder,
         among: &[bool],
     ) -> Self {
         let mut objects: BTreeMap<u32, usize> = BTreeMap::new();
@@ -84,12 +86,12 @@ impl Search {
             })
         };
         let is_among = |transaction: u32| among[transaction as usize];
-        let mut steps: Vec<Step> = transactions
+        let mut steps: Vec<TransactionAccesses> = transactions
             .iter()
-            .map(|&Transaction { invoked, returned, .. }| Step {
+            .map(|&Transaction { invoked, returned, .. }| TransactionAccesses {
                 invoked,
                 returned,
-                ..Step::default()
+                ..TransactionAccesses::default()
             })
             .collect();
         for (number, read) in sources.reads() {
@@ -105,7 +107,7 @@ impl Search {
         let mut sessions: BTreeMap<u32, usize> = BTreeMap::new();
         for (number, transaction) in (0..).zip(transactions).filter(|(number, _)| is_among(*number))
         {
-            let sequence = match keeps {
+            let sequence = match required_order {
                 RequiredOrder::Nothing => sequences.len(),
                 _ => *sessions.entry(transaction.session).or_insert(sequences.len()),
             };
@@ -127,14 +129,20 @@ impl Search {
                 steps[number].returned = earliest;
             }
         }
-        Self { steps, sequences, optional, keeps_time: keeps == RequiredOrder::Time, initial }
+        Self {
+            steps,
+            sequences,
+            optional,
+            keeps_time: required_order == RequiredOrder::Time,
+            initial,
+        }
     }
 
     /// Returns whether a valid order exists, or `None` if the budget runs out.
     fn exists(&self, effort: &mut WorkBudget<'_>) -> Option<bool> {
-        let begins: State =
+        let begins: SearchState =
             (vec![0; self.sequences.len()], vec![false; self.optional.len()], self.initial.clone());
-        let mut seen: BTreeSet<State> = BTreeSet::new();
+        let mut seen: BTreeSet<SearchState> = BTreeSet::new();
         let mut left = vec![begins];
         while let Some(mut state) = left.pop() {
             effort.spend(1 + (self.sequences.len() + self.optional.len()) as u64)?;
@@ -174,7 +182,7 @@ impl Search {
     }
 
     /// Applies one read-only transaction. Returns `false` if none can be applied.
-    fn apply_read_only(&self, state: &mut State) -> bool {
+    fn apply_read_only(&self, state: &mut SearchState) -> bool {
         let earliest = self.earliest(state);
         let only_reads = |sequence: &usize| {
             self.next(state, *sequence, earliest).is_some_and(|step| step.writes.is_empty())
@@ -187,7 +195,7 @@ impl Search {
     }
 
     /// Returns the earliest return time of any pending transaction. No transaction invoked after that can go next.
-    fn earliest(&self, (next, ..): &State) -> u64 {
+    fn earliest(&self, (next, ..): &SearchState) -> u64 {
         if !self.keeps_time {
             return u64::MAX;
         }
@@ -197,7 +205,12 @@ impl Search {
     }
 
     /// Returns the next transaction in a sequence, if it can be applied now.
-    fn next(&self, (next, _, values): &State, sequence: usize, earliest: u64) -> Option<&Step> {
+    fn next(
+        &self,
+        (next, _, values): &SearchState,
+        sequence: usize,
+        earliest: u64,
+    ) -> Option<&TransactionAccesses> {
         let step = &self.steps[*self.sequences[sequence].get(next[sequence])?];
         let finds = step.reads.iter().all(|&(object, value)| values[object] == value);
         (finds && step.invoked <= earliest).then_some(step)

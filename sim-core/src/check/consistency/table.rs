@@ -1,13 +1,13 @@
 //! A compact multimap with dense integer keys, used for each transaction's reads and each vertex's edges.
 
 /// Rows grouped by key, in compressed sparse row format. Rows with the same key keep their original order.
-pub(super) struct Table<T> {
+pub(super) struct MultiMap<T> {
     /// The index of each key's first row.
     first: Vec<u32>,
     rows: Vec<T>,
 }
 
-impl<T: Copy + Default> Table<T> {
+impl<T: Copy + Default> MultiMap<T> {
     /// Groups the rows with a counting sort. All keys must be less than `count`.
     pub(super) fn new(count: usize, rows: impl Iterator<Item = (u32, T)> + Clone) -> Self {
         let mut first = vec![0_u32; count + 2];

@@ -74,11 +74,15 @@ fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
 }
 
 /// Whether `order` respects session order or real-time order, as required.
-fn keeps(order: &[usize], samples: &[TestTransaction], keeps: RequiredOrder) -> bool {
+fn respects_order(
+    order: &[usize],
+    samples: &[TestTransaction],
+    required_order: RequiredOrder,
+) -> bool {
     let comes_first = |one: usize, other: usize| {
         let (first, second) = (&samples[one], &samples[other]);
         let returned = first.fate == Fate::Committed;
-        match keeps {
+        match required_order {
             RequiredOrder::Nothing => false,
             RequiredOrder::Sessions => returned && first.session == second.session && one < other,
             RequiredOrder::Time => {
@@ -100,7 +104,7 @@ fn is_serializable(
 ) -> bool {
     orders(present).iter().any(|order| {
         let mut state = begins.clone();
-        keeps(order, samples, included)
+        respects_order(order, samples, included)
             && order.iter().all(|&index| samples[index].runs(&mut state))
     })
 }
@@ -112,7 +116,7 @@ fn is_snapshot(
     begins: &State,
 ) -> bool {
     /// Tries every way to start or commit another transaction from this state.
-    fn goes_on(
+    fn can_complete(
         samples: &[TestTransaction],
         left: &[usize],
         running: &[usize],
@@ -130,7 +134,7 @@ fn is_snapshot(
             let waits = [&rest[..], running]
                 .concat()
                 .into_iter()
-                .any(|other| !keeps(&[next, other], samples, included));
+                .any(|other| !respects_order(&[next, other], samples, included));
             let overlaps = running.iter().any(|&other| {
                 samples[other].writes().iter().any(|object| sample.writes().contains(object))
             });
@@ -138,7 +142,14 @@ fn is_snapshot(
             !waits
                 && !overlaps
                 && fits
-                && goes_on(samples, &rest, &[running, &[next]].concat(), committed, state, included)
+                && can_complete(
+                    samples,
+                    &rest,
+                    &[running, &[next]].concat(),
+                    committed,
+                    state,
+                    included,
+                )
         });
         starts
             || running.iter().any(|&next| {
@@ -146,10 +157,10 @@ fn is_snapshot(
                     running.iter().copied().filter(|other| *other != next).collect();
                 let mut state = state.clone();
                 samples[next].unread().runs(&mut state);
-                goes_on(samples, left, &rest, &[committed, &[next]].concat(), &state, included)
+                can_complete(samples, left, &rest, &[committed, &[next]].concat(), &state, included)
             })
     }
-    goes_on(samples, present, &[], &[], begins, included)
+    can_complete(samples, present, &[], &[], begins, included)
 }
 
 /// The version of an object that a transaction read.
@@ -228,7 +239,8 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
     if level > Level::ReadCommitted {
         for &one in present {
             for &other in present {
-                sees[one][other] |= !keeps(&[other, one], samples, RequiredOrder::Sessions);
+                sees[one][other] |=
+                    !respects_order(&[other, one], samples, RequiredOrder::Sessions);
             }
         }
     }
@@ -245,7 +257,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
     // Whatever the order of the writes, there must be an order in which each value is written before it is read.
     let is_late = |order: &&Vec<usize>| {
         let index = |transaction: usize| order.iter().position(|it| *it == transaction);
-        keeps(order, samples, RequiredOrder::Sessions)
+        respects_order(order, samples, RequiredOrder::Sessions)
             && reads.iter().all(|(reader, found)| {
                 found
                     .iter()
@@ -488,7 +500,7 @@ fn levels() -> Vec<(Level, RequiredOrder)> {
     let strong = [Level::Snapshot, Level::Serializable];
     let strong = strong.into_iter().flat_map(|level| {
         [RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time]
-            .map(|keeps| (level, keeps))
+            .map(|required_order| (level, required_order))
     });
     let weak = [
         Level::ReadYourWrites,
@@ -513,13 +525,13 @@ fn verdicts_match_the_definitions() {
         for (&(level, included), count) in levels.iter().zip(&mut counts) {
             let expected = satisfies(&samples, level, included, &vec![Vec::new(); 4]);
             let found = history.judge_keeping(level, included, 1_000_000);
-            let told = match &found {
+            let holds = match &found {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
                 other => panic!("{other:?}: {samples:#?}"),
             };
-            assert_eq!(told, expected, "{round}: {level:?} {included:?} {found:?}\n{samples:#?}");
-            count[usize::from(told)] += 1;
+            assert_eq!(holds, expected, "{round}: {level:?} {included:?} {found:?}\n{samples:#?}");
+            count[usize::from(holds)] += 1;
         }
     }
     assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
@@ -535,7 +547,7 @@ fn the_exhaustive_search_is_correct_without_heuristics() {
         let samples = draw(&mut rng, round % 2 == 0);
         let history = transactions(&samples);
         let sources = history.reads.sources();
-        let choices = Choices::new(&sources, &history.transactions);
+        let choices = WriterAssignment::new(&sources, &history.transactions);
         let Ok(versions) = sources.versions(&choices) else { continue };
         if !choices.is_empty() || history.reads.direct_anomalies(Level::Snapshot).next().is_some() {
             continue;
@@ -630,13 +642,13 @@ fn values_may_be_written_more_than_once() {
             for included in all {
                 let expected = satisfies(&samples, level, included, &begins);
                 let found = history.judge_keeping(level, included, 1_000_000);
-                let told = match &found {
+                let holds = match &found {
                     Verdict::Holds => true,
                     Verdict::Violated(_) => false,
                     other => panic!("{other:?}: {samples:#?}"),
                 };
-                assert_eq!(told, expected, "{level:?} {included:?} {found:?}\n{samples:#?}");
-                counts[usize::from(told)] += 1;
+                assert_eq!(holds, expected, "{level:?} {included:?} {found:?}\n{samples:#?}");
+                counts[usize::from(holds)] += 1;
             }
         }
     }
@@ -697,14 +709,14 @@ fn an_order_of_registers_is_found_in_long_histories() {
     let mut rng = Key::new(3).draw();
     for clients in [2, 5, 20] {
         let history = serial(&mut rng, 5_000, clients);
-        for (level, keeps) in [
+        for (level, required_order) in [
             (Level::Serializable, RequiredOrder::Time),
             (Level::Serializable, RequiredOrder::Nothing),
             (Level::Snapshot, RequiredOrder::Time),
             (Level::Causal, RequiredOrder::Sessions),
         ] {
-            let verdict = history.judge_keeping(level, keeps, 1 << 20);
-            assert_eq!(verdict, Verdict::Holds, "{clients} clients, {level:?}, {keeps:?}");
+            let verdict = history.judge_keeping(level, required_order, 1 << 20);
+            assert_eq!(verdict, Verdict::Holds, "{clients} clients, {level:?}, {required_order:?}");
         }
     }
 }
@@ -728,8 +740,8 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
         panic!("2 replaced 1 before the read")
     };
     assert_eq!((found.anomaly, &*found.among), (Anomaly::StaleRead, &[5_000, 5_001, 5_002][..]));
-    for keeps in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
-        let verdict = history.judge_keeping(Level::Serializable, keeps, 1 << 20);
+    for required_order in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
+        let verdict = history.judge_keeping(Level::Serializable, required_order, 1 << 20);
         assert_eq!(verdict, Verdict::Holds, "the read is only stale under real-time order");
     }
 }

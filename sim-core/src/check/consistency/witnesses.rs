@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use super::graph::{Edges, Graph, Kind, NONE, Vertex};
-use super::reads::Versions;
+use super::graph::{AdjacencyLists, DependencyGraph, Kind, NONE, Vertex};
+use super::reads::VersionHistory;
 
 /// Returns the transactions in a cycle and those that justify its edges. The result is not necessarily minimal.
 ///
 /// A list's order is justified by its longest read. An inferred edge is justified by a path of earlier edges, which may
 /// themselves be inferred.
-pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
+pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]) -> Vec<u32> {
     let mut paths =
-        PathFinder { all, graph: None, came: Vec::new(), walk: 0, left: MAX_EDGE_VISITS };
+        PathFinder { all, graph: None, reached_by: Vec::new(), walk: 0, left: MAX_EDGE_VISITS };
     let mut found: Vec<u32> = Vec::new();
     let mut seen: BTreeSet<u32> = BTreeSet::new();
     let mut open = cycle.to_vec();
@@ -51,10 +51,10 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
 
 /// Finds shortest paths in the dependency graph by breadth-first search.
 struct PathFinder<'a> {
-    all: &'a Edges,
-    graph: Option<Graph>,
+    all: &'a DependencyGraph,
+    graph: Option<AdjacencyLists>,
     /// For each vertex, the edge by which it was last reached and the search that reached it.
-    came: Vec<(u32, u32)>,
+    reached_by: Vec<(u32, u32)>,
     walk: u32,
     /// The number of edges that may still be visited.
     left: u64,
@@ -67,19 +67,19 @@ impl PathFinder<'_> {
     /// Returns a shortest path that uses only edges added before edge `number`, or an empty path if there is none.
     fn before(&mut self, number: u32, from: Vertex, to: Vertex) -> Vec<u32> {
         let graph = self.graph.get_or_insert_with(|| self.all.graph(|_| true));
-        self.came.resize(self.all.count as usize, (NONE, 0));
+        self.reached_by.resize(self.all.count as usize, (NONE, 0));
         self.walk += 1;
         let mut queue = vec![from];
         let mut next = 0;
         while let Some(&vertex) = queue.get(next) {
             next += 1;
             for &(edge, after) in graph.after(vertex) {
-                if edge >= number || self.came[after as usize].1 == self.walk {
+                if edge >= number || self.reached_by[after as usize].1 == self.walk {
                     continue;
                 }
                 let Some(left) = self.left.checked_sub(1) else { return Vec::new() };
                 self.left = left;
-                self.came[after as usize] = (edge, self.walk);
+                self.reached_by[after as usize] = (edge, self.walk);
                 if after == to {
                     return self.back(from, to);
                 }
@@ -94,7 +94,7 @@ impl PathFinder<'_> {
         let mut path = Vec::new();
         let mut vertex = to;
         while vertex != from || path.is_empty() {
-            let (edge, _) = self.came[vertex as usize];
+            let (edge, _) = self.reached_by[vertex as usize];
             path.push(edge);
             vertex = self.all.edges[edge as usize].from;
         }

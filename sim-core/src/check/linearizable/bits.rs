@@ -1,7 +1,7 @@
 //! Bitset operations on slices of words.
 
 /// Whether a bit is set.
-pub(super) fn has(bits: &[u64], bit: usize) -> bool {
+pub(super) fn contains_bit(bits: &[u64], bit: usize) -> bool {
     bits[bit / 64] & 1 << (bit % 64) != 0
 }
 

@@ -114,8 +114,8 @@ pub use self::LinearizedOperation as Placed;
 /// # run.run();
 /// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
 /// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
-/// let misfit = &found.states[0];
-/// assert_eq!((&*misfit.state, &*misfit.expected), ("7", "7"));
+/// let conflict = &found.states[0];
+/// assert_eq!((&*conflict.state, &*conflict.expected), ("7", "7"));
 /// assert_eq!(found.stuck.told, "3");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -138,16 +138,16 @@ pub(super) fn explain<M: Model>(
     stuck: &DeadEnd<M::State>,
 ) -> Counterexample {
     let get = |position: u32| &operations[position as usize];
-    let misfit = |state: &M::State| ConflictingState {
+    let conflict = |state: &M::State| ConflictingState {
         state: plain(state),
         expected: format!("{:?}", M::apply(state, &get(due).asked).1),
     };
     let mut state = M::initial(key);
     let mut reached = Vec::new();
     let unseen = stuck.order.len().saturating_sub(REACHED);
-    for (place, &position) in stuck.order.iter().enumerate() {
+    for (index, &position) in stuck.order.iter().enumerate() {
         state = M::apply(&state, &get(position).asked).0;
-        if place >= unseen {
+        if index >= unseen {
             reached
                 .push(LinearizedOperation { entry: entry(get(position)), leaves: plain(&state) });
         }
@@ -158,7 +158,7 @@ pub(super) fn explain<M: Model>(
         stuck: entry(get(due)),
         reached,
         length: stuck.order.len(),
-        states: stuck.states.iter().map(misfit).collect(),
+        states: stuck.states.iter().map(conflict).collect(),
     }
 }
 

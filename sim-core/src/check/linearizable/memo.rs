@@ -12,10 +12,10 @@ use std::hash::Hash;
 use crate::values::hash::content;
 
 use super::bits::subset;
-use super::plan::small;
+use super::plan::to_u32;
 
 /// A set of configurations, numbered in the order of insertion.
-pub(super) struct Memo<S> {
+pub(super) struct VisitedConfigurations<S> {
     configurations: Vec<Configuration<S>>,
     /// The bitsets of all configurations, `width` words each. The first `slot_words` mark the pending operations that
     /// have been linearized, and the rest mark the optional operations that have been used.
@@ -41,7 +41,7 @@ struct Bucket {
     configuration: u32,
 }
 
-impl<S> Default for Memo<S> {
+impl<S> Default for VisitedConfigurations<S> {
     fn default() -> Self {
         Self {
             configurations: Vec::new(),
@@ -54,7 +54,7 @@ impl<S> Default for Memo<S> {
     }
 }
 
-impl<S: Eq + Hash> Memo<S> {
+impl<S: Eq + Hash> VisitedConfigurations<S> {
     /// Removes all configurations, keeping the allocations.
     pub(super) fn clear(&mut self, slot_words: usize, optional_words: usize) {
         self.configurations.clear();
@@ -96,7 +96,7 @@ impl<S: Eq + Hash> Memo<S> {
             }
             bucket = (bucket + 1) & (self.table.len() - 1);
         }
-        let configuration = small(self.configurations.len());
+        let configuration = to_u32(self.configurations.len());
         self.table[bucket] = Bucket { epoch: self.epoch, configuration };
         self.configurations.push(Configuration { event, state, hash });
         self.bits.extend_from_slice(bits);
@@ -111,9 +111,9 @@ impl<S: Eq + Hash> Memo<S> {
         if there.hash != hash || there.event != event || there.state != *state {
             return false;
         }
-        let (placed, spent) = self.bits(other).split_at(self.slot_words);
+        let (placed, used) = self.bits(other).split_at(self.slot_words);
         let (new_placed, new_spent) = bits.split_at(self.slot_words);
-        placed == new_placed && subset(spent, new_spent)
+        placed == new_placed && subset(used, new_spent)
     }
 
     fn grow(&mut self) {
@@ -125,7 +125,7 @@ impl<S: Eq + Hash> Memo<S> {
             while self.table[bucket].epoch == self.epoch {
                 bucket = (bucket + 1) & (size - 1);
             }
-            self.table[bucket] = Bucket { epoch: self.epoch, configuration: small(position) };
+            self.table[bucket] = Bucket { epoch: self.epoch, configuration: to_u32(position) };
         }
     }
 

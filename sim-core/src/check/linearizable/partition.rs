@@ -15,7 +15,7 @@ pub(super) enum Event {
 }
 
 /// The events of each key.
-pub(super) struct Partition<K> {
+pub(super) struct EventsByKey<K> {
     /// The keys in order, each with its row in `events`.
     keys: Vec<(K, usize)>,
     /// One row of events per key. Rows left over from earlier histories are kept for reuse.
@@ -24,13 +24,13 @@ pub(super) struct Partition<K> {
     moments: Vec<Option<(Event, usize)>>,
 }
 
-impl<K> Default for Partition<K> {
+impl<K> Default for EventsByKey<K> {
     fn default() -> Self {
         Self { keys: Vec::new(), events: Vec::new(), moments: Vec::new() }
     }
 }
 
-impl<K: Ord> Partition<K> {
+impl<K: Ord> EventsByKey<K> {
     /// Splits a history by key, replacing the previous contents. Omits the operations that cannot matter: refused ones,
     /// and reads without a result.
     pub(super) fn split<M: Model<Key = K>>(
@@ -65,8 +65,8 @@ impl<K: Ord> Partition<K> {
     }
 
     /// Returns the key at the given index in sorted order, and its events.
-    pub(super) fn get(&self, place: usize) -> (&K, &[Event]) {
-        let (key, row) = &self.keys[place];
+    pub(super) fn get(&self, index: usize) -> (&K, &[Event]) {
+        let (key, row) = &self.keys[index];
         (key, &self.events[*row])
     }
 
@@ -78,9 +78,9 @@ impl<K: Ord> Partition<K> {
     fn row(&mut self, key: K) -> usize {
         match self.keys.binary_search_by(|(other, _)| other.cmp(&key)) {
             Ok(found) => self.keys[found].1,
-            Err(place) => {
+            Err(index) => {
                 let row = self.keys.len();
-                self.keys.insert(place, (key, row));
+                self.keys.insert(index, (key, row));
                 match self.events.get_mut(row) {
                     Some(events) => events.clear(),
                     None => self.events.push(Vec::new()),

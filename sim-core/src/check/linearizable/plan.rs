@@ -8,7 +8,7 @@ use crate::observe::history::{Operation, Outcome};
 
 /// Whether the search must, may or must not include an operation in a linearization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Role {
+pub(super) enum Requirement {
     /// The operation must take effect before it returns, with its recorded result. If its return is not among the
     /// events, it need not take effect.
     Required,
@@ -18,7 +18,7 @@ pub(super) enum Role {
     Absent,
 }
 
-impl Role {
+impl Requirement {
     /// The role that follows from an operation's recorded outcome.
     pub(super) fn of<O, R>(_position: u32, operation: &Operation<O, R>) -> Self {
         match operation.outcome {
@@ -41,12 +41,12 @@ pub(super) struct PendingOperation {
 
 /// The return of a required operation, by which it must have been linearized.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Return {
+pub(super) struct ReturnEvent {
     pub(super) operation: u32,
     pub(super) slot: u32,
     /// The number of optional operations that were invoked before this return.
     pub(super) optional: u32,
-    /// The offset in `Plan::open` at which the list of operations pending at this return starts.
+    /// The offset in `SearchPlan::open` at which the list of operations pending at this return starts.
     open: u32,
 }
 
@@ -56,22 +56,22 @@ pub(super) struct OptionalOperation {
     pub(super) operation: u32,
     /// The most recent identical operation. The earlier one can always replace the later, so they are used in order of
     /// invocation.
-    pub(super) twin: Option<u32>,
+    pub(super) duplicate_of: Option<u32>,
     /// The index of the first return from which no operation can distinguish this write from other unobserved writes,
     /// or `u32::MAX` if there is no such return.
-    pub(super) alike_from: u32,
+    pub(super) interchangeable_from: u32,
 }
 
 /// The operations on one key, indexed for the search. Required operations are sorted by return time, and optional ones
 /// (which may not have taken effect) by invocation time.
 #[derive(Default)]
-pub(super) struct Plan {
-    returns: Vec<Return>,
+pub(super) struct SearchPlan {
+    returns: Vec<ReturnEvent>,
     /// One list per return, concatenated. Each holds the returning operation, followed by the other pending operations.
     open: Vec<PendingOperation>,
     optional: Vec<OptionalOperation>,
     /// The optional operations that are not blind writes, and so can observe earlier operations.
-    seeing: Vec<u32>,
+    observers: Vec<u32>,
     slots: usize,
     /// The currently pending operations while the plan is being built. Afterwards, it holds those that never return.
     running: Vec<PendingOperation>,
@@ -79,27 +79,27 @@ pub(super) struct Plan {
     free: Vec<u32>,
 }
 
-impl Plan {
+impl SearchPlan {
     /// Builds the plan for the events of one key, replacing the previous contents.
     pub(super) fn build<M: Model>(
         &mut self,
         events: &[Event],
         operations: &[Operation<M::Operation, M::Result>],
-        role: impl Fn(u32, &Operation<M::Operation, M::Result>) -> Role,
+        role: impl Fn(u32, &Operation<M::Operation, M::Result>) -> Requirement,
     ) {
         self.returns.clear();
         self.open.clear();
         self.optional.clear();
-        self.seeing.clear();
+        self.observers.clear();
         self.slots = 0;
         self.running.clear();
         self.free.clear();
         for &event in events {
             match event {
                 Event::Invoked(position) => match role(position, &operations[position as usize]) {
-                    Role::Required => self.begin(position),
-                    Role::Optional => self.spare::<M>(position, operations),
-                    Role::Absent => {}
+                    Requirement::Required => self.begin(position),
+                    Requirement::Optional => self.add_optional::<M>(position, operations),
+                    Requirement::Absent => {}
                 },
                 Event::Returned(position) => self.finish(position),
             }
@@ -107,7 +107,7 @@ impl Plan {
     }
 
     /// The required operations, in order of return.
-    pub(super) fn returns(&self) -> &[Return] {
+    pub(super) fn returns(&self) -> &[ReturnEvent] {
         &self.returns
     }
 
@@ -128,14 +128,14 @@ impl Plan {
     }
 
     /// The indexes of the optional operations that are not blind writes.
-    pub(super) fn seeing(&self) -> &[u32] {
-        &self.seeing
+    pub(super) fn observers(&self) -> &[u32] {
+        &self.observers
     }
 
-    /// Like [`seeing`](Self::seeing), but only those invoked before the given return.
-    pub(super) fn seeing_at(&self, event: usize) -> &[u32] {
+    /// Like [`observers`](Self::observers), but only those invoked before the given return.
+    pub(super) fn observers_at(&self, event: usize) -> &[u32] {
         let end = self.returns[event].optional;
-        &self.seeing[..self.seeing.partition_point(|&position| position < end)]
+        &self.observers[..self.observers.partition_point(|&position| position < end)]
     }
 
     /// All required operations, including those whose return is not among the events.
@@ -146,8 +146,8 @@ impl Plan {
 
     /// Marks an optional write as interchangeable with the other unobserved writes, starting at the return event
     /// `from`.
-    pub(super) fn make_alike(&mut self, place: usize, from: u32) {
-        self.optional[place].alike_from = from;
+    pub(super) fn mark_interchangeable(&mut self, index: usize, from: u32) {
+        self.optional[index].interchangeable_from = from;
     }
 
     /// The number of 64-bit words in the bitset of pending operations.
@@ -163,35 +163,36 @@ impl Plan {
     fn begin(&mut self, operation: u32) {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots += 1;
-            small(self.slots - 1)
+            to_u32(self.slots - 1)
         });
         self.running.push(PendingOperation { operation, slot });
     }
 
-    fn spare<M: Model>(
+    fn add_optional<M: Model>(
         &mut self,
         operation: u32,
         operations: &[Operation<M::Operation, M::Result>],
     ) {
         let asked = |position: u32| &operations[position as usize].asked;
-        let twin = self.optional.iter().rposition(|s| asked(s.operation) == asked(operation));
+        let duplicate_of =
+            self.optional.iter().rposition(|s| asked(s.operation) == asked(operation));
         if !M::overwrites(asked(operation)) {
-            self.seeing.push(small(self.optional.len()));
+            self.observers.push(to_u32(self.optional.len()));
         }
         self.optional.push(OptionalOperation {
             operation,
-            twin: twin.map(small),
-            alike_from: u32::MAX,
+            duplicate_of: duplicate_of.map(to_u32),
+            interchangeable_from: u32::MAX,
         });
     }
 
     fn finish(&mut self, operation: u32) {
-        let Some(place) = self.running.iter().position(|open| open.operation == operation) else {
+        let Some(index) = self.running.iter().position(|open| open.operation == operation) else {
             return; // The operation is ignored, or optional.
         };
-        let due = self.running.remove(place);
-        let (optional, open) = (small(self.optional.len()), small(self.open.len()));
-        self.returns.push(Return { operation, slot: due.slot, optional, open });
+        let due = self.running.remove(index);
+        let (optional, open) = (to_u32(self.optional.len()), to_u32(self.open.len()));
+        self.returns.push(ReturnEvent { operation, slot: due.slot, optional, open });
         self.open.push(due);
         self.open.extend_from_slice(&self.running);
         self.free.push(due.slot);
@@ -199,6 +200,6 @@ impl Plan {
 }
 
 /// Narrows an index to the 32 bits in which it is stored.
-pub(super) fn small(position: usize) -> u32 {
+pub(super) fn to_u32(position: usize) -> u32 {
     u32::try_from(position).expect("fewer than 2^32 operations and configurations")
 }

@@ -3,13 +3,13 @@
 use std::cell::Cell;
 
 use super::Model;
-use super::bits::has;
-use super::plan::{OptionalOperation, PendingOperation, Plan};
+use super::bits::contains_bit;
+use super::plan::{OptionalOperation, PendingOperation, SearchPlan};
 use crate::observe::history::{Operation, Outcome};
 
 /// The input of a linearizability search: a history's operations, and the plan that indexes them for one key.
-pub(super) struct Problem<'a, M: Model> {
-    pub(super) plan: &'a Plan,
+pub(super) struct SearchInput<'a, M: Model> {
+    pub(super) plan: &'a SearchPlan,
     operations: &'a [Operation<M::Operation, M::Result>],
     /// Counts the calls to [`Model::apply`], which dominate the running time.
     steps: Cell<u64>,
@@ -17,26 +17,26 @@ pub(super) struct Problem<'a, M: Model> {
 
 /// A candidate for the next operation in the linearization.
 #[derive(Clone, Copy)]
-pub(super) struct Choice {
+pub(super) struct CandidateOperation {
     pub(super) operation: u32,
     /// The operation's bit in a configuration.
     pub(super) bit: usize,
     pub(super) required: bool,
     /// The bit of an identical, earlier operation, which must be linearized before this one.
-    twin: Option<usize>,
+    duplicate_of: Option<usize>,
 }
 
-impl Choice {
+impl CandidateOperation {
     /// Whether this operation can be linearized next, after those in `placed` and `more`.
-    pub(super) fn is_left(self, placed: &[u64], more: Option<Self>) -> bool {
-        let placed = |bit| has(placed, bit) || more.is_some_and(|more| more.bit == bit);
-        !placed(self.bit) && self.twin.is_none_or(placed)
+    pub(super) fn is_available(self, placed: &[u64], more: Option<Self>) -> bool {
+        let placed = |bit| contains_bit(placed, bit) || more.is_some_and(|more| more.bit == bit);
+        !placed(self.bit) && self.duplicate_of.is_none_or(placed)
     }
 }
 
-impl<'a, M: Model> Problem<'a, M> {
+impl<'a, M: Model> SearchInput<'a, M> {
     pub(super) fn new(
-        plan: &'a Plan,
+        plan: &'a SearchPlan,
         operations: &'a [Operation<M::Operation, M::Result>],
     ) -> Self {
         Self { plan, operations, steps: Cell::new(0) }
@@ -44,56 +44,65 @@ impl<'a, M: Model> Problem<'a, M> {
 
     /// Returns the `number`th operation that is pending at a return, starting with the one that returns. If there are
     /// too few, the error is `number` minus their count.
-    pub(super) fn required(&self, event: usize, number: usize) -> Result<Choice, usize> {
+    pub(super) fn required(
+        &self,
+        event: usize,
+        number: usize,
+    ) -> Result<CandidateOperation, usize> {
         let open = self.plan.open(event);
         let &PendingOperation { operation, slot } =
             open.get(number).ok_or_else(|| number - open.len())?;
-        Ok(Choice { operation, bit: slot as usize, required: true, twin: None })
+        Ok(CandidateOperation { operation, bit: slot as usize, required: true, duplicate_of: None })
     }
 
     /// Returns the optional operation at the given index as a candidate. Its bit follows those of the required
     /// operations.
-    pub(super) fn optional(&self, place: usize) -> Choice {
-        let OptionalOperation { operation, twin, .. } = self.plan.optional()[place];
+    pub(super) fn optional(&self, index: usize) -> CandidateOperation {
+        let OptionalOperation { operation, duplicate_of, .. } = self.plan.optional()[index];
         let first = self.plan.slot_words() * 64;
-        let twin = twin.map(|twin| first + twin as usize);
-        Choice { operation, bit: first + place, required: false, twin }
+        let duplicate_of = duplicate_of.map(|duplicate_of| first + duplicate_of as usize);
+        CandidateOperation { operation, bit: first + index, required: false, duplicate_of }
     }
 
     /// Whether an optional operation is interchangeable with others at the given return.
-    pub(super) fn is_alike(&self, place: usize, event: usize) -> bool {
-        self.plan.optional()[place].alike_from as usize <= event
+    pub(super) fn is_interchangeable(&self, index: usize, event: usize) -> bool {
+        self.plan.optional()[index].interchangeable_from as usize <= event
     }
 
     /// The candidates whose result or effect can depend on earlier operations.
-    pub(super) fn seeing(&self, event: usize) -> impl Iterator<Item = Choice> {
+    pub(super) fn observers(&self, event: usize) -> impl Iterator<Item = CandidateOperation> {
         let open = (0..).map_while(move |number| self.required(event, number).ok());
-        let spares = self.plan.seeing_at(event).iter();
-        open.chain(spares.map(|&place| self.optional(place as usize)))
+        let optional_ops = self.plan.observers_at(event).iter();
+        open.chain(optional_ops.map(|&index| self.optional(index as usize)))
     }
 
     /// Returns the state after applying a candidate. Returns `None` if a required operation would not produce its
     /// recorded result, or if an optional operation would have no effect.
-    pub(super) fn after(&self, state: &M::State, choice: Choice) -> Option<M::State> {
+    pub(super) fn after(&self, state: &M::State, choice: CandidateOperation) -> Option<M::State> {
         if choice.required {
-            return self.place(state, choice.operation);
+            return self.apply_required(state, choice.operation);
         }
         let (after, _) = self.apply(state, choice.operation);
         (after != *state).then_some(after)
     }
 
     /// The state after a required operation, if it returns its recorded result.
-    pub(super) fn place(&self, state: &M::State, operation: u32) -> Option<M::State> {
+    pub(super) fn apply_required(&self, state: &M::State, operation: u32) -> Option<M::State> {
         let (after, result) = self.apply(state, operation);
         match &self.get(operation).outcome {
-            Outcome::Ok(told) => (*told == result).then_some(after),
+            Outcome::Ok(recorded) => (*recorded == result).then_some(after),
             Outcome::Refused | Outcome::Unknown => None,
         }
     }
 
     /// Whether an operation observes the change from `before` to `after`: it is valid in state `after`, and would have
     /// a different effect or result in state `before`.
-    pub(super) fn sees(&self, choice: Choice, before: &M::State, after: &M::State) -> bool {
+    pub(super) fn observes(
+        &self,
+        choice: CandidateOperation,
+        before: &M::State,
+        after: &M::State,
+    ) -> bool {
         if self.overwrites(choice.operation) {
             return false;
         }

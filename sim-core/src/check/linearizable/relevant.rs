@@ -5,8 +5,8 @@
 //! in every configuration. This module only filters out operations that the search would reject anyway.
 
 use super::Model;
-use super::plan::{PendingOperation, small};
-use super::problem::Problem;
+use super::plan::{PendingOperation, to_u32};
+use super::problem::SearchInput;
 
 /// Lazily built lists of the optional operations that are relevant at each return.
 pub(super) struct RelevantOperations<S> {
@@ -19,12 +19,12 @@ pub(super) struct RelevantOperations<S> {
     /// writes that it can observe.
     seen: Vec<(u32, Vec<u32>)>,
     /// For each return, where its list is stored in `listed`.
-    lists: Vec<Option<List>>,
+    lists: Vec<Option<RelevantSubset>>,
     listed: Vec<u32>,
 }
 
 #[derive(Clone, Copy)]
-enum List {
+enum RelevantSubset {
     /// Most operations are relevant, so no list is stored.
     All,
     Some {
@@ -59,7 +59,7 @@ impl<S: Clone + Eq> RelevantOperations<S> {
     /// not depend on `state`.
     pub(super) fn get<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
+        problem: &SearchInput<'_, M>,
         event: usize,
         number: usize,
         state: &S,
@@ -73,29 +73,29 @@ impl<S: Clone + Eq> RelevantOperations<S> {
         }
         let list = self.lists[event].unwrap_or_else(|| self.list(problem, event, all));
         match list {
-            List::All => Some(number).filter(|&number| number < all),
-            List::Some { begin, end } => {
-                self.listed[begin..end].get(number).map(|&spare| spare as usize)
+            RelevantSubset::All => Some(number).filter(|&number| number < all),
+            RelevantSubset::Some { begin, end } => {
+                self.listed[begin..end].get(number).map(|&optional_op| optional_op as usize)
             }
         }
     }
 
-    fn prepare<M: Model<State = S>>(&mut self, problem: &Problem<'_, M>, state: &S) {
+    fn prepare<M: Model<State = S>>(&mut self, problem: &SearchInput<'_, M>, state: &S) {
         let plan = problem.plan;
         self.lists.resize(plan.returns().len(), None);
         self.seen.resize(plan.slot_words() * 64, (u32::MAX, Vec::new()));
-        for (place, spare) in plan.optional().iter().enumerate() {
-            let left = problem.overwrites(spare.operation);
-            let left = left.then(|| problem.apply(state, spare.operation).0);
+        for (index, optional_op) in plan.optional().iter().enumerate() {
+            let left = problem.overwrites(optional_op.operation);
+            let left = left.then(|| problem.apply(state, optional_op.operation).0);
             let is_seen = |left: &S| {
-                let mut seeing = plan.seeing().iter();
-                seeing.any(|&other| {
+                let mut observers = plan.observers().iter();
+                observers.any(|&other| {
                     let other = plan.optional()[other as usize].operation;
                     problem.apply(left, other).0 != *left
                 })
             };
             if left.as_ref().is_none_or(is_seen) {
-                self.always.push(small(place));
+                self.always.push(to_u32(index));
             }
             self.left.push(left);
         }
@@ -103,10 +103,10 @@ impl<S: Clone + Eq> RelevantOperations<S> {
 
     fn list<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
+        problem: &SearchInput<'_, M>,
         event: usize,
         all: usize,
-    ) -> List {
+    ) -> RelevantSubset {
         let mut relevant = self.always.clone();
         for &PendingOperation { operation, slot } in problem.plan.open(event) {
             if problem.overwrites(operation) {
@@ -115,23 +115,23 @@ impl<S: Clone + Eq> RelevantOperations<S> {
             let (last, seen) = &mut self.seen[slot as usize];
             if *last != operation {
                 *last = operation;
-                let is_seen = |left: &S| problem.place(left, operation).is_some();
+                let is_seen = |left: &S| problem.apply_required(left, operation).is_some();
                 seen.clear();
-                seen.extend((0..).zip(&self.left).filter_map(|(place, left)| {
-                    left.as_ref().is_some_and(is_seen).then_some(place)
+                seen.extend((0..).zip(&self.left).filter_map(|(index, left)| {
+                    left.as_ref().is_some_and(is_seen).then_some(index)
                 }));
             }
             relevant.extend(&*seen);
         }
-        relevant.retain(|&spare| (spare as usize) < all);
+        relevant.retain(|&optional_op| (optional_op as usize) < all);
         relevant.sort_unstable();
         relevant.dedup();
         let list = if relevant.len() > all / 2 {
-            List::All
+            RelevantSubset::All
         } else {
             let begin = self.listed.len();
             self.listed.extend(relevant);
-            List::Some { begin, end: self.listed.len() }
+            RelevantSubset::Some { begin, end: self.listed.len() }
         };
         self.lists[event] = Some(list);
         list

@@ -8,11 +8,11 @@
 //! 1. *A pending read whose result matches the state is linearized immediately* (`settle`). Moving the read to the
 //!    front of any solution does not change the state that any other operation sees. (Deleting a missing key does not
 //!    count as a read, because it could delete something later in the solution.)
-//! 2. *An optional operation is only linearized immediately before one that observes it* (`sees`). Suppose that `w`
+//! 2. *An optional operation is only linearized immediately before one that observes it* (`observes`). Suppose that `w`
 //!    changes the state from `s` to `t`, and that the next operation in a solution has the same effect and result in
 //!    both states. Removing `w` then gives a solution of the configuration before `w`, which has been visited. If
 //!    `t = s`, no operation observes `w`.
-//! 3. *A configuration is skipped if it was already reached using fewer optional operations* (see [`Memo`]).
+//! 3. *A configuration is skipped if it was already reached using fewer optional operations* (see [`VisitedConfigurations`]).
 //!
 //! To see that the rules are complete in combination, consider the visited configuration with the shortest solution.
 //! Unless that solution is empty, each rule yields another visited configuration with a shorter one, which is a
@@ -23,33 +23,33 @@ use std::hash::Hash;
 use std::ops::ControlFlow;
 
 use super::Model;
-use super::bits::{has, set, unset};
-use super::memo::Memo;
-use super::plan::Plan;
-use super::problem::{Choice, Problem};
+use super::bits::{contains_bit, set, unset};
+use super::memo::VisitedConfigurations;
+use super::plan::SearchPlan;
+use super::problem::{CandidateOperation, SearchInput};
 use super::relevant::RelevantOperations;
 use super::twins;
 use crate::observe::history::Operation;
 
 /// Polled periodically to decide whether a search may continue. This lets a caller impose a wall-clock limit.
-pub(super) type ShouldContinue<'a> = &'a dyn Fn() -> bool;
+pub(super) type ContinueCallback<'a> = &'a dyn Fn() -> bool;
 
 /// The limits at which a search stops or pauses.
 #[derive(Clone, Copy)]
-pub(super) struct Limit<'a> {
+pub(super) struct SearchLimits<'a> {
     pub(super) configurations: u64,
     pub(super) steps: u64,
     /// How many configurations may be explored without progress before the search pauses.
-    pub(super) patience: u64,
-    pub(super) goes_on: ShouldContinue<'a>,
+    pub(super) stall_limit: u64,
+    pub(super) should_continue: ContinueCallback<'a>,
 }
 
 /// A configuration from which the search can start.
 #[derive(Clone)]
-pub(super) struct Start<S> {
+pub(super) struct StartConfiguration<S> {
     pub(super) state: S,
     /// A bitset of the optional operations that have already been used. May be empty if there are none.
-    pub(super) spent: Vec<u64>,
+    pub(super) used: Vec<u64>,
 }
 
 /// How a search ended.
@@ -61,7 +61,7 @@ pub(super) enum SearchOutcome {
     /// The budget ran out.
     Exhausted,
     /// The search has made no progress for a while, but can be resumed.
-    Obstructed,
+    Stalled,
 }
 
 /// The furthest point that the search reached: all operations that returned earlier were linearized, but the next one
@@ -70,7 +70,7 @@ pub(super) enum SearchOutcome {
 pub(super) struct DeadEnd<S> {
     /// The index of the return event that the search could not get past.
     pub(super) event: usize,
-    /// Up to [`STATES`] states that were reached at this event. The returning operation does not produce its recorded
+    /// Up to [`MAX_REPORTED_STATES`] states that were reached at this event. The returning operation does not produce its recorded
     /// result in any of them.
     pub(super) states: Vec<S>,
     /// A partial linearization that ends in the first of `states`, as indexes into the history.
@@ -79,8 +79,8 @@ pub(super) struct DeadEnd<S> {
 
 /// A depth-first search for a linearization. Its buffers are reused between histories.
 pub(super) struct Search<S> {
-    visited: Memo<S>,
-    path: Vec<Frame>,
+    visited: VisitedConfigurations<S>,
+    path: Vec<SearchFrame>,
     /// The operations that have been linearized on the current path, as indexes into the history.
     order: Vec<u32>,
     /// The bitset of the configuration under construction: first the pending operations, then the optional ones.
@@ -97,7 +97,7 @@ pub(super) struct Search<S> {
 }
 
 /// A configuration on the current path.
-struct Frame {
+struct SearchFrame {
     configuration: u32,
     /// The index of the next candidate to try. Pending operations come first, then optional ones.
     choice: usize,
@@ -105,9 +105,9 @@ struct Frame {
     placed: usize,
     /// The previous configuration, if this one was reached by an optional operation. In that case, the next operation
     /// must observe the change of state.
-    spent_at: Option<u32>,
+    before_optional: Option<u32>,
     /// Whether one of the interchangeable optional operations has already been tried.
-    has_alike: bool,
+    tried_interchangeable: bool,
 }
 
 impl<S> Default for Search<S>
@@ -116,7 +116,7 @@ where
 {
     fn default() -> Self {
         Self {
-            visited: Memo::default(),
+            visited: VisitedConfigurations::default(),
             path: Vec::new(),
             order: Vec::new(),
             bits: Vec::new(),
@@ -138,35 +138,38 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// If that fails, the search restarts after identifying interchangeable writes.
     pub(super) fn order<M: Model<State = S>>(
         &mut self,
-        plan: &mut Plan,
+        plan: &mut SearchPlan,
         operations: &[Operation<M::Operation, M::Result>],
         key: &M::Key,
         budget: u64,
-        goes_on: ShouldContinue<'_>,
-        mut prove: impl FnMut(&Plan, &DeadEnd<S>, u64) -> bool,
+        should_continue: ContinueCallback<'_>,
+        mut prove: impl FnMut(&SearchPlan, &DeadEnd<S>, u64) -> bool,
     ) -> SearchOutcome {
-        let mut limit = Limit { configurations: budget, steps: u64::MAX, patience: EASY, goes_on };
-        let start = || [Start { state: M::initial(key), spent: Vec::new() }];
-        let mut end = self.run(&Problem::<M>::new(plan, operations), start(), limit);
+        let mut limit = SearchLimits {
+            configurations: budget,
+            steps: u64::MAX,
+            stall_limit: STALL_LIMIT,
+            should_continue,
+        };
+        let start = || [StartConfiguration { state: M::initial(key), used: Vec::new() }];
+        let mut end = self.run(&SearchInput::<M>::new(plan, operations), start(), limit);
         match end {
             SearchOutcome::Ordered | SearchOutcome::DeadEnd => return end,
-            SearchOutcome::Exhausted if budget <= EASY => return end,
-            SearchOutcome::Obstructed
-                if prove(plan, &self.stuck, (self.steps - self.before) / 4) =>
-            {
+            SearchOutcome::Exhausted if budget <= STALL_LIMIT => return end,
+            SearchOutcome::Stalled if prove(plan, &self.stuck, (self.steps - self.before) / 4) => {
                 return SearchOutcome::DeadEnd;
             }
-            SearchOutcome::Exhausted | SearchOutcome::Obstructed => {}
+            SearchOutcome::Exhausted | SearchOutcome::Stalled => {}
         }
         twins::find::<M>(plan, operations, &M::initial(key));
-        let problem = Problem::<M>::new(plan, operations);
-        limit.patience *= 4;
+        let problem = SearchInput::<M>::new(plan, operations);
+        limit.stall_limit *= 4;
         end = self.run(&problem, start(), limit);
-        while matches!(end, SearchOutcome::Obstructed) {
+        while matches!(end, SearchOutcome::Stalled) {
             if prove(plan, &self.stuck, (self.steps - self.before) / 4) {
                 return SearchOutcome::DeadEnd;
             }
-            limit.patience = limit.patience.saturating_mul(4);
+            limit.stall_limit = limit.stall_limit.saturating_mul(4);
             end = self.resume(&problem, limit);
         }
         end
@@ -175,9 +178,9 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// Searches for a linearization that begins in any of the given start configurations.
     pub(super) fn run<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
-        starts: impl IntoIterator<Item = Start<S>>,
-        limit: Limit<'_>,
+        problem: &SearchInput<'_, M>,
+        starts: impl IntoIterator<Item = StartConfiguration<S>>,
+        limit: SearchLimits<'_>,
     ) -> SearchOutcome {
         let (slots, optional) = (problem.plan.slot_words(), problem.plan.optional_words());
         self.visited.clear(slots, optional);
@@ -187,11 +190,11 @@ impl<S: Clone + Eq + Hash> Search<S> {
         self.relevant.clear();
         self.furthest = (0, 0);
         self.before = self.steps;
-        for Start { state, spent } in starts {
+        for StartConfiguration { state, used } in starts {
             self.path.clear();
             self.order.clear();
             self.bits.fill(0);
-            self.bits[slots..slots + spent.len()].copy_from_slice(&spent);
+            self.bits[slots..slots + used.len()].copy_from_slice(&used);
             let arrived = self.arrive(problem, 0, state, None, limit);
             self.steps = self.before + problem.steps();
             let end = arrived.break_value().unwrap_or_else(|| self.resume(problem, limit));
@@ -220,8 +223,8 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// Continues the search.
     fn resume<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
-        limit: Limit<'_>,
+        problem: &SearchInput<'_, M>,
+        limit: SearchLimits<'_>,
     ) -> SearchOutcome {
         let end = self.explore(problem, limit);
         self.steps = self.before + problem.steps();
@@ -230,33 +233,34 @@ impl<S: Clone + Eq + Hash> Search<S> {
 
     fn explore<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
-        limit: Limit<'_>,
+        problem: &SearchInput<'_, M>,
+        limit: SearchLimits<'_>,
     ) -> ControlFlow<SearchOutcome> {
         while let Some(frame) = self.path.last_mut() {
             self.turns += 1;
-            let is_interrupted = self.turns.is_multiple_of(POLL_INTERVAL) && !(limit.goes_on)();
+            let is_interrupted =
+                self.turns.is_multiple_of(POLL_INTERVAL) && !(limit.should_continue)();
             if problem.steps() > limit.steps || is_interrupted {
                 return ControlFlow::Break(SearchOutcome::Exhausted);
             }
             self.order.truncate(frame.placed);
-            let Frame { configuration, choice, spent_at, .. } = *frame;
+            let SearchFrame { configuration, choice, before_optional, .. } = *frame;
             frame.choice += 1;
             let (event, state) = self.visited.get(configuration);
             let choice = match problem.required(event, choice) {
                 Ok(choice) => Some(choice),
                 Err(number) => match self.relevant.get(problem, event, number, state) {
-                    Some(spare) if problem.is_alike(spare, event) => {
-                        let choice = problem.optional(spare);
-                        if !choice.is_left(self.visited.bits(configuration), None) {
+                    Some(optional_op) if problem.is_interchangeable(optional_op, event) => {
+                        let choice = problem.optional(optional_op);
+                        if !choice.is_available(self.visited.bits(configuration), None) {
                             continue;
                         }
-                        if std::mem::replace(&mut frame.has_alike, true) {
+                        if std::mem::replace(&mut frame.tried_interchangeable, true) {
                             continue;
                         }
                         Some(choice)
                     }
-                    Some(spare) => Some(problem.optional(spare)),
+                    Some(optional_op) => Some(problem.optional(optional_op)),
                     None => None,
                 },
             };
@@ -265,12 +269,14 @@ impl<S: Clone + Eq + Hash> Search<S> {
                 self.path.pop();
                 continue;
             };
-            let Some(after) = self.step(problem, configuration, spent_at, choice) else { continue };
+            let Some(after) = self.step(problem, configuration, before_optional, choice) else {
+                continue;
+            };
             self.bits.copy_from_slice(self.visited.bits(configuration));
             set(&mut self.bits, choice.bit);
             self.order.push(choice.operation);
-            let spent_at = (!choice.required).then_some(configuration);
-            self.arrive(problem, event, after, spent_at, limit)?;
+            let before_optional = (!choice.required).then_some(configuration);
+            self.arrive(problem, event, after, before_optional, limit)?;
         }
         ControlFlow::Continue(())
     }
@@ -278,11 +284,11 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// Takes all forced steps, until the search reaches a new configuration, a known one, or the end of the history.
     fn arrive<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
+        problem: &SearchInput<'_, M>,
         event: usize,
         state: S,
-        spent_at: Option<u32>,
-        limit: Limit<'_>,
+        before_optional: Option<u32>,
+        limit: SearchLimits<'_>,
     ) -> ControlFlow<SearchOutcome> {
         let placed = self.order.len();
         let Some((event, state)) = self.settle(problem, event, state)? else {
@@ -292,13 +298,19 @@ impl<S: Clone + Eq + Hash> Search<S> {
             return ControlFlow::Break(SearchOutcome::Exhausted);
         }
         if let Some(configuration) = self.visited.insert(event, &self.bits, state) {
-            let spent_at = spent_at.filter(|_| placed == self.order.len());
+            let before_optional = before_optional.filter(|_| placed == self.order.len());
             let placed = self.order.len();
-            self.path.push(Frame { configuration, choice: 0, placed, spent_at, has_alike: false });
+            self.path.push(SearchFrame {
+                configuration,
+                choice: 0,
+                placed,
+                before_optional,
+                tried_interchangeable: false,
+            });
             if event > self.furthest.0 {
                 self.furthest = (event, self.explored());
-            } else if self.explored() - self.furthest.1 > limit.patience {
-                return ControlFlow::Break(SearchOutcome::Obstructed);
+            } else if self.explored() - self.furthest.1 > limit.stall_limit {
+                return ControlFlow::Break(SearchOutcome::Stalled);
             }
         }
         ControlFlow::Continue(())
@@ -307,29 +319,29 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// Advances to the next return that offers a choice. Yields `None` if the search gets stuck first.
     fn settle<M: Model<State = S>>(
         &mut self,
-        problem: &Problem<'_, M>,
+        problem: &SearchInput<'_, M>,
         mut event: usize,
         mut state: S,
     ) -> ControlFlow<SearchOutcome, Option<(usize, S)>> {
         while let Some(due) = problem.plan.returns().get(event) {
             let mut waiting = 0;
             for open in problem.plan.open(event) {
-                if has(&self.bits, open.slot as usize) {
+                if contains_bit(&self.bits, open.slot as usize) {
                     continue;
                 }
                 let read = problem.is_read(open.operation);
-                if read && problem.place(&state, open.operation).is_some() {
+                if read && problem.apply_required(&state, open.operation).is_some() {
                     set(&mut self.bits, open.slot as usize);
                     self.order.push(open.operation);
                 } else {
                     waiting += 1;
                 }
             }
-            if !has(&self.bits, due.slot as usize) {
+            if !contains_bit(&self.bits, due.slot as usize) {
                 if waiting > 1 || due.optional > 0 {
                     return ControlFlow::Continue(Some((event, state)));
                 }
-                let Some(after) = problem.place(&state, due.operation) else {
+                let Some(after) = problem.apply_required(&state, due.operation) else {
                     self.stuck.note(event, &state, &self.order);
                     return ControlFlow::Continue(None);
                 };
@@ -346,22 +358,22 @@ impl<S: Clone + Eq + Hash> Search<S> {
     /// Applies a candidate operation and returns the new state, or `None` if the candidate is invalid or can be pruned.
     fn step<M: Model<State = S>>(
         &self,
-        problem: &Problem<'_, M>,
+        problem: &SearchInput<'_, M>,
         configuration: u32,
-        spent_at: Option<u32>,
-        choice: Choice,
+        before_optional: Option<u32>,
+        choice: CandidateOperation,
     ) -> Option<S> {
         let (event, state) = self.visited.get(configuration);
         let bits = self.visited.bits(configuration);
-        let unseen = |before| !problem.sees(choice, self.visited.get(before).1, state);
-        if !choice.is_left(bits, None) || spent_at.is_some_and(unseen) {
+        let unseen = |before| !problem.observes(choice, self.visited.get(before).1, state);
+        if !choice.is_available(bits, None) || before_optional.is_some_and(unseen) {
             return None;
         }
         let after = problem.after(state, choice)?;
         let worth = choice.required
-            || problem
-                .seeing(event)
-                .any(|next| next.is_left(bits, Some(choice)) && problem.sees(next, state, &after));
+            || problem.observers(event).any(|next| {
+                next.is_available(bits, Some(choice)) && problem.observes(next, state, &after)
+            });
         worth.then_some(after)
     }
 }
@@ -376,17 +388,17 @@ impl<S: Clone + Eq> DeadEnd<S> {
             self.order.extend_from_slice(order);
         }
         let new = event == self.event && !self.states.contains(state);
-        if new && self.states.len() < STATES {
+        if new && self.states.len() < MAX_REPORTED_STATES {
             self.states.push(state.clone());
         }
     }
 }
 
 /// The maximum number of states to list in a counterexample.
-pub(super) const STATES: usize = 4;
+pub(super) const MAX_REPORTED_STATES: usize = 4;
 
 /// The number of candidates between two checks for cancellation, which is a few milliseconds of work.
 const POLL_INTERVAL: u64 = 1 << 12;
 
 /// How many configurations a search may visit without progress before it switches to more expensive techniques.
-pub(super) const EASY: u64 = 1_000;
+pub(super) const STALL_LIMIT: u64 = 1_000;

@@ -18,28 +18,28 @@ use crate::check::minimal;
 
 /// Whether a small subset of the operations proves a violation that the full search has not yet proved.
 pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -> bool {
-    trial.set_effort(effort.min(EFFORT));
-    let told = trial.returned().to_vec();
-    after_a_write(&mut trial, &told).is_some()
+    trial.set_effort(effort.min(MAX_SHRINK_STEPS));
+    let candidates = trial.returned().to_vec();
+    after_a_write(&mut trial, &candidates).is_some()
 }
 
 /// Returns a small set of conflicting operations, as indexes into the history, in order of invocation. The set always
 /// includes the operation at which the search got stuck, because those that returned earlier can be linearized.
 pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
-    trial.set_effort(EFFORT);
+    trial.set_effort(MAX_SHRINK_STEPS);
     let returned = trial.returned().to_vec();
     // Include pending operations too, because their eventual results can show that they had not yet taken effect.
-    let told = [&returned[..], trial.open()].concat();
-    let found = if told.len() <= SHORT {
-        tail(&mut trial, &returned).or_else(|| tail(&mut trial, &told))
+    let candidates = [&returned[..], trial.open()].concat();
+    let found = if candidates.len() <= SHORT {
+        tail(&mut trial, &returned).or_else(|| tail(&mut trial, &candidates))
     } else {
         after_a_write(&mut trial, &returned)
-            .or_else(|| after_a_write(&mut trial, &told))
+            .or_else(|| after_a_write(&mut trial, &candidates))
             .or_else(|| tail(&mut trial, &returned))
-            .or_else(|| tail(&mut trial, &told))
+            .or_else(|| tail(&mut trial, &candidates))
     };
     let mut window = match found.map(|window| irreducible(&mut trial, &window)) {
-        Some(window) if window.len() <= HANDFUL || !trial.is_cut_short() => window,
+        Some(window) if window.len() <= MAX_READABLE_WINDOW || !trial.is_cut_short() => window,
         _ => last(&mut trial),
     };
     window.sort_unstable();
@@ -51,23 +51,23 @@ fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec
     let mut window = minimal::part(window, |part| trial.is_contradictory(part));
     // `minimal::part` assumes that adding an operation never resolves a conflict. That has rare exceptions, so also try
     // removing each remaining operation.
-    let mut place = window.len();
-    while let Some(next) = place.checked_sub(1) {
-        place = next;
-        let operation = window.remove(place);
+    let mut index = window.len();
+    while let Some(next) = index.checked_sub(1) {
+        index = next;
+        let operation = window.remove(index);
         if trial.is_contradictory(&window) {
-            place = window.len();
+            index = window.len();
         } else {
-            window.insert(place, operation);
+            window.insert(index, operation);
         }
     }
     window
 }
 
 /// Returns the shortest suffix of the given operations that cannot be linearized, if there is one.
-fn tail<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
-    let all = told.len().min(RECENT);
-    let tail = |length: usize| &told[told.len() - length..];
+fn tail<M: Model>(trial: &mut WindowTester<'_, M>, candidates: &[u32]) -> Option<Vec<u32>> {
+    let all = candidates.len().min(RECENT);
+    let tail = |length: usize| &candidates[candidates.len() - length..];
     let length = minimal::shortest(all, |length| trial.is_contradictory(tail(length)));
     let is_found = length < all || trial.is_contradictory(tail(all));
     is_found.then(|| tail(length).to_vec())
@@ -75,11 +75,14 @@ fn tail<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u
 
 /// Looks for a conflict between a blind write and the most recent operations that were invoked after it returned. Short
 /// suffixes are tried first, because the search is faster when fewer operations are constrained.
-fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
+fn after_a_write<M: Model>(
+    trial: &mut WindowTester<'_, M>,
+    candidates: &[u32],
+) -> Option<Vec<u32>> {
     let operations = trial.operations();
     let get = |position: u32| &operations[position as usize];
     let due = get(*trial.returned().last()?).invoked;
-    let recent = &told[told.len().saturating_sub(RECENT)..];
+    let recent = &candidates[candidates.len().saturating_sub(RECENT)..];
     let is_early = |operation: &u32| get(*operation).ended.is_some_and(|ended| ended < due);
     let hides = |operation: &u32| M::overwrites(&get(*operation).asked) && is_early(operation);
     let writes: Vec<u32> = recent.iter().rev().copied().filter(hides).collect();
@@ -87,7 +90,7 @@ fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Opt
     loop {
         let last = &recent[recent.len().saturating_sub(count)..];
         let window = |length: usize| {
-            let Some(write) = length.checked_sub(1).map(|place| writes[place]) else {
+            let Some(write) = length.checked_sub(1).map(|index| writes[index]) else {
                 return Vec::new();
             };
             let is_later = |&operation: &u32| Some(get(operation).invoked) > get(write).ended;
@@ -109,15 +112,15 @@ fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Opt
 /// The fallback for when no small conflict is found. Returns the operation at which the search got stuck, and the
 /// pending operations that are needed to show that it conflicts with the completed ones.
 fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
-    trial.set_effort(EFFORT);
+    trial.set_effort(MAX_SHRINK_STEPS);
     let open = trial.open().to_vec();
-    let mut window = minimal::part(&open, |open| trial.contradicts_the_past(open));
+    let mut window = minimal::part(&open, |open| trial.conflicts_with_completed(open));
     window.extend(trial.returned().last());
     window
 }
 
 /// The maximum number of model steps to spend on shrinking a counterexample. This takes a few tenths of a second.
-const EFFORT: u64 = 5_000_000;
+const MAX_SHRINK_STEPS: u64 = 5_000_000;
 
 /// The maximum length of a history for which it is cheap to test suffixes directly.
 const SHORT: usize = 100;
@@ -126,4 +129,4 @@ const SHORT: usize = 100;
 const RECENT: usize = 1_000;
 
 /// The maximum number of operations in a counterexample that is still easy to read.
-const HANDFUL: usize = 16;
+const MAX_READABLE_WINDOW: usize = 16;

@@ -2,8 +2,8 @@
 //! are tested in `tests/linearizable`.
 
 use super::partition::Event;
-use super::problem::Problem;
-use super::search::{Limit, Start};
+use super::problem::SearchInput;
+use super::search::{SearchLimits, StartConfiguration};
 use super::*;
 use crate::observe::history::Outcome;
 use crate::values::id::{ClientId, RequestId};
@@ -80,8 +80,8 @@ const PLAIN: HistoryShape =
 /// A pending operation of a client, with its result once it has taken effect.
 type PendingCall = Option<(Request, Option<Reply>)>;
 
-fn record(history: &mut History<Request, Reply>, sort: HistoryShape, seed: u64) {
-    let HistoryShape { key, clients, length, mut stale, mixed } = sort;
+fn record(history: &mut History<Request, Reply>, shape: HistoryShape, seed: u64) {
+    let HistoryShape { key, clients, length, mut stale, mixed } = shape;
     let mut draw = Key::new(seed).draw();
     let mut states = vec![None];
     let mut running: Vec<PendingCall> = (0..clients).map(|_| None).collect();
@@ -94,26 +94,26 @@ fn record(history: &mut History<Request, Reply>, sort: HistoryShape, seed: u64) 
             None => {
                 invoked += 1;
                 let value = if mixed { draw.below(3) } else { invoked as u64 };
-                let ask = match draw.below(6) {
+                let request = match draw.below(6) {
                     0..3 => Request::Get(key),
                     3 if mixed => Request::Cas(key, draw.below(3), value),
                     _ => Request::Put(key, value),
                 };
                 let number = u32::try_from(history.operations().len()).expect("few operations");
-                history.invoke(RequestId { client, number }, ask, Time::ZERO);
-                Some((ask, None))
+                history.invoke(RequestId { client, number }, request, Time::ZERO);
+                Some((request, None))
             }
-            Some((ask, None)) => {
-                let (after, mut told) = Registers::apply(&states[states.len() - 1], &ask);
-                if Registers::is_read(&ask) && stale.is_some_and(|stale| stale < invoked) {
-                    (told, stale) = (Reply::Value(states[states.len().saturating_sub(100)]), None);
+            Some((request, None)) => {
+                let (after, mut reply) = Registers::apply(&states[states.len() - 1], &request);
+                if Registers::is_read(&request) && stale.is_some_and(|stale| stale < invoked) {
+                    (reply, stale) = (Reply::Value(states[states.len().saturating_sub(100)]), None);
                 }
                 states.push(after);
-                Some((ask, Some(told)))
+                Some((request, Some(reply)))
             }
-            Some((_, Some(told))) => {
+            Some((_, Some(reply))) => {
                 let is_unknown = mixed && draw.below(8) == 0;
-                let outcome = if is_unknown { Outcome::Unknown } else { Outcome::Ok(told) };
+                let outcome = if is_unknown { Outcome::Unknown } else { Outcome::Ok(reply) };
                 history.complete(client, outcome, Time::ZERO);
                 None
             }
@@ -148,7 +148,7 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
 }
 
 #[test]
-fn a_violation_does_not_wait_for_a_key_that_is_hard_to_judge() {
+fn a_hard_key_does_not_delay_finding_a_violation() {
     let mut history = History::default();
     record(&mut history, HistoryShape { clients: 50, length: 5_000, ..PLAIN }, 7);
     record(&mut history, HistoryShape { key: 1, length: 200, stale: Some(150), ..PLAIN }, 7);
@@ -159,7 +159,7 @@ fn a_violation_does_not_wait_for_a_key_that_is_hard_to_judge() {
 
 #[test]
 fn no_operations_of_a_linearizable_history_are_contradictory() {
-    let (mut partition, mut buffers) = (Partition::default(), Buffers::default());
+    let (mut partition, mut buffers) = (EventsByKey::default(), SearchBuffers::default());
     for seed in 0..500 {
         let mut history = History::default();
         record(&mut history, HistoryShape { clients: 4, length: 16, mixed: true, ..PLAIN }, seed);
@@ -185,7 +185,7 @@ fn no_operations_of_a_linearizable_history_are_contradictory() {
 #[test]
 fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
     let (mut partition, mut plan, mut search) =
-        (Partition::default(), Plan::default(), Search::default());
+        (EventsByKey::default(), SearchPlan::default(), Search::default());
     let mut found = [0; 2];
     for seed in 0..1_000 {
         let mut history = History::default();
@@ -198,12 +198,12 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
         let operations = history.operations();
         partition.split::<Registers>(operations);
         let (key, events) = partition.get(0);
-        plan.build::<Registers>(events, operations, Role::of);
-        let start = || [Start { state: Registers::initial(key), spent: Vec::new() }];
-        let (configurations, steps, patience) = (u64::MAX, u64::MAX, u64::MAX);
-        let limit = Limit { configurations, steps, patience, goes_on: &|| true };
-        let mut is_ordered = |plan: &Plan| {
-            let problem = Problem::<Registers>::new(plan, operations);
+        plan.build::<Registers>(events, operations, Requirement::of);
+        let start = || [StartConfiguration { state: Registers::initial(key), used: Vec::new() }];
+        let (configurations, steps, stall_limit) = (u64::MAX, u64::MAX, u64::MAX);
+        let limit = SearchLimits { configurations, steps, stall_limit, should_continue: &|| true };
+        let mut is_ordered = |plan: &SearchPlan| {
+            let problem = SearchInput::<Registers>::new(plan, operations);
             matches!(search.run(&problem, start(), limit), SearchOutcome::Ordered)
         };
         let without = is_ordered(&plan);

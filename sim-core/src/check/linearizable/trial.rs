@@ -23,26 +23,28 @@
 use std::hash::Hash;
 
 use super::Model;
-use super::bits::{has, set};
-use super::memo::Memo;
+use super::bits::{contains_bit, set};
+use super::memo::VisitedConfigurations;
 use super::partition::Event;
-use super::plan::{Plan, Role, small};
-use super::problem::Problem;
-use super::search::{EASY, Limit, Search, SearchOutcome, ShouldContinue, Start};
+use super::plan::{Requirement, SearchPlan, to_u32};
+use super::problem::SearchInput;
+use super::search::{
+    ContinueCallback, STALL_LIMIT, Search, SearchLimits, SearchOutcome, StartConfiguration,
+};
 use super::twins;
 use crate::observe::history::{Operation, Outcome};
 
 /// The allocations that a [`WindowTester`] reuses between tests.
-pub(super) struct Buffers<S> {
-    plan: Plan,
+pub(super) struct SearchBuffers<S> {
+    plan: SearchPlan,
     search: Search<S>,
     /// The total number of calls to [`Model::apply`] in all tests so far.
     pub(super) steps: u64,
 }
 
-impl<S: Clone + Eq + Hash> Default for Buffers<S> {
+impl<S: Clone + Eq + Hash> Default for SearchBuffers<S> {
     fn default() -> Self {
-        Self { plan: Plan::default(), search: Search::default(), steps: 0 }
+        Self { plan: SearchPlan::default(), search: Search::default(), steps: 0 }
     }
 }
 
@@ -52,15 +54,15 @@ pub(super) struct WindowTester<'a, M: Model> {
     /// The events up to the moment at which the search was stuck.
     events: &'a [Event],
     operations: &'a [Operation<M::Operation, M::Result>],
-    buffers: &'a mut Buffers<M::State>,
-    goes_on: ShouldContinue<'a>,
+    buffers: &'a mut SearchBuffers<M::State>,
+    should_continue: ContinueCallback<'a>,
     /// The operations that had returned when the search got stuck, in order of return.
     returned: Vec<u32>,
     /// The operations that were pending when the search got stuck and returned later, in order of invocation.
     open: Vec<u32>,
     /// The operations of unknown outcome, in order of invocation.
     unknown: Vec<u32>,
-    /// The distinct completed writes, computed on first use. Deduplication stops once the list exceeds [`STARTS`]
+    /// The distinct completed writes, computed on first use. Deduplication stops once the list exceeds [`MAX_START_STATES`]
     /// entries.
     writes: Vec<u32>,
     /// The remaining budget, in calls to [`Model::apply`].
@@ -76,8 +78,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         events: &'a [Event],
         operations: &'a [Operation<M::Operation, M::Result>],
         due: u32,
-        buffers: &'a mut Buffers<M::State>,
-        goes_on: ShouldContinue<'a>,
+        buffers: &'a mut SearchBuffers<M::State>,
+        should_continue: ContinueCallback<'a>,
     ) -> Self {
         let end = events.iter().position(|event| *event == Event::Returned(due));
         let events = end.map_or(events, |end| &events[..=end]);
@@ -99,7 +101,7 @@ impl<'a, M: Model> WindowTester<'a, M> {
             events,
             operations,
             buffers,
-            goes_on,
+            should_continue,
             returned,
             open,
             unknown,
@@ -146,50 +148,55 @@ impl<'a, M: Model> WindowTester<'a, M> {
         required.sort_unstable();
         let Some(&first) = required.first() else { return false };
         let events = self.events_from(first);
-        self.buffers.plan.build::<M>(
-            &events,
-            self.operations,
-            |position, operation| match Role::of(position, operation) {
-                Role::Required if required.binary_search(&position).is_ok() => Role::Required,
-                Role::Required if M::is_read(&operation.asked) => Role::Absent,
-                Role::Required => Role::Optional,
+        self.buffers.plan.build::<M>(&events, self.operations, |position, operation| {
+            match Requirement::of(position, operation) {
+                Requirement::Required if required.binary_search(&position).is_ok() => {
+                    Requirement::Required
+                }
+                Requirement::Required if M::is_read(&operation.asked) => Requirement::Absent,
+                Requirement::Required => Requirement::Optional,
                 role => role,
-            },
-        );
-        let starts = if self.hides_the_past(&required) {
+            }
+        });
+        let starts = if self.starts_with_blind_write(&required) {
             Some(vec![self.start()])
         } else {
             self.starts(self.get(first).invoked.order)
         };
         let end =
-            starts.map_or(SearchOutcome::Exhausted, |starts| self.run(&starts, CONFIGURATIONS));
+            starts.map_or(SearchOutcome::Exhausted, |starts| self.run(&starts, MAX_CONFIGURATIONS));
         self.cut_short |= matches!(end, SearchOutcome::Exhausted);
         matches!(end, SearchOutcome::DeadEnd)
     }
 
     /// Whether the completed operations and the pending ones in `open` cannot be linearized, whatever the other pending
     /// operations did. Returns `false` if the budget runs out.
-    pub(super) fn contradicts_the_past(&mut self, open: &[u32]) -> bool {
+    pub(super) fn conflicts_with_completed(&mut self, open: &[u32]) -> bool {
         let excused = |position: &u32| self.open.contains(position) && !open.contains(position);
         self.buffers.plan.build::<M>(self.events, self.operations, |position, operation| {
-            match Role::of(position, operation) {
-                Role::Required if !excused(&position) => Role::Required,
-                Role::Required if M::is_read(&operation.asked) => Role::Absent,
-                Role::Required => Role::Optional,
+            match Requirement::of(position, operation) {
+                Requirement::Required if !excused(&position) => Requirement::Required,
+                Requirement::Required if M::is_read(&operation.asked) => Requirement::Absent,
+                Requirement::Required => Requirement::Optional,
                 role => role,
             }
         });
         matches!(self.run(&[self.start()], u64::MAX), SearchOutcome::DeadEnd)
     }
 
-    fn run(&mut self, starts: &[Start<M::State>], configurations: u64) -> SearchOutcome {
+    fn run(
+        &mut self,
+        starts: &[StartConfiguration<M::State>],
+        configurations: u64,
+    ) -> SearchOutcome {
         let mut end = SearchOutcome::Exhausted;
-        for configurations in [EASY, configurations] {
-            let Buffers { plan, search, .. } = &mut *self.buffers;
-            let (steps, goes_on) = (self.effort, self.goes_on);
-            let limit = Limit { configurations, steps, patience: u64::MAX, goes_on };
+        for configurations in [STALL_LIMIT, configurations] {
+            let SearchBuffers { plan, search, .. } = &mut *self.buffers;
+            let (steps, should_continue) = (self.effort, self.should_continue);
+            let limit =
+                SearchLimits { configurations, steps, stall_limit: u64::MAX, should_continue };
             let before = search.steps();
-            let problem = Problem::<M>::new(plan, self.operations);
+            let problem = SearchInput::<M>::new(plan, self.operations);
             end = search.run(&problem, starts.iter().cloned(), limit);
             let steps = search.steps() - before;
             self.spend(steps);
@@ -228,53 +235,57 @@ impl<'a, M: Model> WindowTester<'a, M> {
 
     /// Whether the start state is irrelevant to `window`. This is the case if its first operation is a blind write that
     /// returns before any of the others is invoked.
-    fn hides_the_past(&self, window: &[u32]) -> bool {
+    fn starts_with_blind_write(&self, window: &[u32]) -> bool {
         let first = self.get(window[0]);
         let is_later = |&other: &u32| returned(first) < self.get(other).invoked.order;
         M::overwrites(&first.asked) && window[1..].iter().all(is_later)
     }
 
-    fn kinds_of_writes(&self) -> Vec<u32> {
+    fn distinct_writes(&self) -> Vec<u32> {
         let mut kinds = Vec::<u32>::new();
         for &operation in &self.returned {
             let asked = &self.get(operation).asked;
             let is_asked = |&other: &u32| self.get(other).asked == *asked;
-            if !M::is_read(asked) && (kinds.len() > STARTS || !kinds.iter().any(is_asked)) {
+            if !M::is_read(asked) && (kinds.len() > MAX_START_STATES || !kinds.iter().any(is_asked))
+            {
                 kinds.push(operation);
             }
         }
         kinds
     }
 
-    fn start(&self) -> Start<M::State> {
-        Start { state: M::initial(self.key), spent: Vec::new() }
+    fn start(&self) -> StartConfiguration<M::State> {
+        StartConfiguration { state: M::initial(self.key), used: Vec::new() }
     }
 
     /// Returns all states in which a window can start, or `None` if there are too many. A state is not listed again if
     /// it was already reached using a subset of the optional operations.
-    fn starts(&mut self, begins: u64) -> Option<Vec<Start<M::State>>> {
+    fn starts(&mut self, begins: u64) -> Option<Vec<StartConfiguration<M::State>>> {
         if self.writes.is_empty() {
-            self.writes = self.kinds_of_writes();
+            self.writes = self.distinct_writes();
         }
         let is_past = |&operation: &u32| returned(self.get(operation)) < begins;
         let past = &self.writes[..self.writes.partition_point(is_past)];
-        let spares = self.buffers.plan.optional();
-        let early =
-            spares.partition_point(|spare| self.get(spare.operation).invoked.order < begins);
-        let mut spent = vec![0; self.buffers.plan.optional_words()];
-        let mut starts = Memo::default();
-        starts.clear(0, spent.len());
-        starts.insert(0, &spent, M::initial(self.key));
+        let optional_ops = self.buffers.plan.optional();
+        let early = optional_ops
+            .partition_point(|optional_op| self.get(optional_op.operation).invoked.order < begins);
+        let mut used = vec![0; self.buffers.plan.optional_words()];
+        let mut starts = VisitedConfigurations::default();
+        starts.clear(0, used.len());
+        starts.insert(0, &used, M::initial(self.key));
         let mut next = 0;
         while next < starts.len() {
-            spent.copy_from_slice(starts.bits(small(next)));
-            let state = starts.get(small(next)).1.clone();
-            let waits = |spare: usize| {
-                let twin = spares[spare].twin;
-                has(&spent, spare) || twin.is_some_and(|twin| !has(&spent, twin as usize))
+            used.copy_from_slice(starts.bits(to_u32(next)));
+            let state = starts.get(to_u32(next)).1.clone();
+            let waits = |optional_op: usize| {
+                let duplicate_of = optional_ops[optional_op].duplicate_of;
+                contains_bit(&used, optional_op)
+                    || duplicate_of
+                        .is_some_and(|duplicate_of| !contains_bit(&used, duplicate_of as usize))
             };
-            let once = (0..early).filter(|&spare| !waits(spare));
-            let once = once.map(|spare| (spares[spare].operation, Some(spare)));
+            let once = (0..early).filter(|&optional_op| !waits(optional_op));
+            let once =
+                once.map(|optional_op| (optional_ops[optional_op].operation, Some(optional_op)));
             let often = past.iter().map(|&operation| (operation, None));
             for (operation, spends) in often.chain(once) {
                 let asked = &self.operations[operation as usize].asked;
@@ -288,22 +299,22 @@ impl<'a, M: Model> WindowTester<'a, M> {
                 if after == state {
                     continue;
                 }
-                let mut spent = spent.clone();
-                if let Some(spare) = spends {
-                    set(&mut spent, spare);
+                let mut used = used.clone();
+                if let Some(optional_op) = spends {
+                    set(&mut used, optional_op);
                 }
-                starts.insert(0, &spent, after);
-                if starts.len() > STARTS {
+                starts.insert(0, &used, after);
+                if starts.len() > MAX_START_STATES {
                     return None;
                 }
             }
             next += 1;
         }
-        let start = |start| Start {
+        let start = |start| StartConfiguration {
             state: starts.get(start).1.clone(),
-            spent: starts.bits(start).to_vec(),
+            used: starts.bits(start).to_vec(),
         };
-        Some((0..small(starts.len())).map(start).collect())
+        Some((0..to_u32(starts.len())).map(start).collect())
     }
 }
 
@@ -313,8 +324,8 @@ fn returned<O, R>(operation: &Operation<O, R>) -> u64 {
 }
 
 /// The maximum number of configurations to visit when testing one subset of the operations.
-const CONFIGURATIONS: u64 = 20_000;
+const MAX_CONFIGURATIONS: u64 = 20_000;
 
 /// The maximum number of start states to try. A limit is needed because, in a model such as a counter or a list, every
 /// subset of the earlier operations can produce a different state.
-const STARTS: usize = 512;
+const MAX_START_STATES: usize = 512;

@@ -18,33 +18,37 @@
 //! the whole search, so it only runs once the search has stalled.
 
 use super::Model;
-use super::plan::Plan;
-use super::problem::Problem;
+use super::plan::SearchPlan;
+use super::problem::SearchInput;
 use crate::observe::history::Operation;
 
 /// Finds the writes of a plan that no operation can tell apart, and marks them in the plan.
 pub(super) fn find<M: Model>(
-    plan: &mut Plan,
+    plan: &mut SearchPlan,
     operations: &[Operation<M::Operation, M::Result>],
     initial: &M::State,
 ) {
-    let problem = Problem::<M>::new(plan, operations);
+    let problem = SearchInput::<M>::new(plan, operations);
     let asked = |operation: u32| &operations[operation as usize].asked;
-    let spares = plan.optional();
+    let optional_ops = plan.optional();
     let is_kept = |left: &M::State| {
-        let mut seeing = plan.seeing().iter().map(|&place| spares[place as usize].operation);
-        seeing.all(|operation| M::apply(left, asked(operation)).0 == *left)
+        let mut observers =
+            plan.observers().iter().map(|&index| optional_ops[index as usize].operation);
+        observers.all(|operation| M::apply(left, asked(operation)).0 == *left)
     };
-    let overwrites = (0..).zip(spares).filter(|(_, spare)| M::overwrites(asked(spare.operation)));
-    let left =
-        overwrites.map(|(place, spare)| (place, M::apply(initial, asked(spare.operation)).0));
+    let overwrites = (0..)
+        .zip(optional_ops)
+        .filter(|(_, optional_op)| M::overwrites(asked(optional_op.operation)));
+    let left = overwrites
+        .map(|(index, optional_op)| (index, M::apply(initial, asked(optional_op.operation)).0));
     let left: Vec<(usize, M::State)> = left.filter(|(_, left)| is_kept(left)).collect();
     // Whether an operation leaves a state unchanged, or `None` if it cannot return its result there.
-    let keeps =
-        |state: &M::State, operation| problem.place(state, operation).map(|after| after == *state);
-    let seeing = || plan.required().filter(|&operation| !M::overwrites(asked(operation)));
+    let keeps = |state: &M::State, operation| {
+        problem.apply_required(state, operation).map(|after| after == *state)
+    };
+    let observers = || plan.required().filter(|&operation| !M::overwrites(asked(operation)));
     let is_inert =
-        |(_, left): &&(usize, M::State)| seeing().all(|it| keeps(left, it) != Some(false));
+        |(_, left): &&(usize, M::State)| observers().all(|it| keeps(left, it) != Some(false));
     let Some((_, first)) = left.iter().find(is_inert) else { return };
     let mut from = vec![0; left.len()];
     // An operation that never returns can be linearized at any time, so treat it as returning last.
@@ -60,7 +64,7 @@ pub(super) fn find<M: Model>(
             }
         }
     }
-    for ((place, _), from) in left.into_iter().zip(from) {
-        plan.make_alike(place, from);
+    for ((index, _), from) in left.into_iter().zip(from) {
+        plan.mark_interchangeable(index, from);
     }
 }

@@ -24,12 +24,12 @@ use crate::check::consistency::Fate;
 #[derive(Debug, Default)]
 pub struct Counter {
     operations: u32,
-    adds: Vec<Add>,
-    reads: Vec<Read>,
+    adds: Vec<AddOperation>,
+    reads: Vec<ReadOperation>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Add {
+struct AddOperation {
     fate: Fate,
     invoked: u64,
     returned: u64,
@@ -37,7 +37,7 @@ struct Add {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Read {
+struct ReadOperation {
     index: u32,
     invoked: u64,
     returned: u64,
@@ -52,14 +52,20 @@ impl Counter {
     /// Records an addition. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: Fate, open: Range<u64>, amount: i64) {
         let Range { start: invoked, end: returned } = open;
-        self.adds.push(Add { fate, invoked, returned, amount });
+        self.adds.push(AddOperation { fate, invoked, returned, amount });
         self.operations += 1;
     }
 
     /// Records a successful read. `is_final` marks the reads made at the end of the test.
     pub fn read(&mut self, open: Range<u64>, value: i64, is_final: bool) {
         let Range { start: invoked, end: returned } = open;
-        self.reads.push(Read { index: self.operations, invoked, returned, value, is_final });
+        self.reads.push(ReadOperation {
+            index: self.operations,
+            invoked,
+            returned,
+            value,
+            is_final,
+        });
         self.operations += 1;
     }
 
@@ -123,7 +129,7 @@ impl Counter {
     }
 }
 
-fn out_of_bounds(read: &Read, least: Sum, most: Sum) -> Finding {
+fn out_of_bounds(read: &ReadOperation, least: Sum, most: Sum) -> Finding {
     let [least, most] = [least, most]
         .map(|sum| i64::try_from(sum).unwrap_or(if sum < 0 { i64::MIN } else { i64::MAX }));
     Finding::new(Anomaly::OutOfBounds { found: read.value, least, most }, [read.index])

@@ -27,14 +27,14 @@ use crate::check::consistency::Fate;
 #[derive(Debug, Default)]
 pub struct Elements {
     operations: u32,
-    adds: Vec<Add>,
-    reads: Vec<Read>,
+    adds: Vec<AddOperation>,
+    reads: Vec<ReadOperation>,
     /// The results of all reads, concatenated.
     found: Vec<u32>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Add {
+struct AddOperation {
     index: u32,
     element: u32,
     fate: Fate,
@@ -43,7 +43,7 @@ struct Add {
 }
 
 #[derive(Clone, Debug)]
-struct Read {
+struct ReadOperation {
     index: u32,
     invoked: u64,
     returned: u64,
@@ -67,7 +67,7 @@ impl Elements {
     /// Records an attempt to add an element. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: Fate, open: Range<u64>, element: u32) {
         let Range { start: invoked, end: returned } = open;
-        self.adds.push(Add { index: self.operations, element, fate, invoked, returned });
+        self.adds.push(AddOperation { index: self.operations, element, fate, invoked, returned });
         self.operations += 1;
     }
 
@@ -77,7 +77,13 @@ impl Elements {
         let from = self.found.len();
         self.found.extend_from_slice(elements);
         let found = from..self.found.len();
-        self.reads.push(Read { index: self.operations, invoked, returned, is_final, found });
+        self.reads.push(ReadOperation {
+            index: self.operations,
+            invoked,
+            returned,
+            is_final,
+            found,
+        });
         self.operations += 1;
     }
 
@@ -86,7 +92,7 @@ impl Elements {
     pub fn report(&self) -> Report {
         let mut report = Report::default();
         // Sort the reads from newest to oldest.
-        let mut reads: Vec<&Read> = self.reads.iter().collect();
+        let mut reads: Vec<&ReadOperation> = self.reads.iter().collect();
         reads.sort_by_key(|read| std::cmp::Reverse(read.invoked));
         let known = self.known(&reads, &mut report);
         for element in &known {
@@ -105,10 +111,10 @@ impl Elements {
     }
 
     /// Summarises each element that a client tried to add, and reports unexpected and duplicate elements.
-    fn known(&self, reads: &[&Read], report: &mut Report) -> Vec<ElementSummary> {
+    fn known(&self, reads: &[&ReadOperation], report: &mut Report) -> Vec<ElementSummary> {
         let mut indexes: BTreeMap<u32, usize> = BTreeMap::new();
         let mut known: Vec<ElementSummary> = Vec::new();
-        for &Add { index, element, fate, returned, .. } in &self.adds {
+        for &AddOperation { index, element, fate, returned, .. } in &self.adds {
             let at = *indexes.entry(element).or_insert(known.len());
             if at == known.len() {
                 known.push(ElementSummary { element, since: None, found_by: 0, is_read: false });
@@ -195,10 +201,11 @@ impl Elements {
     /// ```
     #[must_use]
     pub fn in_order(&self) -> Report {
-        let mut acknowledged: Vec<&Add> =
+        let mut acknowledged: Vec<&AddOperation> =
             self.adds.iter().filter(|add| add.fate == Fate::Committed).collect();
         acknowledged.sort_by_key(|add| add.returned);
-        let adds: BTreeMap<u32, &Add> = self.adds.iter().map(|add| (add.element, add)).collect();
+        let adds: BTreeMap<u32, &AddOperation> =
+            self.adds.iter().map(|add| (add.element, add)).collect();
         let mut report = Report::default();
         for read in &self.reads {
             let mut found = self.found[read.found.clone()].to_vec();
@@ -230,7 +237,7 @@ fn see(since: &mut Option<(u64, u32)>, when: u64, by: u32) {
 }
 
 /// Returns an element's anomaly, if any, and whether it is only a note. `reads` must be sorted from newest to oldest.
-fn outcome(known: &ElementSummary, reads: &[&Read]) -> Option<(bool, Finding)> {
+fn outcome(known: &ElementSummary, reads: &[&ReadOperation]) -> Option<(bool, Finding)> {
     let ElementSummary { element: value, since, found_by, is_read } = *known;
     let (since, witness) = since?;
     let absent = reads.get(found_by)?;

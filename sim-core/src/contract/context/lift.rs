@@ -1,6 +1,6 @@
 //! Embeds one protocol in another, by converting its effects.
 
-use super::{Context, Effect, Line};
+use super::{Context, Effect, SourceLocation};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::values::id::{NodeId, RequestId};
 
@@ -42,7 +42,7 @@ impl<P: Protocol> Context<P> {
         &mut self,
         lift: &mut L,
         effect: Effect<Q>,
-        line: Option<Line>,
+        line: Option<SourceLocation>,
     ) {
         let lifted = match effect {
             Effect::Send { to, message } => Effect::Send { to, message: lift.message(message) },
@@ -88,9 +88,9 @@ impl<P: Protocol> Context<P> {
 ///     Highest(u64),
 /// }
 ///
-/// struct Outward;
+/// struct GreeterLift;
 ///
-/// impl Lift<Highest> for Outward {
+/// impl Lift<Highest> for GreeterLift {
 ///     type Outer = Greeter;
 ///
 ///     fn message(&mut self, number: u64) -> Message {
@@ -120,7 +120,7 @@ impl<P: Protocol> Context<P> {
 /// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
 ///     // …
 ///     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Tell) {
-///         cx.within(&mut Outward, |inner| self.highest.on_timer(inner, timer));
+///         cx.within(&mut GreeterLift, |inner| self.highest.on_timer(inner, timer));
 ///         cx.broadcast(Message::Hello);
 ///     }
 /// }

@@ -63,14 +63,14 @@ impl Host {
 
     /// Calls `run` with `self` as this thread's current host, and returns the caveats that were collected.
     pub fn run(self, run: &mut dyn FnMut()) -> Vec<Caveat> {
-        struct Restore(Option<Rc<Host>>);
-        impl Drop for Restore {
+        struct RestoreGuard(Option<Rc<Host>>);
+        impl Drop for RestoreGuard {
             fn drop(&mut self) {
                 CURRENT.set(self.0.take());
             }
         }
         let host = Rc::new(self);
-        let _outer = Restore(CURRENT.replace(Some(Rc::clone(&host))));
+        let _outer = RestoreGuard(CURRENT.replace(Some(Rc::clone(&host))));
         run();
         host.caveats.take()
     }

@@ -11,10 +11,10 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 pub(super) struct Mailbox<T> {
-    inner: RefCell<Inner<T>>,
+    inner: RefCell<MailboxState<T>>,
 }
 
-struct Inner<T> {
+struct MailboxState<T> {
     items: VecDeque<T>,
     /// The ID and waker of each waiter, oldest first.
     waiting: VecDeque<(u64, Waker)>,
@@ -26,7 +26,9 @@ struct Inner<T> {
 impl<T> Mailbox<T> {
     pub(super) fn new() -> Rc<Self> {
         let (items, waiting) = (VecDeque::new(), VecDeque::new());
-        Rc::new(Self { inner: RefCell::new(Inner { items, waiting, last_id: 0, closed: false }) })
+        Rc::new(Self {
+            inner: RefCell::new(MailboxState { items, waiting, last_id: 0, closed: false }),
+        })
     }
 
     pub(super) fn put(&self, item: T) {
@@ -49,7 +51,7 @@ impl<T> Mailbox<T> {
     }
 }
 
-impl<T> Inner<T> {
+impl<T> MailboxState<T> {
     /// Dequeues the oldest waiter if an item is available. The caller must release the borrow before waking it.
     fn next_in_line(&mut self) -> Option<Waker> {
         if self.items.is_empty() {

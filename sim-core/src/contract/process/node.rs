@@ -11,7 +11,7 @@ use rand_chacha::ChaCha8Rng;
 use super::Program;
 use super::host::TASK_DELAY;
 use super::mailbox::ReceiveFuture;
-use super::shared::Shared;
+use super::shared::SharedState;
 use super::sleepers::SleepFuture;
 use super::syncs::{DiskFailed, SyncFuture};
 use super::tasks::Task;
@@ -67,7 +67,7 @@ use crate::values::time::{Duration, Time};
 /// # assert_eq!(cx.effects(), ["=> c1#1 7", "-> n1 Some(7)"]);
 /// ```
 pub struct Node<A: Program> {
-    shared: Rc<Shared<A>>,
+    shared: Rc<SharedState<A>>,
 }
 
 /// Methods for accessing the node's identity, clocks and published state.
@@ -332,7 +332,7 @@ impl<A: Program> Node<A> {
 }
 
 impl<A: Program> Node<A> {
-    pub(super) const fn new(shared: Rc<Shared<A>>) -> Self {
+    pub(super) const fn new(shared: Rc<SharedState<A>>) -> Self {
         Self { shared }
     }
 }

@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
 
 use super::mailbox::Mailbox;
-use super::sleepers::{Sleepers, TimerUpdate};
-use super::syncs::Syncs;
+use super::sleepers::{SleepQueue, TimerUpdate};
+use super::syncs::PendingSyncs;
 use super::tasks::CommandQueue;
 use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
@@ -14,40 +14,40 @@ use crate::values::chance::Delay;
 use crate::values::id::{NodeId, RequestId};
 
 /// The state that a process shares with the `Node` handles of its tasks.
-pub(super) struct Shared<A: Program> {
+pub(super) struct SharedState<A: Program> {
     pub(super) me: NodeId,
     pub(super) config: A::Config,
     pub(super) mutant: Option<&'static str>,
     /// The engine's context during a step. Between steps, this is a placeholder that holds the time of the last step.
     cx: RefCell<Context<Process<A>>>,
-    phase: Cell<Phase>,
+    phase: Cell<StepPhase>,
     pub(super) state: RefCell<A::State>,
     pub(super) found: RefCell<Recovered<A::Record>>,
     /// Whether an earlier process of this node has crashed.
     pub(super) has_crashed: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
     pub(super) requests: Rc<Mailbox<(RequestId, A::Request)>>,
-    pub(super) sleepers: Rc<RefCell<Sleepers>>,
-    pub(super) syncs: Rc<RefCell<Syncs>>,
+    pub(super) sleepers: Rc<RefCell<SleepQueue>>,
+    pub(super) syncs: Rc<RefCell<PendingSyncs>>,
     pub(super) commands: Rc<CommandQueue>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Phase {
+enum StepPhase {
     BetweenSteps,
     InStep,
     /// The process is being dropped. Destructors may still record effects, but these are discarded.
     Dropping,
 }
 
-impl<A: Program> Shared<A> {
+impl<A: Program> SharedState<A> {
     pub(super) fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Rc<Self> {
         Rc::new(Self {
             me,
             config: cluster.config(me).clone(),
             mutant: cluster.mutant(me),
             cx: RefCell::new(Context::new(me, cluster.size())),
-            phase: Cell::new(Phase::BetweenSteps),
+            phase: Cell::new(StepPhase::BetweenSteps),
             state: RefCell::default(),
             found: RefCell::new(Recovered::new(Vec::new())),
             has_crashed: Cell::new(false),
@@ -62,7 +62,7 @@ impl<A: Program> Shared<A> {
     /// Takes ownership of the engine's context at the start of a step.
     pub(super) fn enter(&self, cx: &mut Context<Process<A>>) {
         std::mem::swap(cx, &mut self.cx.borrow_mut());
-        self.phase.set(Phase::InStep);
+        self.phase.set(StepPhase::InStep);
     }
 
     /// Returns the context to the engine, along with the effects that the tasks recorded.
@@ -78,11 +78,11 @@ impl<A: Program> Shared<A> {
         }
         std::mem::swap(cx, &mut own);
         own.load(self.me, (cx.now(), cx.wall()));
-        self.phase.set(Phase::BetweenSteps);
+        self.phase.set(StepPhase::BetweenSteps);
     }
 
     pub(super) fn end(&self) {
-        self.phase.set(Phase::Dropping);
+        self.phase.set(StepPhase::Dropping);
     }
 
     pub(super) fn has_halted(&self) -> bool {
@@ -92,7 +92,7 @@ impl<A: Program> Shared<A> {
     /// Borrows the context. Panics if this process is between steps.
     pub(super) fn cx(&self) -> RefMut<'_, Context<Process<A>>> {
         assert!(
-            self.phase.get() != Phase::BetweenSteps,
+            self.phase.get() != StepPhase::BetweenSteps,
             "the handle of {} was used while another node was running: nodes must not share their handles",
             self.me
         );

@@ -10,14 +10,14 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use crate::contract::context::Line;
+use crate::contract::context::SourceLocation;
 use crate::values::time::Time;
 
 /// A sleep's deadline on the node's own clock, and a sequence number that breaks ties in creation order.
 type SleepKey = (Time, u64);
 
 #[derive(Default)]
-pub(super) struct Sleepers {
+pub(super) struct SleepQueue {
     /// The sleeps that have not yet expired.
     asleep: BTreeMap<SleepKey, PendingSleep>,
     last_id: u64,
@@ -27,18 +27,18 @@ pub(super) struct Sleepers {
 
 struct PendingSleep {
     /// The source location that started the sleep.
-    line: Line,
+    line: SourceLocation,
     /// The waker of the waiting task, once the sleep has been polled.
     task: Option<Waker>,
 }
 
 pub(super) enum TimerUpdate {
     /// Set the timer to this deadline, on behalf of the sleep at this source location.
-    Set(Time, Line),
+    Set(Time, SourceLocation),
     Cancel,
 }
 
-impl Sleepers {
+impl SleepQueue {
     /// Completes all sleeps that are due when the timer fires. If a replayed schedule fires the timer early, the sleep
     /// that it was set for still completes.
     pub(super) fn fire(sleepers: &RefCell<Self>, now: Time) {
@@ -71,13 +71,13 @@ impl Sleepers {
 
 /// A future that completes at a deadline.
 pub(super) struct SleepFuture {
-    sleepers: Rc<RefCell<Sleepers>>,
+    sleepers: Rc<RefCell<SleepQueue>>,
     place: SleepKey,
 }
 
 impl SleepFuture {
     #[track_caller]
-    pub(super) fn until(sleepers: &Rc<RefCell<Sleepers>>, end: Time) -> Self {
+    pub(super) fn until(sleepers: &Rc<RefCell<SleepQueue>>, end: Time) -> Self {
         let mut inner = sleepers.borrow_mut();
         inner.last_id += 1;
         let place = (end, inner.last_id);

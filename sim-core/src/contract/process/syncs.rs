@@ -36,7 +36,7 @@ impl std::fmt::Display for DiskFailed {
 impl std::error::Error for DiskFailed {}
 
 #[derive(Default)]
-pub(super) struct Syncs {
+pub(super) struct PendingSyncs {
     /// The state of each sync whose future is still alive, keyed by tag.
     open: BTreeMap<u64, SyncState>,
     last_id: u64,
@@ -48,7 +48,7 @@ enum SyncState {
     Done(Result<(), DiskFailed>),
 }
 
-impl Syncs {
+impl PendingSyncs {
     /// Records the result of a sync and wakes the task that is waiting for it.
     pub(super) fn end(syncs: &RefCell<Self>, done: DiskDone) {
         let (Tag(number), result) = match done {
@@ -68,12 +68,12 @@ impl Syncs {
 
 /// A future that resolves to the result of a sync.
 pub(super) struct SyncFuture {
-    syncs: Rc<RefCell<Syncs>>,
+    syncs: Rc<RefCell<PendingSyncs>>,
     number: u64,
 }
 
 impl SyncFuture {
-    pub(super) fn new(syncs: &Rc<RefCell<Syncs>>) -> Self {
+    pub(super) fn new(syncs: &Rc<RefCell<PendingSyncs>>) -> Self {
         let mut inner = syncs.borrow_mut();
         inner.last_id += 1;
         let number = inner.last_id;

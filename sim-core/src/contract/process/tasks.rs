@@ -29,7 +29,7 @@ type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 /// Owns the tasks of one process, so that dropping the process drops them and everything they hold.
 pub(super) struct Executor {
     tasks: BTreeMap<u64, TaskEntry>,
-    owner: Arc<Owner>,
+    owner: Arc<WakerOwner>,
 }
 
 struct TaskEntry {
@@ -39,7 +39,7 @@ struct TaskEntry {
 }
 
 /// Identifies the process that a waker belongs to.
-struct Owner {
+struct WakerOwner {
     /// The process ID, which is unique across all threads.
     number: u64,
     /// Whether a task was woken while the process was not running.
@@ -49,7 +49,7 @@ struct Owner {
 /// Wakes one task.
 struct TaskWaker {
     task: u64,
-    owner: Arc<Owner>,
+    owner: Arc<WakerOwner>,
     /// Whether the task is already in the ready queue.
     is_ready: AtomicBool,
 }
@@ -82,7 +82,7 @@ impl Executor {
     pub(super) fn new() -> Self {
         static PROCESSES: AtomicU64 = AtomicU64::new(1);
         let number = PROCESSES.fetch_add(1, Ordering::Relaxed);
-        let owner = Arc::new(Owner { number, woken_outside_step: AtomicBool::new(false) });
+        let owner = Arc::new(WakerOwner { number, woken_outside_step: AtomicBool::new(false) });
         Self { tasks: BTreeMap::new(), owner }
     }
 

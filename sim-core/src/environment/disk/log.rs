@@ -51,7 +51,7 @@ impl<R: Clone + fmt::Debug> Log<R> {
         self.durable.len()
     }
 
-    pub(super) fn would_hold<'a>(
+    pub(super) fn size_after<'a>(
         &self,
         written: impl Iterator<Item = &'a BufferedWrite<R>>,
     ) -> usize
@@ -71,19 +71,19 @@ impl<R: Clone + fmt::Debug> Log<R> {
         )
     }
 
-    /// Makes a prefix of these writes durable; `leave` decides how many.
+    /// Makes a prefix of these writes durable; `survivors` decides how many.
     #[inline]
     pub(super) fn take(
         &mut self,
         mut written: impl ExactSizeIterator<Item = BufferedWrite<R>>,
-        leave: impl FnOnce(UnsyncedWrites) -> SurvivingWrites,
+        survivors: impl FnOnce(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) {
         if written.len() == 0 {
             return;
         }
         let writes = written.len() as u64;
-        let left = leave(UnsyncedWrites { writes, may_tear: true, has_room: true });
+        let left = survivors(UnsyncedWrites { writes, may_tear: true, has_room: true });
         if left.kept > 0 && self.ends_torn() {
             // The next write overwrites a torn record.
             self.durable.pop();

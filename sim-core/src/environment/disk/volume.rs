@@ -11,7 +11,7 @@ use crate::contract::files::{Call, Contents, SECTOR};
 ///
 /// This is a trait object so that the module has no generic code. Otherwise, the file system would be compiled once for
 /// every protocol, although most do not use files.
-pub(super) type ChooseSurvivors<'a> = &'a mut dyn FnMut(UnsyncedWrites) -> SurvivingWrites;
+pub(super) type SurvivorSelector<'a> = &'a mut dyn FnMut(UnsyncedWrites) -> SurvivingWrites;
 
 /// The files on one disk, with both their durable and their cached state.
 #[derive(Default)]
@@ -28,7 +28,7 @@ pub(crate) struct Volume {
     changes: u64,
     /// The number of files ever created.
     files: Inode,
-    references: References,
+    references: LinkCounts,
 }
 
 /// Written by hand, because a derived `clone` is inlined and would be compiled again for every protocol.
@@ -56,13 +56,13 @@ impl Hash for Volume {
 
 /// The link count of each file. It includes durable and cached directory entries, and those in unsynced changes.
 #[derive(Clone, Default)]
-struct References {
+struct LinkCounts {
     counts: BTreeMap<Inode, u32>,
     /// The files that have lost their last name. The next sync frees their space.
     orphans: Vec<Inode>,
 }
 
-impl References {
+impl LinkCounts {
     fn add(&mut self, file: Option<Inode>) {
         if let Some(file) = file {
             *self.counts.entry(file).or_default() += 1;
@@ -122,8 +122,13 @@ impl Volume {
         self.hash(&mut hasher);
     }
 
-    /// Executes a file system call. If it is a sync, `leave` selects which of the affected changes become durable.
-    pub(super) fn call(&mut self, call: &Call, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
+    /// Executes a file system call. If it is a sync, `survivors` selects which of the affected changes become durable.
+    pub(super) fn call(
+        &mut self,
+        call: &Call,
+        survivors: SurvivorSelector<'_>,
+        losses: LostWrites<'_>,
+    ) {
         match call {
             Call::Write { file, at, bytes } => self.write(file, *at, bytes),
             Call::Truncate { file, length } => {
@@ -143,10 +148,10 @@ impl Volume {
             }
             Call::Sync { file } => {
                 if let Some(&file) = self.cached.get(file) {
-                    self.sync(Some(file), leave, losses);
+                    self.sync(Some(file), survivors, losses);
                 }
             }
-            Call::SyncDirectory => self.sync(None, leave, losses),
+            Call::SyncDirectory => self.sync(None, survivors, losses),
         }
     }
 
@@ -189,17 +194,22 @@ impl Volume {
     }
 
     /// Writes back the cached changes to a file, or to the directory if `file` is `None`.
-    fn sync(&mut self, file: Option<Inode>, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
+    fn sync(
+        &mut self,
+        file: Option<Inode>,
+        survivors: SurvivorSelector<'_>,
+        losses: LostWrites<'_>,
+    ) {
         let covered = oldest_first(self.dirty.remove(&file).into_iter().flatten());
-        self.write_back(covered, leave, losses);
+        self.write_back(covered, survivors, losses);
     }
 
-    /// Writes changes back from the cache. `leave` is called for each sector and each metadata change, oldest first, to
+    /// Writes changes back from the cache. `survivors` is called for each sector and each metadata change, oldest first, to
     /// decide how many of its writes become durable.
     fn write_back(
         &mut self,
         covered: Vec<CachedChange>,
-        leave: ChooseSurvivors<'_>,
+        survivors: SurvivorSelector<'_>,
         losses: LostWrites<'_>,
     ) {
         let mut sectors: BTreeMap<_, Vec<usize>> = BTreeMap::new();
@@ -217,7 +227,7 @@ impl Volume {
             }
             let may_tear = sector.is_some();
             let left =
-                leave(UnsyncedWrites { writes: place.len() as u64, may_tear, has_room: true });
+                survivors(UnsyncedWrites { writes: place.len() as u64, may_tear, has_room: true });
             for (nth, &change) in (0..).zip(place) {
                 shares[change] = match nth {
                     nth if nth < left.kept => DurablePart::All,
@@ -272,12 +282,12 @@ impl Volume {
     pub(super) fn crash(
         &mut self,
         last: &[&Call],
-        leave: ChooseSurvivors<'_>,
+        survivors: SurvivorSelector<'_>,
         losses: LostWrites<'_>,
     ) {
         self.end_process(last);
         let dirty = oldest_first(std::mem::take(&mut self.dirty).into_values().flatten());
-        self.write_back(dirty, leave, losses);
+        self.write_back(dirty, survivors, losses);
         // Renumber the inodes in name order, so that volumes with the same files have the same hash.
         let found = std::mem::take(self);
         for (name, old) in &found.durable {
@@ -342,7 +352,7 @@ impl Volume {
     }
 
     /// Returns the number of sectors that would be in use after executing `calls`.
-    pub(super) fn would_hold(&self, calls: &[&Call]) -> usize {
+    pub(super) fn size_after(&self, calls: &[&Call]) -> usize {
         let mut after = self.clone();
         calls.iter().for_each(|call| after.call(call, &mut |_| SurvivingWrites::ALL, None));
         after.size()
@@ -414,7 +424,11 @@ mod tests {
     /// Returns the files after a crash. `left` says what survives of each sector or metadata change, oldest first.
     fn found(calls: &[Call], left: &[SurvivingWrites]) -> Vec<Call> {
         let (mut volume, mut left) = (after(calls), left.iter());
-        volume.crash(&[], &mut |_| *left.next().expect("there is an entry for each unsynced change"), None);
+        volume.crash(
+            &[],
+            &mut |_| *left.next().expect("there is an entry for each unsynced change"),
+            None,
+        );
         assert_eq!(left.next(), None, "there are more entries than unsynced changes");
         volume.image()
     }
@@ -459,7 +473,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_sector_the_first_writes_are_left() {
+    fn a_sector_keeps_a_prefix_of_its_writes() {
         let writes = [write("a", 0, &[1, 1]), write("a", 2, &[2, 2]), write("a", 1, &[3, 3])];
         let calls: Vec<Call> = writes.into_iter().chain([Call::SyncDirectory]).collect();
         let kept = |kept, torn| found(&calls, &[SurvivingWrites { kept, torn }]);
@@ -541,14 +555,14 @@ mod tests {
             &mut |lost| if lost.may_tear { HALF } else { SurvivingWrites::NOTHING },
             Some(&mut losses),
         );
-        let told = [
+        let expected = [
             "half of c at 0: 2 bytes",
             "truncate c to 0 bytes",
             "create b",
             "rename a to c",
             "remove b",
         ];
-        assert_eq!(losses, told);
+        assert_eq!(losses, expected);
     }
 
     #[test]
@@ -556,8 +570,8 @@ mod tests {
         let mut volume = after(&[write("a", 0, &[1; SECTOR + 1]), sync("a"), Call::SyncDirectory]);
         assert_eq!(volume.size(), 2);
         let remove = Call::Remove { file: "a".into() };
-        assert_eq!(volume.would_hold(&[&remove]), 2);
-        assert_eq!(volume.would_hold(&[&remove, &Call::SyncDirectory]), 0);
+        assert_eq!(volume.size_after(&[&remove]), 2);
+        assert_eq!(volume.size_after(&[&remove, &Call::SyncDirectory]), 0);
         assert!(volume.rot(1) && !volume.rot(2));
         let mut rotten = vec![1; SECTOR + 1];
         rotten[SECTOR] = !1;

@@ -10,7 +10,7 @@ use crate::values::time::Time;
 ///
 /// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
 /// to be cleared and does not grow with the cluster.
-pub(crate) struct Positions {
+pub(crate) struct LinkCounters {
     slots: [Slot; 1 << SLOTS_LOG2],
     /// The instant that `others` refers to.
     at: Time,
@@ -32,16 +32,16 @@ const SLOTS_LOG2: u32 = 6;
 /// Packs a link and a position into an ID that is unique within one instant. Twenty bits per port and 24 for the
 /// position are enough for any run that fits in memory.
 #[inline(always)]
-pub(super) const fn place(from: Port, to: Port, position: u32) -> u64 {
+pub(super) const fn message_id(from: Port, to: Port, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64
 }
 
 /// Extracts a message's position on its link from its packed ID.
-pub(crate) const fn position(place: u64) -> u32 {
-    place as u32 & ((1 << 24) - 1)
+pub(crate) const fn position(message_id: u64) -> u32 {
+    message_id as u32 & ((1 << 24) - 1)
 }
 
-impl Positions {
+impl LinkCounters {
     pub(crate) const fn new() -> Self {
         let free = Slot { at: Time::MAX, last: 0 };
         Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
@@ -50,13 +50,13 @@ impl Positions {
     /// Counts a message on a link, and returns its one-based position among those sent on that link at this instant.
     #[inline(always)]
     pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
-        position(self.next_place(now, from, to))
+        position(self.next_message_id(now, from, to))
     }
 
     /// Counts a message on a link, and returns an ID for it that is unique within this instant.
     #[inline(always)]
-    pub(crate) fn next_place(&mut self, now: Time, from: Port, to: Port) -> u64 {
-        let first = place(from, to, 1);
+    pub(crate) fn next_message_id(&mut self, now: Time, from: Port, to: Port) -> u64 {
+        let first = message_id(from, to, 1);
         let slot = &mut self.slots[slot(first)];
         if slot.at == now {
             return self.again(now, first);
@@ -65,7 +65,7 @@ impl Positions {
         first
     }
 
-    /// The slow path of [`next_place`](Self::next_place), for a slot that has already been used at this instant.
+    /// The slow path of [`next_message_id`](Self::next_message_id), for a slot that has already been used at this instant.
     #[inline(never)]
     fn again(&mut self, now: Time, first: u64) -> u64 {
         let Slot { last, .. } = &mut self.slots[slot(first)];
@@ -96,8 +96,8 @@ mod tests {
     use crate::values::time::Duration;
 
     #[test]
-    fn each_link_is_counted_anew_at_each_instant() {
-        let mut positions = Positions::new();
+    fn link_counters_restart_at_each_instant() {
+        let mut positions = LinkCounters::new();
         for instant in 0..3 {
             let now = Time::ZERO + Duration::from_millis(instant);
             for count in 1..=3 {

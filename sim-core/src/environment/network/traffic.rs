@@ -112,25 +112,25 @@ impl TrafficQueues {
             return fate;
         }
         let idle = LinkQueue { free: Time::ZERO, last: Time::ZERO };
-        let lane = self.links.entry((link.from, link.to)).or_insert(idle);
+        let queue = self.links.entry((link.from, link.to)).or_insert(idle);
         // A message that is lost in transit still uses bandwidth.
         if let Some(bandwidth) = bandwidth {
-            lane.free = lane.free.max(now).saturating_add(bandwidth.time_for(size));
+            queue.free = queue.free.max(now).saturating_add(bandwidth.time_for(size));
         }
-        let leaves = lane.free.max(now);
+        let leaves = queue.free.max(now);
         let Fate::Arrives { after, copy } = fate else { return fate };
         let mut arrival = |after: Duration| {
             let mut at = leaves.saturating_add(after);
             if ordered {
                 // Deliver strictly after the previous message, because simultaneous events may be reordered.
-                at = at.max(lane.last.saturating_add(Duration::from_nanos(1)));
+                at = at.max(queue.last.saturating_add(Duration::from_nanos(1)));
             }
             let both = || Link { from: link.from.min(link.to), to: link.from.max(link.to) };
             let resets = |every| resets_between(key_of(network, both()), every, now, at);
             if every.is_some_and(resets) {
                 return None;
             }
-            lane.last = lane.last.max(at);
+            queue.last = queue.last.max(at);
             Some(at.since(now))
         };
         match arrival(after) {
@@ -140,14 +140,14 @@ impl TrafficQueues {
     }
 
     /// Queues a message at a node, and returns when the node will have finished processing it.
-    pub(super) fn handled(&mut self, node: Port, message: Key, now: Time) -> Time {
-        let place = node.0 as usize;
-        if self.free.len() <= place {
-            self.free.resize(place + 1, Time::ZERO);
+    pub(super) fn enqueue_at_node(&mut self, node: Port, message: Key, now: Time) -> Time {
+        let index = node.0 as usize;
+        if self.free.len() <= index {
+            self.free.resize(index + 1, Time::ZERO);
         }
         let takes = self.limits.processing.draw(&mut message.draw());
-        self.free[place] = self.free[place].max(now).saturating_add(takes);
-        self.free[place]
+        self.free[index] = self.free[index].max(now).saturating_add(takes);
+        self.free[index]
     }
 }
 
@@ -185,26 +185,27 @@ mod tests {
     #[test]
     fn messages_leave_one_after_another() {
         let bandwidth = Some(Bandwidth::bytes_per_second(1_000_000));
-        let mut lanes = TrafficQueues::new(Traffic { bandwidth, ..Traffic::default() });
-        let mut send = |now, link| lanes.carry(link, Key::new(1), (at(now), 2_000), arrives(ms(5)));
+        let mut queues = TrafficQueues::new(Traffic { bandwidth, ..Traffic::default() });
+        let mut send =
+            |now, link| queues.carry(link, Key::new(1), (at(now), 2_000), arrives(ms(5)));
         assert_eq!([send(0, LINK), send(0, LINK), send(1, LINK)], [7, 9, 10].map(ms).map(arrives));
         let back = Link { from: Port(1), to: Port(0) };
         assert_eq!([send(1, back), send(20, LINK)], [ms(7); 2].map(arrives), "these are free");
-        lanes.carry(LINK, Key::new(1), (at(40), 2_000), Fate::Lost);
-        let behind = lanes.carry(LINK, Key::new(1), (at(40), 2_000), arrives(ms(5)));
+        queues.carry(LINK, Key::new(1), (at(40), 2_000), Fate::Lost);
+        let behind = queues.carry(LINK, Key::new(1), (at(40), 2_000), arrives(ms(5)));
         assert_eq!(behind, arrives(ms(9)), "a lost message has left too");
     }
 
     #[test]
     fn an_ordered_link_delivers_in_the_order_of_sending() {
-        let mut lanes = TrafficQueues::new(Traffic { ordered: true, ..Traffic::default() });
+        let mut queues = TrafficQueues::new(Traffic { ordered: true, ..Traffic::default() });
         let key = Key::new(3);
         let mut last = Time::ZERO;
         for sent in 0..1_000 {
             let latency = Delay::from(ms(1)..=ms(50)).draw(&mut key.about(sent).draw());
             let copy = sent.is_multiple_of(7).then_some(latency);
             let fate = Fate::Arrives { after: latency, copy };
-            let fate = lanes.carry(LINK, key, (at(sent), 0), fate);
+            let fate = queues.carry(LINK, key, (at(sent), 0), fate);
             let Fate::Arrives { after, copy } = fate else { panic!("it is {fate:?}") };
             assert!(at(sent) + after > last && copy.is_none_or(|copy| copy > after));
             last = at(sent) + copy.unwrap_or(after);
@@ -213,9 +214,9 @@ mod tests {
 
     #[test]
     fn losses_in_bursts_are_as_frequent_as_others() {
-        let lanes = TrafficQueues::new(Traffic { bursts: Some(ms(100)), ..Traffic::default() });
+        let queues = TrafficQueues::new(Traffic { bursts: Some(ms(100)), ..Traffic::default() });
         let loss = Chance::from_percent(10);
-        let lost = |now| lanes.loses(Key::new(5), Key::new(now), at(now), loss);
+        let lost = |now| queues.loses(Key::new(5), Key::new(now), at(now), loss);
         let lost: Vec<bool> = (0..1_000_000).map(lost).collect();
         // Expect 1,000 of the 10,000 windows to be lossy, with a standard deviation of 30. Allow five standard
         // deviations.
@@ -238,13 +239,14 @@ mod tests {
     /// By the Pollaczek–Khinchine formula, an M/D/1 queue at 50% load has a mean wait of half the service time.
     #[test]
     fn messages_wait_as_in_a_queue() {
-        let mut lanes =
+        let mut queues =
             TrafficQueues::new(Traffic { processing: ms(1).into(), ..Traffic::default() });
         let (mut now, mut waited) = (Time::ZERO, Duration::ZERO);
         const MESSAGES: u64 = 200_000;
         for message in 0..MESSAGES {
             now += Delay::exponential(ms(2)).draw(&mut Key::new(9).about(message).draw());
-            waited = waited + lanes.handled(Port(0), Key::new(message), now).since(now) - ms(1);
+            waited =
+                waited + queues.enqueue_at_node(Port(0), Key::new(message), now).since(now) - ms(1);
         }
         let mean = waited.as_nanos() / MESSAGES;
         assert!((480_000..520_000).contains(&mean), "{mean} ns");

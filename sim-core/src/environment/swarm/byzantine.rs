@@ -16,14 +16,14 @@ use crate::values::time::{Duration, Time};
 /// # use sim_core::{Duration, Time, rng::Keys};
 /// # use sim_core::{swarm::Swarm, world::World};
 ///
-/// let liars = ByzantineNodes {
+/// let settings = ByzantineNodes {
 ///     at_most: vec![(4, 1), (7, 2)],
 ///     at_least: 1,
 ///     how: vec![ByzantineBehaviour::Mute, ByzantineBehaviour::Twins],
 ///     late: (Duration::ZERO, Duration::ZERO),
 /// };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = Swarm { corrupt: Some(liars), chaos, ..Swarm::calm() };
+/// # let swarm = Swarm { corrupt: Some(settings), chaos, ..Swarm::calm() };
 /// # let draw = |seed| swarm.draw(&World::calm(7, chaos), &Keys::new(seed)).faults;
 /// let counts: Vec<usize> = (0..20).map(|seed| draw(seed).len()).collect();
 /// assert!(counts.contains(&1) && counts.contains(&2));
@@ -44,16 +44,19 @@ pub struct ByzantineNodes {
 impl Swarm {
     /// Makes random nodes Byzantine. They never recover, since a protocol that tolerates them must work without them.
     pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut Draw) {
-        let Some(liars) = &self.corrupt else { return };
+        let Some(settings) = &self.corrupt else { return };
         let nodes = world.nodes;
-        let bound = liars.at_most.iter().find(|(of, _)| *of == nodes).map_or(0, |(_, most)| *most);
-        let (bound, least) = (bound.min(nodes), liars.at_least.min(bound));
+        let bound =
+            settings.at_most.iter().find(|(of, _)| *of == nodes).map_or(0, |(_, most)| *most);
+        let (bound, least) = (bound.min(nodes), settings.at_least.min(bound));
         let count = least + u32_below(draw, bound - least + 1);
         let mut honest: Vec<u32> = (0..nodes).collect();
         for _ in 0..count {
             let node = honest.swap_remove(draw.index(honest.len()));
-            let how = match *pick(&liars.how, draw) {
-                ByzantineBehaviour::Late(_) => ByzantineBehaviour::Late(between(draw, liars.late)),
+            let how = match *pick(&settings.how, draw) {
+                ByzantineBehaviour::Late(_) => {
+                    ByzantineBehaviour::Late(between(draw, settings.late))
+                }
                 how => how,
             };
             // Flip a coin to attack either all nodes or a random subset.

@@ -73,11 +73,11 @@ impl Disks {
 /// use sim_core::Duration;
 ///
 /// // Lose data every few seconds, but only on a minority of the disks.
-/// let decay = DataLoss {
+/// let data_loss = DataLoss {
 ///     every: (Duration::from_secs(1), Duration::from_secs(10)),
 ///     at_most: AtMost::Minority,
 /// };
-/// assert!(decay.every.0 < decay.every.1);
+/// assert!(data_loss.every.0 < data_loss.every.1);
 /// ```
 #[derive(Clone)]
 pub struct DataLoss {
@@ -112,25 +112,25 @@ impl Swarm {
             }
         }
         let lasting = [(Feature::DiskRots, &disks.rots), (Feature::DiskForgets, &disks.forgets)];
-        for (feature, decay) in lasting {
-            if let Some(decay) = decay
+        for (feature, data_loss) in lasting {
+            if let Some(data_loss) = data_loss
                 && let Some(mut draw) = self.keeps(feature, keys)
             {
-                self.draw_decay(world, (feature, decay), &mut draw);
+                self.draw_data_loss(world, (feature, data_loss), &mut draw);
             }
         }
     }
 
-    fn draw_decay(
+    fn draw_data_loss(
         &self,
         world: &mut World,
-        (feature, decay): (Feature, &DataLoss),
+        (feature, data_loss): (Feature, &DataLoss),
         draw: &mut Draw,
     ) {
-        let at_most = if world.safety_only { AtMost::Any } else { decay.at_most };
+        let at_most = if world.safety_only { AtMost::Any } else { data_loss.at_most };
         let mut at = Time::ZERO;
         loop {
-            at = at.saturating_add(between(draw, decay.every));
+            at = at.saturating_add(between(draw, data_loss.every));
             if at >= self.chaos {
                 return;
             }

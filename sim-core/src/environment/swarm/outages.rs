@@ -113,7 +113,7 @@ impl AtMost {
 }
 
 /// An outage of one node.
-struct Outage {
+struct NodeOutage {
     seat: Seat,
     at: Time,
     until: Time,
@@ -179,7 +179,7 @@ impl Swarm {
             at = at.saturating_add(between(draw, outages.every));
             let until = at.saturating_add(between(draw, outages.lasting));
             for outage in outages.targets(nodes, (at, until), draw) {
-                let Outage { seat, at, until } = outage;
+                let NodeOutage { seat, at, until } = outage;
                 let kind = kind(seat, draw);
                 if until > self.chaos {
                     // Skip outages that would outlast the fault phase, such as the later ones in a rolling restart.
@@ -205,14 +205,14 @@ impl Swarm {
 
 impl Outages {
     /// Chooses the nodes that an outage affects, and the interval for each.
-    fn targets(&self, nodes: u32, (at, until): (Time, Time), draw: &mut Draw) -> Vec<Outage> {
+    fn targets(&self, nodes: u32, (at, until): (Time, Time), draw: &mut Draw) -> Vec<NodeOutage> {
         let aim = match &self.aims[..] {
             [] => OutageTarget::Any,
             [one] => *one,
             several => *pick(several, draw),
         };
         let at_once = |seats: &[Seat]| {
-            seats.iter().map(|&seat| Outage { seat, at, until }).collect::<Vec<Outage>>()
+            seats.iter().map(|&seat| NodeOutage { seat, at, until }).collect::<Vec<NodeOutage>>()
         };
         match aim {
             OutageTarget::Any => at_once(&[Seat(u32_below(draw, nodes))]),
@@ -229,7 +229,7 @@ impl Outages {
                 let mut rolling = Vec::new();
                 for seat in shuffled(nodes, draw) {
                     let until = begins.saturating_add(lasting);
-                    rolling.push(Outage { seat, at: begins, until });
+                    rolling.push(NodeOutage { seat, at: begins, until });
                     begins = until;
                 }
                 rolling

@@ -28,7 +28,7 @@ pub(super) struct LadderQueue {
     /// active, and the rest are kept for reuse.
     rungs: Vec<Rung>,
     used: usize,
-    cells: Cells,
+    cells: ListArena,
     /// The unsorted keys whose times are later than any bucket.
     far: Vec<u128>,
 }
@@ -49,13 +49,13 @@ struct Rung {
 
 /// Storage for the linked lists of all buckets. The buckets share one free list, so memory use is bounded by the peak
 /// number of keys.
-struct Cells {
-    cells: Vec<Cell>,
+struct ListArena {
+    cells: Vec<ListNode>,
     free: u32,
 }
 
 #[derive(Clone, Copy)]
-struct Cell {
+struct ListNode {
     key: u128,
     next: u32,
 }
@@ -73,7 +73,7 @@ impl LadderQueue {
             crowded: 0,
             rungs: Vec::new(),
             used: 0,
-            cells: Cells { cells: Vec::new(), free: NONE },
+            cells: ListArena { cells: Vec::new(), free: NONE },
             far: Vec::new(),
         }
     }
@@ -273,9 +273,9 @@ impl Rung {
     }
 
     #[inline(always)]
-    fn push(&mut self, key: u128, cells: &mut Cells) {
+    fn push(&mut self, key: u128, cells: &mut ListArena) {
         let bucket = &mut self.buckets[((time(key) - self.start) >> self.width) as usize];
-        *bucket = cells.put(Cell { key, next: *bucket });
+        *bucket = cells.put(ListNode { key, next: *bucket });
     }
 
     /// Advances past the next non-empty bucket, and returns its index.
@@ -287,9 +287,9 @@ impl Rung {
     }
 }
 
-impl Cells {
+impl ListArena {
     #[inline]
-    fn put(&mut self, cell: Cell) -> u32 {
+    fn put(&mut self, cell: ListNode) -> u32 {
         if self.free == NONE {
             return self.put_behind(cell);
         }
@@ -301,13 +301,13 @@ impl Cells {
     }
 
     #[inline(never)]
-    fn put_behind(&mut self, cell: Cell) -> u32 {
+    fn put_behind(&mut self, cell: ListNode) -> u32 {
         self.cells.push(cell);
         u32::try_from(self.cells.len() - 1).expect("fewer than 2³² keys")
     }
 
     #[inline]
-    fn take(&mut self, place: u32) -> Cell {
+    fn take(&mut self, place: u32) -> ListNode {
         let cell = self.cells[place as usize];
         self.cells[place as usize].next = self.free;
         self.free = place;

@@ -28,7 +28,7 @@ const CLIENT_POSITION: u32 = 1 << 23;
 pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     machine: C,
     cx: ClientContext<P, C>,
-    place: ClientLocation,
+    location: ClientLocation,
     port: Port,
     key: Key,
     /// Tasks that arrived while the client was busy.
@@ -38,7 +38,7 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     /// When the task in progress arrived.
     arrived: Time,
     /// Idle extra clients that were created to take over this client's requests while it was busy.
-    further: Vec<ClientId>,
+    extra: Vec<ClientId>,
     /// How many tasks the workload has generated for this client.
     tasks: u32,
     /// How many operations this client has started.
@@ -67,17 +67,17 @@ struct QueuedTask<T> {
 }
 
 impl<P: Protocol, C: Client<P>> ClientState<P, C> {
-    fn new(setup: ClientSetup, place: ClientLocation, port: Port, key: Key) -> Self {
+    fn new(setup: ClientSetup, location: ClientLocation, port: Port, key: Key) -> Self {
         Self {
             machine: C::new(&setup),
             cx: ClientContext::new(setup, key.draw()),
-            place,
+            location,
             port,
             key,
             queue: VecDeque::new(),
             busy: None,
             arrived: Time::ZERO,
-            further: Vec::new(),
+            extra: Vec::new(),
             tasks: 0,
             operations: 0,
             expiry: TimerState::default(),
@@ -121,11 +121,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn add_client(&mut self, me: ClientId, place: ClientLocation) {
+    fn add_client(&mut self, me: ClientId, location: ClientLocation) {
         let setup = ClientSetup {
             me,
             nodes: self.state.world.nodes,
-            beside: match place {
+            beside: match location {
                 ClientLocation::Beside(seat) => Some(NodeId(seat.0)),
                 ClientLocation::Own | ClientLocation::With(_) => None,
             },
@@ -133,12 +133,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             retry: self.state.world.clients.retry,
         };
         let key = key(self.state.keys.clients, me);
-        let port = match place {
+        let port = match location {
             ClientLocation::Beside(seat) => Port(seat.0),
             ClientLocation::Own => self.state.network.port(Endpoint::Client(me)),
             ClientLocation::With(first) => self.client_port(first),
         };
-        self.clients.push(ClientState::new(setup, place, port, key));
+        self.clients.push(ClientState::new(setup, location, port, key));
     }
 
     pub(super) fn plan_clients(&mut self) {
@@ -155,8 +155,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.workload.is_none() {
             return;
         }
-        let seat = &self.clients[client.index()];
-        let key = seat.key.about(u64::from(seat.tasks)).about(1);
+        let state = &self.clients[client.index()];
+        let key = state.key.about(u64::from(state.tasks)).about(1);
         if let Some(at) = self.state.next_arrival(client, key, after) {
             self.queue.push_rare(at, Event::Arrival { client });
         }
@@ -165,10 +165,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn task_arrives(&mut self, client: ClientId) {
         let Some(workload) = self.workload.clone() else { return };
-        let seat = &mut self.clients[client.index()];
-        seat.tasks += 1;
-        let id = RequestId { client, number: seat.tasks };
-        let drawn = seat.key.about(u64::from(seat.tasks)).about(2);
+        let state = &mut self.clients[client.index()];
+        state.tasks += 1;
+        let id = RequestId { client, number: state.tasks };
+        let drawn = state.key.about(u64::from(state.tasks)).about(2);
         let task = workload(id, &mut self.state.client_draws(client, drawn));
         let at = (!self.state.begins_when_free).then_some(self.state.now);
         let mut taker = client;
@@ -187,24 +187,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// is busy. Making the request wait would reduce the load exactly when the cluster is slow, and hide the wait from
     /// the measured latency (Schroeder, Wierman and Harchol-Balter 2006).
     fn free_client(&mut self, client: ClientId) -> ClientId {
-        let seat = &mut self.clients[client.index()];
-        if seat.busy.is_none() || !C::OVERLAPS || self.state.begins_when_free {
+        let state = &mut self.clients[client.index()];
+        if state.busy.is_none() || !C::OVERLAPS || self.state.begins_when_free {
             return client;
         }
-        if let Some(further) = seat.further.pop() {
-            return further;
+        if let Some(extra) = state.extra.pop() {
+            return extra;
         }
-        let further =
+        let extra =
             ClientId(u32::try_from(self.clients.len()).expect("a run has fewer than 2³² clients"));
-        self.add_client(further, ClientLocation::With(client));
-        further
+        self.add_client(extra, ClientLocation::With(client));
+        extra
     }
 
     #[inline(never)]
     pub(super) fn scripted(&mut self, number: u32) {
         let line = &self.script[number as usize];
         let beside = ClientLocation::Beside(Seat(line.through.0));
-        let client = self.clients.iter().position(|seat| seat.place == beside);
+        let client = self.clients.iter().position(|state| state.location == beside);
         let client = client.expect("each line of the script has a client");
         let task = QueuedTask { task: line.task.clone(), line: Some(number), at: None };
         self.clients[client].queue.push_back(task);
@@ -225,27 +225,27 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let next = self.clients[client.index()].queue.pop_front();
             let Some(QueuedTask { task, line, at }) = next else { return };
             let expects = line.is_some_and(|line| self.script[line as usize].expect.is_some());
-            let seat = &mut self.clients[client.index()];
-            seat.busy = Some(line);
-            seat.arrived = at.unwrap_or(self.state.now);
-            seat.counts = !expects;
-            seat.operations += 1;
-            let drawn = seat.key.about(seat.operations).about(3);
-            seat.cx.draw = self.state.client_draws(client, drawn);
+            let state = &mut self.clients[client.index()];
+            state.busy = Some(line);
+            state.arrived = at.unwrap_or(self.state.now);
+            state.counts = !expects;
+            state.operations += 1;
+            let drawn = state.key.about(state.operations).about(3);
+            state.cx.draw = self.state.client_draws(client, drawn);
             self.drive(client, |machine, cx| machine.next(cx, task));
         }
     }
 
-    pub(super) fn surface_client_timer(
+    pub(super) fn on_client_timer_due(
         &mut self,
         client: ClientId,
         due: Deadline,
     ) -> TimerEntryAction {
-        let surfaced = self.clients[client.index()].expiry.surface(due);
-        if let TimerEntryAction::Later((deadline, arrival)) = surfaced {
+        let action = self.clients[client.index()].expiry.on_due(due);
+        if let TimerEntryAction::Later((deadline, arrival)) = action {
             self.queue.push_as(deadline, arrival, || Event::ClientTimer { client });
         }
-        surfaced
+        action
     }
 
     #[inline(never)]
@@ -320,23 +320,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Calls a client's handler, and carries out its actions.
     fn drive(&mut self, client: ClientId, call: impl FnOnce(&mut C, &mut ClientContext<P, C>)) {
-        let seat = &mut self.clients[client.index()];
-        seat.cx.now = self.state.now;
+        let state = &mut self.clients[client.index()];
+        state.cx.now = self.state.now;
         if self.trace.is_some() {
-            seat.cx.lines = Some(Vec::new());
+            state.cx.lines = Some(Vec::new());
         }
-        call(&mut seat.machine, &mut seat.cx);
+        call(&mut state.machine, &mut state.cx);
         self.apply_client_actions(client);
     }
 
     /// Applies the actions that a client's handler recorded. This is separate from [`drive`](Self::drive) so that it is
     /// not instantiated for each closure.
     fn apply_client_actions(&mut self, client: ClientId) {
-        let seat = &mut self.clients[client.index()];
+        let state = &mut self.clients[client.index()];
         if let Some(trace) = &mut self.trace {
-            trace.caused_by(Endpoint::Client(client), &seat.cx.lines.take().unwrap_or_default());
+            trace.caused_by(Endpoint::Client(client), &state.cx.lines.take().unwrap_or_default());
         }
-        let mut acts = std::mem::take(&mut seat.cx.acts);
+        let mut acts = std::mem::take(&mut state.cx.acts);
         for act in acts.drain(..) {
             self.act(client, act);
         }
@@ -419,14 +419,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let line = self.clients[client.index()].busy.take().flatten();
         let expected = line.and_then(|line| self.script[line as usize].expect.as_ref());
-        let (asked, told) = (&operation.asked, &operation.outcome);
+        let (asked, outcome) = (&operation.asked, &operation.outcome);
         let wrong = match (expected, overdue) {
-            (Some(expected), _) if !expected.is_met_by(told) => {
-                let message = format!("{id} {asked:?}: expected {expected}, got {told}");
+            (Some(expected), _) if !expected.is_met_by(outcome) => {
+                let message = format!("{id} {asked:?}: expected {expected}, got {outcome}");
                 Some((builtin::SCRIPT, message))
             }
             (None, Some(LateReply { how, only_at_the_end })) => {
-                let message = format!("{id} {asked:?} {how} (outcome: {told})");
+                let message = format!("{id} {asked:?} {how} (outcome: {outcome})");
                 if only_at_the_end {
                     self.state.deadlines.given_up.get_or_insert(message);
                     None
@@ -439,8 +439,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some((property, message)) = wrong {
             self.violate(property, None, message);
         }
-        if let ClientLocation::With(first) = self.clients[client.index()].place {
-            self.clients[first.index()].further.push(client);
+        if let ClientLocation::With(first) = self.clients[client.index()].location {
+            self.clients[first.index()].extra.push(client);
         }
         if line.is_none() && matches!(self.state.world.clients.pace, Pace::Closed { .. }) {
             self.plan_arrival(client, self.state.now);
@@ -461,9 +461,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         let (mut unfinished, mut queued) = (Vec::new(), Vec::new());
-        for seat in &self.clients {
-            unfinished.extend(seat.busy.flatten());
-            for task in &seat.queue {
+        for state in &self.clients {
+            unfinished.extend(state.busy.flatten());
+            for task in &state.queue {
                 queued.extend(task.line);
             }
         }

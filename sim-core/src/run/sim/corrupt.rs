@@ -1,7 +1,7 @@
 //! Starts and ends Byzantine faults, and lets adversaries rewrite the steps of the affected nodes.
 
 use super::Simulation;
-use crate::contract::choice::Stream;
+use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::Protocol;
@@ -33,7 +33,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         adversary: Box<dyn Adversary<P>>,
         about: u64,
     ) {
-        let choices = Stream::new(self.adversary_key(seat).about(about));
+        let choices = ChoiceStream::new(self.adversary_key(seat).about(about));
         let corruption = ActiveAdversary { fault, about, adversary, choices };
         self.nodes[seat.index()].adversaries.push(corruption);
         self.state.adversaries += 1;
@@ -53,16 +53,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn begin_corruption(&mut self, fault: u32, seat: Seat, lie: &Attack) {
+    pub(super) fn begin_corruption(&mut self, fault: u32, seat: Seat, attack: &Attack) {
         if self.nodes[seat.index()].status == Status::Left {
             return;
         }
         self.state.counters.fault(Family::Corrupt);
         let node = self.state.world.identity(seat);
         self.mark_byzantine(node);
-        match lie.how {
+        match attack.how {
             ByzantineBehaviour::Late(late) => {
-                let (from, to) = links(&self.state.world, node, lie);
+                let (from, to) = links(&self.state.world, node, attack);
                 self.state.network.delay(fault as usize, &from, &to, late);
             }
             ByzantineBehaviour::Twins => {
@@ -82,22 +82,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | ByzantineBehaviour::Equivocate
             | ByzantineBehaviour::Parrot
             | ByzantineBehaviour::Forge(_) => {
-                let forge = self.forgery(lie.how);
+                let forge = self.forgery(attack.how);
                 // The key depends on the behaviour and the time rather than the fault's index, so that removing another
                 // fault does not change it.
-                let about = Key::new(lie.how.word()).about(self.state.now.as_nanos()).word();
+                let about = Key::new(attack.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
                     seat,
                     Some(fault),
-                    Box::new(GenericAdversary::new(lie.clone(), forge)),
+                    Box::new(GenericAdversary::new(attack.clone(), forge)),
                     about,
                 );
             }
         }
     }
 
-    pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, lie: &Attack) {
-        match lie.how {
+    pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, attack: &Attack) {
+        match attack.how {
             ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
             ByzantineBehaviour::Twins => {
                 let node = self.state.world.identity(seat);
@@ -170,9 +170,9 @@ fn twin(world: &World, node: NodeId) -> Option<Seat> {
 }
 
 /// The source and destination endpoints of the links from a Byzantine node to its targets.
-fn links(world: &World, node: NodeId, lie: &Attack) -> (Vec<Endpoint>, Vec<Endpoint>) {
+fn links(world: &World, node: NodeId, attack: &Attack) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
-    let targets = match &lie.towards {
+    let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),
         None => (0..world.seats()).map(|seat| Endpoint::Seat(Seat(seat))).collect(),
     };

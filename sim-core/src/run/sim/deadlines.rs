@@ -10,7 +10,7 @@ use crate::values::time::{Duration, Time};
 #[derive(Default)]
 pub(super) struct Deadlines {
     /// The deadline of each liveness property, in the order in which they were registered.
-    pub(super) goals: Vec<GoalDeadline>,
+    pub(super) goals: Vec<LivenessDeadline>,
     /// The number of properties that only have to hold once, and have not done so yet.
     pub(super) open: usize,
     pub(super) reply_within: Option<Duration>,
@@ -40,22 +40,22 @@ pub(super) struct LateReply {
 /// partition persists until the end, the property must also hold in a final window at the end of the run, because it
 /// might hold just after the fault begins and then never again. To exclude that moment, the final window is no longer
 /// than the first one, and no longer than half the time since the last fault.
-pub(super) struct GoalDeadline {
+pub(super) struct LivenessDeadline {
     name: &'static str,
     within: Duration,
     pub(super) deadline: Time,
     pub(super) must_last: bool,
     pub(super) reached: bool,
-    window: Window,
+    window: LivenessWindow,
     /// The time of the last request, if the deadline is measured from it rather than from the last fault.
     last_request: Option<Time>,
     /// The precondition that was not met at the deadline, if any.
-    lacking: Option<String>,
+    unmet_precondition: Option<String>,
 }
 
 /// The time window in which a liveness property must hold.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Window {
+enum LivenessWindow {
     /// The window that follows the last fault.
     First,
     /// The first window, which now overlaps the final one.
@@ -75,8 +75,8 @@ impl Deadlines {
 
     /// Adds the deadline of a liveness property.
     pub(super) fn watch(&mut self, name: &'static str, within: Duration, must_last: bool) {
-        let (deadline, reached, window) = (self.calm_after(within), false, Window::First);
-        self.goals.push(GoalDeadline {
+        let (deadline, reached, window) = (self.calm_after(within), false, LivenessWindow::First);
+        self.goals.push(LivenessDeadline {
             name,
             within,
             deadline,
@@ -84,7 +84,7 @@ impl Deadlines {
             reached,
             window,
             last_request: None,
-            lacking: None,
+            unmet_precondition: None,
         });
         self.open_goals();
     }
@@ -98,8 +98,8 @@ impl Deadlines {
         (self.answered, self.given_up) = (false, None);
         for watched in &mut self.goals {
             watched.deadline = now.saturating_add(watched.within);
-            (watched.reached, watched.window) = (false, Window::First);
-            (watched.last_request, watched.lacking) = (None, None);
+            (watched.reached, watched.window) = (false, LivenessWindow::First);
+            (watched.last_request, watched.unmet_precondition) = (None, None);
         }
         self.open_goals();
     }
@@ -107,9 +107,9 @@ impl Deadlines {
     /// Recounts the pending properties, and schedules the check of their final windows.
     fn open_goals(&mut self) {
         self.open = self.goals.iter().filter(|watched| watched.is_open()).count();
-        let calm = self.end.since(self.last_fault);
+        let fault_free = self.end.since(self.last_fault);
         let windows =
-            self.goals.iter().filter_map(|watched| watched.window_to_come(self.end, calm));
+            self.goals.iter().filter_map(|watched| watched.window_to_come(self.end, fault_free));
         self.recheck = windows.max().map_or(Time::MAX, |length| before(self.end, length));
         self.update_idle();
     }
@@ -126,17 +126,17 @@ impl Deadlines {
 
     /// Marks properties as pending again when their final window begins.
     pub(super) fn reopen(&mut self, now: Time) {
-        let calm = self.end.since(self.last_fault);
+        let fault_free = self.end.since(self.last_fault);
         for watched in &mut self.goals {
-            let length = watched.window_to_come(self.end, calm);
+            let length = watched.window_to_come(self.end, fault_free);
             let Some(length) = length.filter(|length| before(self.end, *length) <= now) else {
                 continue;
             };
             if watched.reached {
                 (watched.reached, watched.deadline) = (false, self.end);
-                watched.window = Window::Last(length);
+                watched.window = LivenessWindow::Last(length);
             } else {
-                watched.window = Window::Both;
+                watched.window = LivenessWindow::Both;
             }
         }
         self.open_goals();
@@ -159,8 +159,9 @@ impl Deadlines {
     }
 
     /// Removes the deadline of a property whose precondition is not met, and records the reason.
-    pub(super) fn waive(&mut self, goal: usize, lacking: String) {
-        (self.goals[goal].deadline, self.goals[goal].lacking) = (Time::MAX, Some(lacking));
+    pub(super) fn waive(&mut self, goal: usize, unmet_precondition: String) {
+        (self.goals[goal].deadline, self.goals[goal].unmet_precondition) =
+            (Time::MAX, Some(unmet_precondition));
     }
 
     /// The first unsatisfied property whose deadline was moved beyond the end of the run, and the reason.
@@ -175,13 +176,17 @@ impl Deadlines {
                     goal.within
                 )
             };
-            Some((goal.name, goal.lacking.clone().or_else(|| goal.last_request.map(too_short))?))
+            Some((
+                goal.name,
+                goal.unmet_precondition.clone().or_else(|| goal.last_request.map(too_short))?,
+            ))
         })
     }
 
     /// Returns the name of a property that missed its deadline, and the violation message.
     pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
-        let GoalDeadline { name, within, deadline, window, last_request, .. } = self.goals[goal];
+        let LivenessDeadline { name, within, deadline, window, last_request, .. } =
+            self.goals[goal];
         if last_request.is_some() {
             let within = rounded(within);
             return (
@@ -189,7 +194,7 @@ impl Deadlines {
                 format!("not satisfied within {within} of the last request: {waiting_for}"),
             );
         }
-        if let Window::Last(length) = window {
+        if let LivenessWindow::Last(length) = window {
             let length = rounded(length);
             return (name, format!("not satisfied in the last {length} of the run: {waiting_for}"));
         }
@@ -264,7 +269,7 @@ const fn rounded(length: Duration) -> Duration {
     Duration::from_nanos(nanos - nanos % if nanos < 1_000_000_000 { 1_000 } else { 1_000_000 })
 }
 
-impl GoalDeadline {
+impl LivenessDeadline {
     #[inline]
     pub(super) const fn is_open(&self) -> bool {
         !self.reached && !self.must_last
@@ -275,11 +280,11 @@ impl GoalDeadline {
         self.reached && !self.must_last
     }
 
-    /// The duration of the final window, if it has yet to begin. `calm` is the time from the last fault to the end.
-    fn window_to_come(&self, end: Time, calm: Duration) -> Option<Duration> {
-        let is_judged = self.deadline <= end && !self.must_last;
-        let half = rounded(Duration::from_nanos(calm.as_nanos() / 2));
-        (is_judged && self.window == Window::First).then(|| self.within.min(half))
+    /// The duration of the final window, if it has yet to begin. `fault_free` is the time from the last fault to the end.
+    fn window_to_come(&self, end: Time, fault_free: Duration) -> Option<Duration> {
+        let is_checked = self.deadline <= end && !self.must_last;
+        let half = rounded(Duration::from_nanos(fault_free.as_nanos() / 2));
+        (is_checked && self.window == LivenessWindow::First).then(|| self.within.min(half))
     }
 }
 

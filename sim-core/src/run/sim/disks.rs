@@ -112,12 +112,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         // Derive a separate key from the one that a crash uses, so that the two choose their surviving writes
         // independently.
         let mut draw = about.about(0).about(upto).draw();
-        let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
+        let decide = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();
         let covers = node.disk.fail(
             upto,
             |lost| {
-                ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
+                ask(
+                    self.state.decider.as_ref(),
+                    lost.left(&self.state.world.disk, &mut draw),
+                    decide,
+                )
             },
             self.trace.is_some().then_some(&mut losses),
         );

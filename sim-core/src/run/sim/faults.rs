@@ -189,9 +189,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Removes a reason for which a process is down, and restarts it if that was the last one.
-    pub(super) fn release(&mut self, seat: Seat, holder: FaultCause) {
+    pub(super) fn release(&mut self, seat: Seat, cause: FaultCause) {
         let node = &mut self.nodes[seat.index()];
-        if node.down_by.release(holder) && node.status == Status::Down {
+        if node.down_by.release(cause) && node.status == Status::Down {
             self.start(seat);
         }
     }

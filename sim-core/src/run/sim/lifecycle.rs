@@ -1,7 +1,7 @@
 //! Starts and crashes processes.
 
 use super::{FingerprintTag, Simulation};
-use crate::contract::choice::Stream;
+use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::Protocol;
@@ -35,7 +35,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let key = self.process_key(seat);
         let node = &mut self.nodes[seat.index()];
         node.key = key;
-        node.choices = Stream::new(key);
+        node.choices = ChoiceStream::new(key);
         if !node.wiped_by.is_empty() {
             node.disk.wipe();
         }
@@ -90,9 +90,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
         let mut draw = about.about(0).draw();
-        let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
+        let decide = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut leave = |lost: UnsyncedWrites| {
-            ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
+            ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), decide)
         };
         let mut losses = Vec::new();
         let traced = self.trace.is_some().then_some(&mut losses);

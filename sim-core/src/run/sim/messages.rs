@@ -72,12 +72,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     fn send_to_seat(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message) {
         count(&mut self.state.counters.sent);
-        let place = self.state.positions.next_place(self.state.now, Port(from.0), Port(to.0));
-        if let Some(after) = self.state.network.fast_path_delay(place, self.state.now) {
+        let message_id =
+            self.state.positions.next_message_id(self.state.now, Port(from.0), Port(to.0));
+        if let Some(after) = self.state.network.fast_path_delay(message_id, self.state.now) {
             let event = || Event::Message { from, to, hash, message: message.clone() };
             return self.queue.push(self.state.now.saturating_add(after), event);
         }
-        self.send_on(from, to, hash, message, position(place));
+        self.send_on(from, to, hash, message, position(message_id));
     }
 
     #[inline(never)]

@@ -35,7 +35,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ) {
         let put_off = self.postponed_until(from, to, &message);
         self.state.counters.held += u64::from(put_off.is_some());
-        let turn = put_off.or_else(|| self.state.network.handled(Port(to.0), hash, self.state.now));
+        let turn = put_off
+            .or_else(|| self.state.network.enqueue_at_node(Port(to.0), hash, self.state.now));
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(FingerprintTag::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
@@ -60,7 +61,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         request: P::Request,
     ) {
-        match self.state.network.handled(Port(to.0), hash ^ u64::from(id.number), self.state.now) {
+        match self.state.network.enqueue_at_node(
+            Port(to.0),
+            hash ^ u64::from(id.number),
+            self.state.now,
+        ) {
             None => self.take_request(from, to, id, request),
             Some(until) => {
                 self.emit_turn((Endpoint::Client(from), Endpoint::Seat(to)), until);

@@ -75,7 +75,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 || node.disk.has_fault()
                 || node.clock.is_stopped(self.state.now)
         };
-        self.state.network.is_disturbed() || self.nodes.iter().any(is_faulty)
+        self.state.network.has_fault() || self.nodes.iter().any(is_faulty)
     }
 
     /// If a fault is still active near the end of the run, requires the liveness properties to be satisfied once more.

@@ -9,12 +9,12 @@ use std::mem::swap;
 
 use super::deadlines::Deadlines;
 use super::swap::ReplySwapper;
-use super::traps::{ArmedTraps, Traps};
+use super::traps::{ArmedTraps, TrapStates};
 use crate::check::NodeFailure;
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::network::{Network, Positions};
+use crate::environment::network::{LinkCounters, Network};
 use crate::environment::world::World;
 use crate::observe::violation::Violation;
 use crate::run::counters::Counters;
@@ -32,7 +32,7 @@ pub(super) struct RunState {
     /// The number of events at this instant.
     pub(super) at_this_instant: u32,
     pub(super) network: Network,
-    pub(super) positions: Positions,
+    pub(super) positions: LinkCounters,
     /// The history index and arrival time of each operation that had to wait before it was invoked.
     pub(super) late: Vec<(usize, Time)>,
     pub(super) begins_when_free: bool,
@@ -51,7 +51,7 @@ pub(super) struct RunState {
     pub(super) inputs_observed: bool,
     /// The number of adversaries that are active on all nodes.
     pub(super) adversaries: usize,
-    pub(super) traps: Traps,
+    pub(super) traps: TrapStates,
     pub(super) armed: ArmedTraps,
     /// Present if this run replaces one reply with a wrong one, to test that a checker notices.
     pub(super) swap: Option<Box<ReplySwapper>>,
@@ -84,14 +84,14 @@ impl RunState {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
         world.seat_twins();
         let keys = Keys::new(seed);
-        let traps = Traps::new(&world);
+        let traps = TrapStates::new(&world);
         let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
             keys,
             now: Time::ZERO,
             at_this_instant: 0,
             network,
-            positions: Positions::new(),
+            positions: LinkCounters::new(),
             late: Vec::new(),
             begins_when_free: false,
             deadlines: Deadlines::new(&world, reply_within),
@@ -130,7 +130,7 @@ impl RunState {
     ///
     /// Among simultaneous events, faults come first, then process starts, then clients. The exception is a fault that
     /// hits a process at time zero, which must wait until that process exists.
-    pub(super) fn plan_beginning(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
+    pub(super) fn queue_initial_events(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
         for (number, fault) in (0..).zip(&self.world.faults) {
             if !hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));

@@ -223,7 +223,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             None => crash_after,
         };
         if cx.take_disk_error() {
-            self.restart_with_the_disk(seat);
+            self.restart_when_disk_recovers(seat);
         }
         crash_after
     }

@@ -27,7 +27,7 @@ use crate::values::time::{Duration, Time};
 const TRAPS: u64 = u64::MAX - 1;
 
 /// The runtime state of a run's event-triggered faults.
-pub(super) struct Traps {
+pub(super) struct TrapStates {
     states: Vec<TrapState>,
     /// The last observed incarnation and role of each process.
     roles: Vec<(u32, &'static str)>,
@@ -44,7 +44,7 @@ struct TrapState {
 
 /// A protocol event that may trigger a fault.
 #[derive(Clone, Copy)]
-enum Occurrence<'a> {
+enum TriggerEvent<'a> {
     Role(&'static str),
     Reached(&'static str),
     Persisted,
@@ -52,7 +52,7 @@ enum Occurrence<'a> {
     Step(&'a StepCause<'a>),
 }
 
-impl Occurrence<'_> {
+impl TriggerEvent<'_> {
     fn matches(self, trigger: &Trigger) -> bool {
         match (self, trigger) {
             (Self::Role(one), Trigger::Role(other))
@@ -65,7 +65,7 @@ impl Occurrence<'_> {
     }
 }
 
-impl Traps {
+impl TrapStates {
     pub(super) fn new(world: &World) -> Self {
         let seats = if world.traps.is_empty() { 0 } else { world.seats() as usize };
         Self {
@@ -103,7 +103,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &self.nodes[seat.index()];
         let Some(role) = self.state.traps.new_role(seat, node) else { return };
         self.state.traps.roles[seat.index()] = (node.incarnation, role);
-        self.notice(seat, None, Occurrence::Role(role));
+        self.notice(seat, None, TriggerEvent::Role(role));
     }
 
     /// Injects a role-triggered fault on the node that currently has the role, choosing at random if there are several.
@@ -119,19 +119,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline(always)]
     pub(super) fn notice_point(&mut self, seat: Seat, point: &'static str) {
-        self.notice(seat, None, Occurrence::Reached(point));
+        self.notice(seat, None, TriggerEvent::Reached(point));
     }
 
     #[inline(always)]
     pub(super) fn notice_persisted(&mut self, seat: Seat) {
-        self.notice(seat, None, Occurrence::Persisted);
+        self.notice(seat, None, TriggerEvent::Persisted);
     }
 
     /// Injects any faults that are triggered by sending this kind of message, and returns what happens to the message.
     #[inline(always)]
     pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
-        self.notice(from, Some(to), Occurrence::Message(kind));
-        if !self.state.armed.tampering.may_match(Occurrence::Message(kind)) {
+        self.notice(from, Some(to), TriggerEvent::Message(kind));
+        if !self.state.armed.tampering.may_match(TriggerEvent::Message(kind)) {
             return drawn;
         }
         let (fate, times) = self.state.tamper(kind, drawn);
@@ -150,7 +150,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
-        self.notice(seat, None, Occurrence::Step(cause));
+        self.notice(seat, None, TriggerEvent::Step(cause));
         if effects.is_empty() {
             return None;
         }
@@ -178,7 +178,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Queues the faults that are triggered by a protocol event.
     #[inline(always)]
-    fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
+    fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: TriggerEvent<'_>) {
         if !self.state.armed.faults.may_match(what) {
             return;
         }
@@ -227,7 +227,7 @@ impl RunState {
     }
 
     /// Appends all faults that are triggered by a protocol event to the fault schedule.
-    fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
+    fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: TriggerEvent<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
             if !matches!(trap.blow, TrapAction::Fault(_)) || !what.matches(&trap.when) {
@@ -250,7 +250,7 @@ impl RunState {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
             let TrapAction::Tamper(tampering) = trap.blow else { continue };
-            if !Occurrence::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
+            if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
                 continue;
             }
             if let Some(mut draw) = self.try_fire(number) {
@@ -386,15 +386,15 @@ fn is_step_named(step: &StepName, cause: &StepCause<'_>) -> bool {
 
 /// Whether the `Debug` output of a value equals `text`. Stops at the first difference, and does not allocate.
 fn prints_as(value: &dyn fmt::Debug, text: &str) -> bool {
-    struct Unmatched<'a>(&'a str);
+    struct PrefixMatcher<'a>(&'a str);
 
-    impl Write for Unmatched<'_> {
+    impl Write for PrefixMatcher<'_> {
         fn write_str(&mut self, part: &str) -> fmt::Result {
             self.0 = self.0.strip_prefix(part).ok_or(fmt::Error)?;
             Ok(())
         }
     }
 
-    let mut rest = Unmatched(text);
+    let mut rest = PrefixMatcher(text);
     write!(rest, "{value:?}").is_ok() && rest.0.is_empty()
 }

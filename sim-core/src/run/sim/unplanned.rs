@@ -75,7 +75,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Arranges the restart of a process that halted because a sync failed. It restarts as soon as its disk works
     /// again, which may be immediately.
-    pub(super) fn restart_with_the_disk(&mut self, seat: Seat) {
+    pub(super) fn restart_when_disk_recovers(&mut self, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         if node.disk.may_refuse() {
             node.down_by.hold(FaultCause::Disk);

@@ -33,15 +33,15 @@ impl MarkedText {
     #[must_use]
     pub fn new(arguments: fmt::Arguments<'_>) -> Self {
         /// Restores the thread-local flag when dropped, even if a `Debug` implementation panics.
-        struct Restore(bool);
+        struct RestoreGuard(bool);
 
-        impl Drop for Restore {
+        impl Drop for RestoreGuard {
             fn drop(&mut self) {
                 IS_MARKING.set(self.0);
             }
         }
 
-        let _restore = Restore(IS_MARKING.replace(true));
+        let _restore = RestoreGuard(IS_MARKING.replace(true));
         Self(fmt::format(arguments))
     }
 

@@ -122,7 +122,7 @@ impl FromStr for Delay {
             let Between { from, to } = text.parse()?;
             return Ok(if from == to { Self::Fixed(from) } else { Self::Uniform { from, to } });
         }
-        let mut shape = DelayShape::default();
+        let mut shape = DelayParameters::default();
         let mut words = text.split_whitespace();
         while let Some(word) = words.next() {
             let slot = shape.slot(word).ok_or_else(|| not_a_delay(text))?;
@@ -138,14 +138,14 @@ fn not_a_delay(text: &str) -> UnitError {
 
 /// The named parameters of a delay.
 #[derive(Clone, Copy, Default, Debug)]
-pub(crate) struct DelayShape {
+pub(crate) struct DelayParameters {
     mean: Option<Duration>,
     median: Option<Duration>,
     p99: Option<Duration>,
     max: Option<Duration>,
 }
 
-impl DelayShape {
+impl DelayParameters {
     #[cfg(feature = "serde")]
     pub(crate) const PARTS: &'static [&'static str] = &["mean", "median", "p99", "max"];
 

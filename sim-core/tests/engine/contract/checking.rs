@@ -20,7 +20,7 @@ struct ObservedStep {
 }
 
 /// The steps of a run, as an invariant observes them.
-fn judged(seed: u64, world: &World, handler: Handler) -> Vec<ObservedStep> {
+fn observed_steps(seed: u64, world: &World, handler: Handler) -> Vec<ObservedStep> {
     let seen = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&seen);
     let watch = InvariantFn(move |step: &Step<'_, TestNode>| {
@@ -57,7 +57,7 @@ fn slow_disk() -> World {
 
 #[test]
 fn rule_13_a_step_is_checked_after_its_barrier_and_not_before() {
-    let seen = judged(1, &slow_disk(), votes);
+    let seen = observed_steps(1, &slow_disk(), votes);
     let of_n0: Vec<_> = seen.iter().filter(|step| step.seat == 0).collect();
     assert_eq!(of_n0.len(), 1, "once");
     assert_eq!(of_n0[0].time, at(50));
@@ -67,7 +67,7 @@ fn rule_13_a_step_is_checked_after_its_barrier_and_not_before() {
 
 #[test]
 fn rule_13_a_step_that_a_crash_cut_is_checked_without_state_and_by_what_took_place() {
-    let seen = judged(1, &with_fault(slow_disk(), 30, 40, crash(0)), votes);
+    let seen = observed_steps(1, &with_fault(slow_disk(), 30, 40, crash(0)), votes);
     let first = seen.iter().find(|step| step.seat == 0).unwrap();
     assert_eq!(first.time, at(30));
     assert_eq!(first.memory, None, "the vote in memory never took effect");
@@ -127,7 +127,7 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_checked() {
     let world = with_permanent(slow_disk(), 5, crash_mid_step(0));
     let mut lengths = [0; 5];
     for seed in 0..200 {
-        let seen = judged(seed, &world, handler);
+        let seen = observed_steps(seed, &world, handler);
         let cut = seen.iter().rfind(|step| step.seat == 0).unwrap();
         assert_eq!(cut.memory, None, "even if all effects took place");
         assert_eq!(cut.effects, all[..cut.effects.len()]);

@@ -19,13 +19,13 @@ use sim_core::{Context, NodeId, Seat, Simulation};
 use crate::common::*;
 
 thread_local! {
-    /// The message that `chatters` leaves out.
+    /// The message that `random_sender` leaves out.
     static UNSENT: Cell<u64> = const { Cell::new(0) };
 }
 
 /// Sends to a random node whenever the timer fires. Messages are ignored, so the nodes act independently. Each message
 /// encodes its sender and sequence number.
-fn chatters(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+fn random_sender(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(4) }),
         Input::Timer(_) => {
@@ -44,25 +44,25 @@ fn chatters(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// Like `chatters`, but n0 makes an extra random choice at the end of each step.
-fn chatters_and_draws(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
-    chatters(me, cx, input);
+/// Like `random_sender`, but n0 makes an extra random choice at the end of each step.
+fn random_sender_with_extra_choice(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+    random_sender(me, cx, input);
     if cx.me() == NodeId(0) {
         cx.choose(2);
     }
 }
 
-/// Like `chatters`, but n0 has a second timer.
-fn chatters_with_a_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+/// Like `random_sender`, but n0 has a second timer.
+fn random_sender_with_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if !matches!(input, Input::Timer(2)) {
-        chatters(me, cx, input);
+        random_sender(me, cx, input);
     }
     if cx.me() == NodeId(0) {
         cx.set_timer(2, Delay::Uniform { from: ms(1), to: ms(2) });
     }
 }
 
-fn rough() -> World {
+fn unreliable_world() -> World {
     let mut world = world(3, ms(0), 100);
     world.network.link = LinkSettings {
         latency: Delay::Uniform { from: ms(1), to: ms(20) },
@@ -86,9 +86,9 @@ fn facts(log: &EventLog) -> BTreeSet<(u64, String)> {
 #[test]
 fn rule_6_taking_a_message_away_changes_no_other() {
     for seed in 0..20 {
-        let all = facts(&log_of(seed, &rough(), chatters));
+        let all = facts(&log_of(seed, &unreliable_world(), random_sender));
         UNSENT.set(91);
-        let fewer = facts(&log_of(seed, &rough(), chatters));
+        let fewer = facts(&log_of(seed, &unreliable_world(), random_sender));
         UNSENT.set(0);
         assert!(fewer.is_subset(&all), "seed {seed}");
         let gone: Vec<_> = all.difference(&fewer).collect();
@@ -110,9 +110,9 @@ fn rule_6_taking_a_message_away_changes_none_of_the_same_step() {
     }
     for seed in 0..20 {
         TO_N1_TOO.set(true);
-        let both = facts(&log_of(seed, &rough(), sends));
+        let both = facts(&log_of(seed, &unreliable_world(), sends));
         TO_N1_TOO.set(false);
-        let one = facts(&log_of(seed, &rough(), sends));
+        let one = facts(&log_of(seed, &unreliable_world(), sends));
         assert!(
             one.is_subset(&both),
             "seed {seed}: the message to n2 is as it was with the one to n1"
@@ -143,9 +143,9 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
         FaultKind::Link { from: seats(&[1]), to: seats(&[2]), link: LinkSettings::default() },
     ];
     for (seed, fault) in (0..).zip(faults) {
-        let calm = between(facts(&log_of(seed, &rough(), chatters)));
-        let world = with_fault(rough(), 30, 60, fault.clone());
-        let faulty = between(facts(&log_of(seed, &world, chatters)));
+        let calm = between(facts(&log_of(seed, &unreliable_world(), random_sender)));
+        let world = with_fault(unreliable_world(), 30, 60, fault.clone());
+        let faulty = between(facts(&log_of(seed, &world, random_sender)));
         assert!(calm.len() > 200, "{} facts", calm.len());
         assert_eq!(calm, faulty, "{fault:?}");
     }
@@ -153,11 +153,12 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
 
 #[test]
 fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
-    let crashes = |seed, world: &World| log_of(seed, world, chatters).timed("s2! crashes after");
+    let crashes =
+        |seed, world: &World| log_of(seed, world, random_sender).timed("s2! crashes after");
     for seed in 0..50 {
-        let plan = with_fault(rough(), 30, 60, crash_mid_step(2));
+        let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
         let jump = FaultKind::Jump { seats: vec![Seat(0)], by_nanos: 7 };
-        let mut behind_another = with_permanent(rough(), 10, jump);
+        let mut behind_another = with_permanent(unreliable_world(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);
         assert_eq!(crashes(seed, &plan), crashes(seed, &behind_another), "seed {seed}");
@@ -167,8 +168,8 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
 #[test]
 fn rule_6_an_extra_draw_does_not_affect_other_nodes_timers_or_fsyncs() {
     for seed in 0..20 {
-        let few = facts(&log_of(seed, &rough(), chatters));
-        let many = facts(&log_of(seed, &rough(), chatters_and_draws));
+        let few = facts(&log_of(seed, &unreliable_world(), random_sender));
+        let many = facts(&log_of(seed, &unreliable_world(), random_sender_with_extra_choice));
         assert_ne!(few, many, "n0 chooses other receivers");
         let untouched = |facts: &BTreeSet<(u64, String)>| -> BTreeSet<(u64, String)> {
             let by_n0 = |line: &str| line.contains("<- s0") || line.contains("s0: ->");
@@ -183,8 +184,8 @@ fn rule_6_an_extra_draw_does_not_affect_other_nodes_timers_or_fsyncs() {
 #[test]
 fn rule_6_an_extra_timer_does_not_affect_other_timers() {
     for seed in 0..20 {
-        let one = facts(&log_of(seed, &rough(), chatters));
-        let mut two = facts(&log_of(seed, &rough(), chatters_with_a_second_timer));
+        let one = facts(&log_of(seed, &unreliable_world(), random_sender));
+        let mut two = facts(&log_of(seed, &unreliable_world(), random_sender_with_second_timer));
         let before = two.len();
         two.retain(|(_, line)| line != "s0 timer 2");
         assert!(before > two.len(), "the second timer fired");
@@ -200,15 +201,15 @@ fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
             (0..10).for_each(|timer| cx.set_timer(timer, delay));
         }
     }
-    let log = log_of(1, &with_fault(rough(), 95, 96, crash(0)), handler);
+    let log = log_of(1, &with_fault(unreliable_world(), 95, 96, crash(0)), handler);
     // The timers of the restarted process are left out.
     let first = |&time: &u64| time < ms(95).as_nanos();
-    let rung: BTreeSet<u64> = (0..3)
+    let fired: BTreeSet<u64> = (0..3)
         .flat_map(|seat| log.timed(&format!("s{seat} timer")))
-        .map(|rung| rung.0)
+        .map(|fired| fired.0)
         .filter(first)
         .collect();
-    assert_eq!(rung.len(), 30, "of 89 million lengths");
+    assert_eq!(fired.len(), 30, "of 89 million lengths");
 }
 
 #[test]
@@ -218,7 +219,7 @@ fn rule_6_an_absent_fault_draws_nothing() {
         ..LinkSettings::default()
     };
     let some = Chance::from_percent(20);
-    let arrivals = |link| facts(&log_of(3, &with_link(rough(), link), chatters));
+    let arrivals = |link| facts(&log_of(3, &with_link(unreliable_world(), link), random_sender));
     let all = arrivals(calm);
     let lossy = arrivals(LinkSettings { loss: some, ..calm });
     assert!(
@@ -235,7 +236,7 @@ fn rule_6_an_absent_fault_draws_nothing() {
 
 #[test]
 fn rule_6_no_two_messages_share_a_draw() {
-    let log = log_of(1, &rough(), chatters);
+    let log = log_of(1, &unreliable_world(), random_sender);
     let fates = log.starting("fate to");
     let after = fates.iter().filter_map(|fate| fate.split("after: ").nth(1)?.split(',').next());
     let latencies: Vec<&str> = after.collect();
@@ -256,8 +257,8 @@ impl Adversary<TestNode> for PassiveAdversary {
 
 #[test]
 fn rule_6_an_adversary_draws_from_a_stream_of_its_own() {
-    let without = log_of(7, &rough(), chatters);
-    let mut simulation = Simulation::new(test_setup(7, &rough(), chatters));
+    let without = log_of(7, &unreliable_world(), random_sender);
+    let mut simulation = Simulation::new(test_setup(7, &unreliable_world(), random_sender));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
     simulation.corrupt(Seat(1), Box::new(PassiveAdversary));
@@ -319,7 +320,8 @@ fn rule_8_distributions_give_the_same_draws_on_every_platform() {
 
 #[test]
 fn rule_11_the_same_seed_has_the_same_fingerprint_on_any_thread() {
-    let fingerprint = |seed| simulate(test_setup(seed, &rough(), chatters)).0.fingerprint();
+    let fingerprint =
+        |seed| simulate(test_setup(seed, &unreliable_world(), random_sender)).0.fingerprint();
     let here: Vec<u64> = (0..8).map(fingerprint).collect();
     let there = std::thread::scope(|scope| {
         let threads: Vec<_> = (0..8).map(|seed| scope.spawn(move || fingerprint(seed))).collect();
@@ -368,8 +370,8 @@ fn rule_11_a_fingerprint_covers_sender_receiver_and_content_of_lost_messages() {
 
 #[test]
 fn rule_11_the_fingerprints_of_these_runs_never_change() {
-    let prints =
-        [0, 1, 2].map(|seed| simulate(test_setup(seed, &rough(), chatters)).0.fingerprint());
+    let prints = [0, 1, 2]
+        .map(|seed| simulate(test_setup(seed, &unreliable_world(), random_sender)).0.fingerprint());
     assert_eq!(
         prints, GOLDEN_FINGERPRINTS,
         "update them only for an intended change of the engine"

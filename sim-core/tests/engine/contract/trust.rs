@@ -66,7 +66,7 @@ fn run_broadcasters(world: &World, forges: bool) -> (Simulation<Broadcaster>, Ev
     (simulation, log)
 }
 
-fn wild() -> World {
+fn unreliable_world() -> World {
     let mut world = world(4, Duration::ZERO, 200);
     world.network.link = LinkSettings {
         latency: Delay::Uniform { from: ms(1), to: ms(20) },
@@ -80,7 +80,7 @@ fn wild() -> World {
 
 #[test]
 fn rule_9_the_network_alters_nothing() {
-    let (run, log) = run_broadcasters(&wild(), false);
+    let (run, log) = run_broadcasters(&unreliable_world(), false);
     let sent: BTreeSet<String> = (0..4)
         .flat_map(|seat| log.starting(&format!("s{seat}: -> * ")))
         .map(|line| line.replace(": -> * ", " sends "))

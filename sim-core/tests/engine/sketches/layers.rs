@@ -19,11 +19,11 @@ struct Detector {
 }
 
 #[derive(Clone, Hash, Debug)]
-struct Beat;
+struct Heartbeat;
 
 impl Protocol for Detector {
     type Config = ();
-    type Message = Beat;
+    type Message = Heartbeat;
     type Timer = ();
     type Request = Never;
     type Reply = Never;
@@ -45,11 +45,11 @@ impl Protocol for Detector {
         self.alive = std::mem::take(&mut self.heard);
         self.rounds += 1;
         cx.persist(self.rounds);
-        cx.broadcast(Beat);
+        cx.broadcast(Heartbeat);
         cx.set_timer((), ms(10));
     }
 
-    fn on_message(&mut self, _: &mut Context<Self>, from: NodeId, Beat: Beat) {
+    fn on_message(&mut self, _: &mut Context<Self>, from: NodeId, Heartbeat: Heartbeat) {
         self.heard.insert(from);
     }
 }
@@ -63,7 +63,7 @@ struct Greeter {
 
 #[derive(Clone, Hash, Debug)]
 enum Message {
-    Beat(Beat),
+    Heartbeat(Heartbeat),
     Hello,
 }
 
@@ -109,7 +109,7 @@ impl Protocol for Greeter {
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         match message {
-            Message::Beat(beat) => {
+            Message::Heartbeat(beat) => {
                 cx.within(&mut DetectorLift, |inner| self.detector.on_message(inner, from, beat));
             }
             Message::Hello => self.greeted.push(from),
@@ -122,8 +122,8 @@ struct DetectorLift;
 impl Lift<Detector> for DetectorLift {
     type Outer = Greeter;
 
-    fn message(&mut self, beat: Beat) -> Message {
-        Message::Beat(beat)
+    fn message(&mut self, beat: Heartbeat) -> Message {
+        Message::Heartbeat(beat)
     }
     fn timer(&mut self, (): ()) -> Timer {
         Timer::Detector
@@ -156,7 +156,12 @@ fn effects_of_an_inner_handler_are_lifted_in_order() {
     let mut cx = Context::bare(NodeId(0), 3);
     Greeter::new(NodeId(0), &Cluster::new(vec![(); 3])).on_start(&mut cx);
     let recorded: Vec<String> = cx.effects().iter().map(|effect| format!("{effect:?}")).collect();
-    let expected =
-        ["timer Greet in 25ms", "write 1", "flush", "-> * Beat(Beat)", "timer Detector in 10ms"];
+    let expected = [
+        "timer Greet in 25ms",
+        "write 1",
+        "flush",
+        "-> * Heartbeat(Heartbeat)",
+        "timer Detector in 10ms",
+    ];
     assert_eq!(recorded, expected);
 }

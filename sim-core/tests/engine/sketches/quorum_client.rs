@@ -70,7 +70,7 @@ fn doubles(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn told(up: u32) -> Vec<Outcome<u64>> {
+fn outcomes(up: u32) -> Vec<Outcome<u64>> {
     let mut world = world(4, ms(1), 1_000);
     world.clients.count = 2;
     world.clients.pace = Pace::Closed { think: ms(10).into() };
@@ -91,14 +91,17 @@ fn told(up: u32) -> Vec<Outcome<u64>> {
 #[test]
 fn two_equal_answers_of_four_nodes_are_accepted_and_a_single_wrong_one_is_not() {
     for up in [2, 3] {
-        let told = told(up);
-        assert!(told.len() > 50, "{}", told.len());
-        assert!(told.iter().all(|end| matches!(end, Outcome::Ok(reply) if *reply != 666)));
+        let outcomes = outcomes(up);
+        assert!(outcomes.len() > 50, "{}", outcomes.len());
+        assert!(outcomes.iter().all(|end| matches!(end, Outcome::Ok(reply) if *reply != 666)));
     }
 }
 
 #[test]
 fn with_too_few_correct_nodes_no_answer_is_accepted() {
-    let told = told(1);
-    assert!(told.len() > 10 && told.iter().all(|end| *end == Outcome::Unknown), "{told:?}");
+    let outcomes = outcomes(1);
+    assert!(
+        outcomes.len() > 10 && outcomes.iter().all(|end| *end == Outcome::Unknown),
+        "{outcomes:?}"
+    );
 }

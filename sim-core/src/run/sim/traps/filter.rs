@@ -2,7 +2,7 @@
 //!
 //! Every message and every step is a potential trigger, but few of them match a trigger that is currently active.
 
-use super::Occurrence;
+use super::TriggerEvent;
 use crate::contract::decide::StepCause;
 use crate::contract::protocol::Kind;
 use crate::environment::schedule::StepName;
@@ -46,17 +46,17 @@ impl TriggerFilter {
     }
 
     #[inline(always)]
-    pub(super) const fn may_match(self, occurrence: Occurrence<'_>) -> bool {
+    pub(super) const fn may_match(self, occurrence: TriggerEvent<'_>) -> bool {
         let bit = match occurrence {
-            Occurrence::Role(_) => ROLE,
-            Occurrence::Reached(_) => REACHED,
-            Occurrence::Persisted => PERSISTED,
-            Occurrence::Message(kind) => message(kind),
-            Occurrence::Step(StepCause::Start) => START_STEP,
-            Occurrence::Step(StepCause::Timer(_)) => TIMER_STEP,
-            Occurrence::Step(StepCause::Request) => REQUEST_STEP,
-            Occurrence::Step(StepCause::Disk) => DISK_STEP,
-            Occurrence::Step(StepCause::Message(kind)) => message_step(*kind),
+            TriggerEvent::Role(_) => ROLE,
+            TriggerEvent::Reached(_) => REACHED,
+            TriggerEvent::Persisted => PERSISTED,
+            TriggerEvent::Message(kind) => message(kind),
+            TriggerEvent::Step(StepCause::Start) => START_STEP,
+            TriggerEvent::Step(StepCause::Timer(_)) => TIMER_STEP,
+            TriggerEvent::Step(StepCause::Request) => REQUEST_STEP,
+            TriggerEvent::Step(StepCause::Disk) => DISK_STEP,
+            TriggerEvent::Step(StepCause::Message(kind)) => message_step(*kind),
         };
         self.0 & bit != 0
     }
