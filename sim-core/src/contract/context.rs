@@ -388,24 +388,21 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Halt);
     }
 
-    /// Records an effect. The closure lets it be built directly in the buffer: `push` would build it on the stack first, in
-    /// case growing the buffer panics.
+    /// Records an effect, and attributes it to the caller's source location.
     #[inline(always)]
     #[track_caller]
     fn record(&mut self, effect: impl FnOnce() -> Effect<P>) {
-        if self.lines.is_some() {
-            self.note(Location::caller());
-        }
-        self.effects.extend(std::iter::once_with(effect));
+        self.record_at(Location::caller(), effect);
     }
 
-    /// Records an effect, and attributes it to the given source location.
+    /// Records an effect, and attributes it to the given source location. The closure lets the effect be built directly
+    /// in the buffer: `push` would build it on the stack first, in case growing the buffer panics.
     #[inline(always)]
-    pub(crate) fn record_at(&mut self, line: SourceLocation, effect: Effect<P>) {
+    pub(crate) fn record_at(&mut self, line: SourceLocation, effect: impl FnOnce() -> Effect<P>) {
         if self.lines.is_some() {
             self.note(line);
         }
-        self.effects.push(effect);
+        self.effects.extend(std::iter::once_with(effect));
     }
 
     #[cold]

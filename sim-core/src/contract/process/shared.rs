@@ -73,7 +73,7 @@ impl<A: Program> SharedState<A> {
             Some(TimerUpdate::Cancel) => own.cancel_timer(Sleep),
             Some(TimerUpdate::Set(end, line)) => {
                 let delay = Delay::Fixed(end.since(own.now()));
-                own.record_at(line, Effect::SetTimer { timer: Sleep, delay });
+                own.record_at(line, || Effect::SetTimer { timer: Sleep, delay });
             }
         }
         std::mem::swap(cx, &mut own);
