@@ -360,7 +360,7 @@ impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> ExplorableInvariant<
 /// *other.latest = Some(7);
 /// assert_eq!(content(&one), content(&other));
 /// ```
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Debug)]
 pub struct Unhashed<T>(pub T);
 
 impl<T> Hash for Unhashed<T> {

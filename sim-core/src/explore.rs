@@ -289,7 +289,7 @@ pub struct Progress {
 /// };
 /// assert_eq!(says(&SearchResult::default()), "undecided");
 /// ```
-#[derive(Clone, Default, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct SearchResult {
     /// The number of states searched, including the initial state in which all nodes are down.
     pub states: u64,
@@ -407,7 +407,7 @@ pub trait Workers {
 ///
 /// assert_eq!(SingleThread.share(vec![1, 2, 3], |number| number + 1), [2, 3, 4]);
 /// ```
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub struct SingleThread;
 
 impl Workers for SingleThread {

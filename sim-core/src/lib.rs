@@ -117,7 +117,6 @@ pub mod subject;
 mod contract;
 mod environment;
 mod observe;
-mod released;
 mod run;
 mod values;
 

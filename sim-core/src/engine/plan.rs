@@ -159,7 +159,7 @@ pub type OnDraw = Rc<dyn Fn(String)>;
 /// let settles = RequiredProperty { property: "settles", within: Some(Duration::from_secs(4)) };
 /// assert!(settles.within.is_some(), "a liveness property has a deadline");
 /// ```
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequiredProperty {
     /// The name of the property.
     pub property: &'static str,

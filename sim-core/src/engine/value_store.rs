@@ -116,7 +116,7 @@ impl<S: Subject> Default for ValueStoreOf<S> {
 
 impl<S: Subject> std::fmt::Debug for ValueStoreOf<S> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("TermsOf")
+        f.debug_struct("ValueStoreOf")
             .field("configs", &self.configs)
             .field("tasks", &self.tasks)
             .field("results", &self.results)

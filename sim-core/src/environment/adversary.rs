@@ -87,7 +87,7 @@ pub type Forge<P> =
 /// }
 /// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(0));
 /// ```
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Attack {
     /// How the node misbehaves.
     pub how: ByzantineBehaviour,

@@ -29,7 +29,7 @@ use crate::values::time::{Duration, Time};
 /// assert!(counts.contains(&1) && counts.contains(&2));
 /// assert!(!counts.contains(&0) && !counts.contains(&3), "at most two of seven nodes");
 /// ```
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct ByzantineNodes {
     /// The maximum number of Byzantine nodes, as (cluster size, maximum) pairs.
     pub at_most: Vec<(u32, u32)>,

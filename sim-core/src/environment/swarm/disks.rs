@@ -79,7 +79,7 @@ impl Disks {
 /// };
 /// assert!(data_loss.every.0 < data_loss.every.1);
 /// ```
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct DataLoss {
     /// The time from one loss to the next.
     pub every: Span<Duration>,
