@@ -8,7 +8,9 @@ mod clients;
 mod corrupt;
 mod deadlines;
 mod disks;
+mod event_loop;
 mod faults;
+mod init;
 mod lifecycle;
 mod messages;
 mod postpone;
@@ -21,30 +23,25 @@ mod swap;
 mod traps;
 mod unplanned;
 
-use std::mem::{swap, take};
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
-use crate::check::{Violation, builtin};
+use crate::check::Violation;
 use crate::contract::client::{Answer, Client, NoClient, Scripted};
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::{Cluster, Protocol, Tag};
 use crate::environment::adversary::Forge;
 use crate::environment::network::Link;
-use crate::environment::world::{Traffic, World};
+use crate::environment::world::World;
 use crate::observe::history::History;
 use crate::observe::trace::{Trace, TraceEvent};
 use crate::run::counters::Counters;
-use crate::run::node::{Input, Node, Status};
-use crate::run::queue::{ArrivalNumber, Queue};
+use crate::run::node::{Node, Status};
+use crate::run::queue::Queue;
 use crate::run::scheduler::DelayPredicate;
-use crate::run::timers::{Deadline, TimerEntryAction};
-use crate::values::hash::content;
-use crate::values::id::{ClientId, NodeId, RequestId, Seat};
+use crate::values::id::{ClientId, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
 use clients::ClientState;
 use properties::Properties;
-use state::{InitialEvent, RunState};
+use state::RunState;
 
 pub use reseed::Reseed;
 pub use setup::{Setup, Workload};
@@ -139,205 +136,6 @@ enum FingerprintTag {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Creates a simulation that is ready to process its first event.
-    ///
-    /// # Panics
-    ///
-    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`.
-    #[must_use]
-    pub fn new(mut setup: Setup<P, C>) -> Self {
-        let reseeds = take(&mut setup.reseeds);
-        let mut simulation = Self::without_buffers(setup);
-        simulation.prepare(&reseeds);
-        simulation
-    }
-
-    /// Starts another run, reusing the buffers of the previous one. Any attached trace is removed.
-    ///
-    /// ```
-    /// use sim_core::Simulation;
-    /// # use sim_core::example::asking;
-    ///
-    /// # let setup = asking(&[7]);
-    /// let mut run = Simulation::new(setup);
-    /// run.run();
-    /// let first = run.fingerprint();
-    /// # let setup = asking(&[7]);
-    /// run.restart(setup);
-    /// run.run();
-    /// assert_eq!(run.fingerprint(), first, "the same build, world and seed (rule 11)");
-    /// ```
-    ///
-    /// # Panics
-    ///
-    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the network
-    /// settings name an unknown scheduler.
-    pub fn restart(&mut self, mut setup: Setup<P, C>) {
-        let reseeds = take(&mut setup.reseeds);
-        let mut next = Self::without_buffers(setup);
-        next.reuse_buffers(self);
-        *self = next;
-        self.prepare(&reseeds);
-    }
-
-    /// Creates a simulation that has no nodes, clients or events yet.
-    #[inline(never)]
-    fn without_buffers(setup: Setup<P, C>) -> Self {
-        let scheduler = postpone::scheduler_of(&setup.world, &setup.schedulers);
-        Self {
-            state: RunState::new(
-                setup.seed,
-                setup.world,
-                setup.cluster.size(),
-                setup.reply_within,
-                setup.decider,
-            ),
-            cluster: setup.cluster,
-            upgrades: setup.upgrades,
-            queue: Queue::new(),
-            nodes: Vec::new(),
-            clients: Vec::new(),
-            workload: setup.workload,
-            script: setup.script,
-            history: History::default(),
-            cx: None,
-            spare: Vec::new(),
-            held: Vec::new(),
-            properties: Properties::new(setup.invariants, setup.goals),
-            trace: None,
-            forgeries: setup.forgeries,
-            scheduler,
-            cause: None,
-        }
-    }
-
-    /// Takes over the buffers of an earlier run, unless it panicked (rule 12 in the crate docs).
-    /// [`prepare`](Self::prepare) empties them.
-    fn reuse_buffers(&mut self, last: &mut Self) {
-        if last.state.poisoned {
-            return;
-        }
-        self.state.reuse_buffers(&mut last.state);
-        swap(&mut self.queue, &mut last.queue);
-        swap(&mut self.nodes, &mut last.nodes);
-        swap(&mut self.clients, &mut last.clients);
-        swap(&mut self.history, &mut last.history);
-        swap(&mut self.cx, &mut last.cx);
-        swap(&mut self.spare, &mut last.spare);
-        swap(&mut self.held, &mut last.held);
-    }
-
-    /// Empties the buffers, creates the nodes and clients, and queues the first events.
-    #[inline(never)]
-    fn prepare(&mut self, reseeds: &[Reseed]) {
-        self.queue.clear(self.state.world.seeded_ties.then_some(self.state.keys.ties));
-        let cx = self.cx.get_or_insert_with(|| Box::new(Context::new(NodeId(0), 0)));
-        cx.resize(self.state.world.nodes);
-        cx.disarm_all();
-        cx.choices_mut().decided_by(None, Seat(0));
-        self.held.clear();
-        self.history.clear();
-        for (name, within, goal) in &self.properties.goals {
-            self.state.deadlines.watch(name, *within, goal.must_last());
-        }
-        self.arm_traps();
-        self.reset_machines();
-        self.plan_reseeds(reseeds);
-        self.queue_initial_events();
-    }
-
-    /// Sets the capacity limits of links and nodes. Call this before the first event, because it does not affect
-    /// messages that are already in flight.
-    pub fn limit(&mut self, traffic: Traffic) {
-        self.state.network.limit(traffic);
-    }
-
-    /// Makes a request that arrives at a busy client wait until the client is free, and measures its latency from then.
-    /// The first release behaved this way, so this is needed to replay the runs that it recorded.
-    pub const fn begin_when_free(&mut self) {
-        self.state.begins_when_free = true;
-    }
-
-    /// Replaces one reply in this run with a different reply that was given earlier to the same kind of request. The
-    /// node still counts as correct, so some property should report a violation. If none does, replies of that kind are
-    /// not being checked.
-    ///
-    /// ```
-    /// use sim_core::Simulation;
-    /// # use sim_core::example::asking;
-    ///
-    /// # let setup = asking(&[7]);
-    /// let mut run = Simulation::new(setup);
-    /// run.swap_a_reply();
-    /// run.run();
-    /// assert_eq!(run.swapped(), None, "there was no other reply");
-    /// ```
-    pub fn swap_a_reply(&mut self) {
-        self.state.swap_a_reply();
-        self.update_hooks();
-    }
-
-    /// If [`swap_a_reply`](Self::swap_a_reply) has replaced a reply, returns the kind of request that it answered.
-    #[must_use]
-    pub fn swapped(&self) -> Option<&str> {
-        self.state.swap.as_ref()?.done()
-    }
-
-    /// Attaches a [`Trace`] that observes the rest of the run, replacing any previous one.
-    pub fn follow(&mut self, trace: Box<dyn Trace<P, C>>) {
-        self.trace = Some(trace);
-        self.update_hooks();
-    }
-
-    /// Runs to the end, or to the first violation. A panic in a handler is a violation too.
-    ///
-    /// ```
-    /// use sim_core::check::builtin;
-    /// use sim_core::Simulation;
-    /// # let mut setup = sim_core::example::asking(&[]);
-    ///
-    /// setup.workload = Some(std::rc::Rc::new(|_, _| panic!("the workload has a bug")));
-    /// setup.world.clients.count = 1;
-    /// let mut run = Simulation::new(setup);
-    /// run.run();
-    /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_PANIC));
-    /// ```
-    pub fn run(&mut self) {
-        while self.run_some(u64::MAX) {}
-    }
-
-    /// Processes at most `events` events, and returns whether the run is unfinished. This lets a caller report the
-    /// progress of a long run, or abandon it.
-    ///
-    /// ```
-    /// # use sim_core::{Simulation, example::asking};
-    /// # let mut run = Simulation::new(asking(&[7]));
-    /// let mut parts = 1;
-    /// while run.run_some(3) {
-    ///     parts += 1;
-    /// }
-    /// assert_eq!(parts, run.counters().events / 3 + 1);
-    /// # let mut whole = Simulation::new(asking(&[7]));
-    /// # whole.run();
-    /// assert_eq!(run.fingerprint(), whole.fingerprint());
-    /// ```
-    pub fn run_some(&mut self, events: u64) -> bool {
-        let part = || {
-            for _ in 0..events {
-                if !self.next_event() {
-                    self.finish();
-                    return false;
-                }
-            }
-            true
-        };
-        catch_unwind(AssertUnwindSafe(part)).unwrap_or_else(|panic| {
-            let message = self.state.panicked(&*panic);
-            self.violate(builtin::NO_PANIC, self.state.running, message);
-            false
-        })
-    }
-
     /// The time of the last event, or the end of the run once it has been reached.
     #[must_use]
     pub const fn now(&self) -> Time {
@@ -454,221 +252,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.world
     }
 
-    #[cold]
-    fn arm_traps(&mut self) {
-        self.state.arm_traps();
-        self.update_hooks();
-    }
-
-    /// Recomputes the flags that let steps and messages skip the hooks that nothing uses.
-    fn update_hooks(&mut self) {
-        let Self { state, properties, .. } = self;
-        let (traced, decided) = (self.trace.is_some(), state.decider.is_some());
-        let checked = !properties.invariants.is_empty() || !properties.goals.is_empty();
-        state.intercepted =
-            decided || state.armed.watch_steps || state.adversaries > 0 || state.swap.is_some();
-        state.inputs_observed =
-            traced || state.intercepted || !properties.input_observers.is_empty();
-        state.observed = traced || checked || state.armed.watch_roles;
-        state.network.set_inspected(
-            traced || decided || state.armed.watch_messages || self.scheduler.is_some(),
-        );
-    }
-
-    fn reset_machines(&mut self) {
-        let seats = self.state.world.seats();
-        self.nodes.truncate(seats as usize);
-        for seat in (0..seats).map(Seat) {
-            let identity = self.state.world.identity(seat);
-            let clock = self.state.clock(seat);
-            match self.nodes.get_mut(seat.index()) {
-                Some(node) => node.reset(identity, clock),
-                None => self.nodes.push(Node::new(identity, clock)),
-            }
-        }
-        self.create_clients();
-    }
-
-    fn queue_initial_events(&mut self) {
-        self.state.queue_initial_events(&mut |at, planned| {
-            let event = match planned {
-                InitialEvent::FaultBegins(fault) => Event::FaultBegins { fault },
-                InitialEvent::FaultEnds(fault) => Event::FaultEnds { fault },
-                InitialEvent::Start(seat) => Event::Start { seat },
-                InitialEvent::TrapSet(trap) => Event::TrapSet { trap },
-            };
-            self.queue.push_first(at, event);
-        });
-        self.plan_clients();
-    }
-
-    /// Processes the next event, and returns whether there was one.
-    ///
-    /// ```
-    /// # use sim_core::{Duration, Seat, Simulation, Time, example::asking};
-    /// # let mut run = Simulation::new(asking(&[7]));
-    /// // Step through the run until `n2` has received 7.
-    /// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) {
-    ///     assert!(run.next_event(), "the run is over");
-    /// }
-    /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(11));
-    /// ```
-    #[inline(always)]
-    pub fn next_event(&mut self) -> bool {
-        if self.state.violation.is_some() {
-            return false;
-        }
-        let Some(popped) = self.queue.pop_until(self.state.world.end) else {
-            return false;
-        };
-        let (time, arrival) = (popped.time, popped.arrival);
-        if time != self.state.now {
-            (self.state.now, self.state.at_this_instant) = (time, 0);
-            if time >= self.state.armed.expires {
-                self.arm_traps();
-            }
-        }
-        // Most events are messages, so they are matched first.
-        if let Event::Message { .. } = self.queue.peek(&popped) {
-            let Event::Message { from, to, hash, message } = self.queue.take(popped) else {
-                unreachable!("the event was a message when it was peeked at")
-            };
-            if self.count_event() {
-                self.dispatch_message(from, to, hash, message);
-                self.check_goals();
-            }
-        } else {
-            let event = self.queue.take(popped);
-            if self.handle_internal(&event, (time, arrival)) {
-                return true;
-            }
-            if self.count_event() {
-                self.dispatch(arrival, event);
-                self.check_goals();
-            }
-        }
-        if let Some(trace) = &mut self.trace {
-            trace.event_over(
-                self.state.counters.events,
-                self.state.now,
-                self.state.fingerprint.value(),
-            );
-        }
-        true
-    }
-
-    /// Handles queue entries that are only bookkeeping, and returns `true` for those: a change of seed, or a timer that
-    /// was cancelled or postponed. They are neither counted nor traced. A postponed timer is queued again.
-    #[inline(always)]
-    fn handle_internal(&mut self, event: &Event<P>, due: Deadline) -> bool {
-        let action = match *event {
-            Event::Timer { seat, slot } => {
-                let action = self.nodes[seat.index()].timers.on_due(slot, due);
-                if let TimerEntryAction::Later((deadline, arrival)) = action {
-                    self.queue.push_as(deadline, arrival, || Event::Timer { seat, slot });
-                }
-                action
-            }
-            Event::ClientTimer { client } => self.on_client_timer_due(client, due),
-            Event::Reseed { seed } => {
-                self.reseed(seed);
-                return true;
-            }
-            _ => return false,
-        };
-
-        !matches!(action, TimerEntryAction::Fires)
-    }
-
-    // The handlers called from here are `#[inline(never)]`, to leave more registers for the delivery of messages.
-    #[inline(always)]
-    fn dispatch(&mut self, arrival: ArrivalNumber, event: Event<P>) {
-        match event {
-            Event::Message { .. } => unreachable!("`next_event` dispatches messages itself"),
-            Event::Scheduled { from, to, hash, message } => {
-                self.postpone_or_deliver(from, to, hash, message);
-            }
-            Event::Timer { seat, slot } => {
-                self.absorb(FingerprintTag::Timer, seat.0, u64::from(slot));
-                count(&mut self.state.counters.timers);
-                let due = (self.state.now, arrival);
-                self.input(seat, || Input::Timer { slot, due });
-            }
-            Event::Durable { seat, incarnation, upto } => {
-                self.absorb(FingerprintTag::Durable, seat.0, upto);
-                self.durable(seat, incarnation, upto);
-            }
-            Event::Synced { seat, incarnation, upto, tag } => {
-                self.absorb(FingerprintTag::Synced, seat.0, tag.0);
-                self.synced(seat, incarnation, upto, tag);
-            }
-            Event::Request { from, to, id, hash, request } => {
-                self.absorb(FingerprintTag::Request, to.0, hash);
-                self.deliver_request(from, to, id, hash, request);
-            }
-            Event::Turn { from, to, id, request } => {
-                self.absorb(FingerprintTag::Turn, to.0, content(&id));
-                self.take_request(from, to, id, request);
-            }
-            Event::Answer { from, id, hash, answer } => {
-                self.absorb(FingerprintTag::Answer, id.client.0, hash);
-                self.deliver_answer(from, id, hash, answer);
-            }
-            Event::ClientTimer { client } => {
-                self.absorb(FingerprintTag::ClientTimer, client.0, 0);
-                self.client_timer(client, (self.state.now, arrival));
-            }
-            Event::Arrival { client } => {
-                self.absorb(FingerprintTag::Arrival, client.0, 0);
-                self.task_arrives(client);
-            }
-            Event::Scripted { line } => {
-                self.absorb(FingerprintTag::Scripted, line, 0);
-                self.scripted(line);
-            }
-            Event::FaultBegins { fault } => {
-                self.absorb(FingerprintTag::FaultBegins, fault, 0);
-                self.begin_fault(fault);
-            }
-            Event::FaultEnds { fault } => {
-                self.absorb(FingerprintTag::FaultEnds, fault, 0);
-                self.end_fault(fault);
-            }
-            Event::TrapSet { trap } => {
-                self.absorb(FingerprintTag::TrapSet, trap, 0);
-                self.fire_for_current_role(trap as usize);
-            }
-            Event::Start { seat } => {
-                self.absorb(FingerprintTag::Start, seat.0, 0);
-                self.start(seat);
-            }
-            Event::CrashOver { seat, crash } => {
-                self.absorb(FingerprintTag::CrashOver, seat.0, u64::from(crash));
-                self.end_unplanned_crash(seat, crash);
-            }
-            Event::Reseed { .. } => unreachable!("handled as an internal entry"),
-        }
-    }
-
-    /// Counts an event, and returns whether the run is still within its limits.
-    #[inline(always)]
-    fn count_event(&mut self) -> bool {
-        count(&mut self.state.counters.events);
-        // This can only wrap if the limit is `u32::MAX`. With any lower limit, the run stops as soon as it is exceeded.
-        self.state.at_this_instant = self.state.at_this_instant.wrapping_add(1);
-        let limits = &self.state.world.limits;
-        let within = self.state.at_this_instant <= limits.events_at_one_instant
-            && self.state.counters.events <= limits.events;
-        if !within {
-            self.exceed_limits();
-        }
-        within
-    }
-
-    #[cold]
-    fn exceed_limits(&mut self) {
-        let message = self.state.runaway();
-        self.violate(builtin::NO_RUNAWAY, None, message);
+    /// If [`swap_a_reply`](Self::swap_a_reply) has replaced a reply, returns the kind of request that it answered.
+    #[must_use]
+    pub fn swapped(&self) -> Option<&str> {
+        self.state.swap.as_ref()?.done()
     }
 
     /// Adds an event to the fingerprint (rule 11 in the crate docs).

@@ -1,7 +1,7 @@
 //! Starts and ends each kind of fault.
 
+use super::Simulation;
 use super::lifecycle::PageCache;
-use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
@@ -22,11 +22,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn begin_fault(&mut self, number: u32) {
         let fault = self.state.world.fault(number);
         self.emit(|| TraceEvent::FaultBegins { fault: &fault });
+        let (network, id) = (&mut self.state.network, number as usize);
         match &fault.kind {
-            FaultKind::Partition { .. }
-            | FaultKind::Cut { .. }
-            | FaultKind::Clog { .. }
-            | FaultKind::Link { .. } => self.state.begin_network_fault(number, &fault.kind),
+            FaultKind::Partition { groups } => network.partition(id, groups),
+            FaultKind::Cut { from, to } => network.cut(id, from, to),
+            FaultKind::Clog { from, to } => network.clog(id, from, to),
+            FaultKind::Link { from, to, link } => network.change(id, from, to, *link),
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
                     self.begin_crash(number, seat, *mid_step, PageCache::Lost);
@@ -239,20 +240,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             } else {
                 self.queue.push_rare(self.state.now, event);
             }
-        }
-    }
-}
-
-impl RunState {
-    /// Begins a fault that affects only the network.
-    fn begin_network_fault(&mut self, number: u32, kind: &FaultKind) {
-        let id = number as usize;
-        match kind {
-            FaultKind::Partition { groups } => self.network.partition(id, groups),
-            FaultKind::Cut { from, to } => self.network.cut(id, from, to),
-            FaultKind::Clog { from, to } => self.network.clog(id, from, to),
-            FaultKind::Link { from, to, link } => self.network.change(id, from, to, *link),
-            _ => unreachable!("not a network fault"),
         }
     }
 }

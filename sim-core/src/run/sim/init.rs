@@ -1,0 +1,210 @@
+//! Prepares a simulation for a run: creates its nodes and clients, attaches hooks and queues the first events.
+
+use std::mem::{swap, take};
+
+use super::properties::Properties;
+use super::state::{InitialEvent, RunState};
+use super::{Event, Reseed, Setup, Simulation, postpone};
+use crate::contract::client::Client;
+use crate::contract::context::Context;
+use crate::contract::protocol::Protocol;
+use crate::environment::world::Traffic;
+use crate::observe::history::History;
+use crate::observe::trace::Trace;
+use crate::run::node::Node;
+use crate::run::queue::Queue;
+use crate::values::id::{NodeId, Seat};
+
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    /// Creates a simulation that is ready to process its first event.
+    ///
+    /// # Panics
+    ///
+    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`.
+    #[must_use]
+    pub fn new(mut setup: Setup<P, C>) -> Self {
+        let reseeds = take(&mut setup.reseeds);
+        let mut simulation = Self::without_buffers(setup);
+        simulation.prepare(&reseeds);
+        simulation
+    }
+
+    /// Starts another run, reusing the buffers of the previous one. Any attached trace is removed.
+    ///
+    /// ```
+    /// use sim_core::Simulation;
+    /// # use sim_core::example::asking;
+    ///
+    /// # let setup = asking(&[7]);
+    /// let mut run = Simulation::new(setup);
+    /// run.run();
+    /// let first = run.fingerprint();
+    /// # let setup = asking(&[7]);
+    /// run.restart(setup);
+    /// run.run();
+    /// assert_eq!(run.fingerprint(), first, "the same build, world and seed (rule 11)");
+    /// ```
+    ///
+    /// # Panics
+    ///
+    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the network
+    /// settings name an unknown scheduler.
+    pub fn restart(&mut self, mut setup: Setup<P, C>) {
+        let reseeds = take(&mut setup.reseeds);
+        let mut next = Self::without_buffers(setup);
+        next.reuse_buffers(self);
+        *self = next;
+        self.prepare(&reseeds);
+    }
+
+    /// Creates a simulation that has no nodes, clients or events yet.
+    #[inline(never)]
+    fn without_buffers(setup: Setup<P, C>) -> Self {
+        let scheduler = postpone::scheduler_of(&setup.world, &setup.schedulers);
+        Self {
+            state: RunState::new(
+                setup.seed,
+                setup.world,
+                setup.cluster.size(),
+                setup.reply_within,
+                setup.decider,
+            ),
+            cluster: setup.cluster,
+            upgrades: setup.upgrades,
+            queue: Queue::new(),
+            nodes: Vec::new(),
+            clients: Vec::new(),
+            workload: setup.workload,
+            script: setup.script,
+            history: History::default(),
+            cx: None,
+            spare: Vec::new(),
+            held: Vec::new(),
+            properties: Properties::new(setup.invariants, setup.goals),
+            trace: None,
+            forgeries: setup.forgeries,
+            scheduler,
+            cause: None,
+        }
+    }
+
+    /// Takes over the buffers of an earlier run, unless it panicked (rule 12 in the crate docs).
+    /// [`prepare`](Self::prepare) empties them.
+    fn reuse_buffers(&mut self, last: &mut Self) {
+        if last.state.poisoned {
+            return;
+        }
+        self.state.reuse_buffers(&mut last.state);
+        swap(&mut self.queue, &mut last.queue);
+        swap(&mut self.nodes, &mut last.nodes);
+        swap(&mut self.clients, &mut last.clients);
+        swap(&mut self.history, &mut last.history);
+        swap(&mut self.cx, &mut last.cx);
+        swap(&mut self.spare, &mut last.spare);
+        swap(&mut self.held, &mut last.held);
+    }
+
+    /// Empties the buffers, creates the nodes and clients, and queues the first events.
+    #[inline(never)]
+    fn prepare(&mut self, reseeds: &[Reseed]) {
+        self.queue.clear(self.state.world.seeded_ties.then_some(self.state.keys.ties));
+        let cx = self.cx.get_or_insert_with(|| Box::new(Context::new(NodeId(0), 0)));
+        cx.resize(self.state.world.nodes);
+        cx.disarm_all();
+        cx.choices_mut().decided_by(None, Seat(0));
+        self.held.clear();
+        self.history.clear();
+        for (name, within, goal) in &self.properties.goals {
+            self.state.deadlines.watch(name, *within, goal.must_last());
+        }
+        self.arm_traps();
+        self.reset_machines();
+        self.plan_reseeds(reseeds);
+        self.queue_initial_events();
+    }
+
+    /// Sets the capacity limits of links and nodes. Call this before the first event, because it does not affect
+    /// messages that are already in flight.
+    pub fn limit(&mut self, traffic: Traffic) {
+        self.state.network.limit(traffic);
+    }
+
+    /// Makes a request that arrives at a busy client wait until the client is free, and measures its latency from then.
+    /// The first release behaved this way, so this is needed to replay the runs that it recorded.
+    pub const fn begin_when_free(&mut self) {
+        self.state.begins_when_free = true;
+    }
+
+    /// Replaces one reply in this run with a different reply that was given earlier to the same kind of request. The
+    /// node still counts as correct, so some property should report a violation. If none does, replies of that kind are
+    /// not being checked.
+    ///
+    /// ```
+    /// use sim_core::Simulation;
+    /// # use sim_core::example::asking;
+    ///
+    /// # let setup = asking(&[7]);
+    /// let mut run = Simulation::new(setup);
+    /// run.swap_a_reply();
+    /// run.run();
+    /// assert_eq!(run.swapped(), None, "there was no other reply");
+    /// ```
+    pub fn swap_a_reply(&mut self) {
+        self.state.swap_a_reply();
+        self.update_hooks();
+    }
+
+    /// Attaches a [`Trace`] that observes the rest of the run, replacing any previous one.
+    pub fn follow(&mut self, trace: Box<dyn Trace<P, C>>) {
+        self.trace = Some(trace);
+        self.update_hooks();
+    }
+
+    #[cold]
+    pub(super) fn arm_traps(&mut self) {
+        self.state.arm_traps();
+        self.update_hooks();
+    }
+
+    /// Recomputes the flags that let steps and messages skip the hooks that nothing uses.
+    pub(super) fn update_hooks(&mut self) {
+        let Self { state, properties, .. } = self;
+        let (traced, decided) = (self.trace.is_some(), state.decider.is_some());
+        let checked = !properties.invariants.is_empty() || !properties.goals.is_empty();
+        state.intercepted =
+            decided || state.armed.watch_steps || state.adversaries > 0 || state.swap.is_some();
+        state.inputs_observed =
+            traced || state.intercepted || !properties.input_observers.is_empty();
+        state.observed = traced || checked || state.armed.watch_roles;
+        state.network.set_inspected(
+            traced || decided || state.armed.watch_messages || self.scheduler.is_some(),
+        );
+    }
+
+    fn reset_machines(&mut self) {
+        let seats = self.state.world.seats();
+        self.nodes.truncate(seats as usize);
+        for seat in (0..seats).map(Seat) {
+            let identity = self.state.world.identity(seat);
+            let clock = self.state.clock(seat);
+            match self.nodes.get_mut(seat.index()) {
+                Some(node) => node.reset(identity, clock),
+                None => self.nodes.push(Node::new(identity, clock)),
+            }
+        }
+        self.create_clients();
+    }
+
+    fn queue_initial_events(&mut self) {
+        self.state.queue_initial_events(&mut |at, planned| {
+            let event = match planned {
+                InitialEvent::FaultBegins(fault) => Event::FaultBegins { fault },
+                InitialEvent::FaultEnds(fault) => Event::FaultEnds { fault },
+                InitialEvent::Start(seat) => Event::Start { seat },
+                InitialEvent::TrapSet(trap) => Event::TrapSet { trap },
+            };
+            self.queue.push_first(at, event);
+        });
+        self.plan_clients();
+    }
+}
