@@ -10,22 +10,22 @@ pub(crate) type Files = BTreeMap<String, String>;
 
 /// The files that are compiled into a program for `sim new` and `sim learn`.
 ///
-/// The program passes them in as a value, so that editing one does not recompile this library. A command whose files
-/// are missing reports an error.
+/// The binary passes these files to the library at run time, so that editing one does not recompile the library. A
+/// command whose files were not supplied reports an error.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Assets {
     pub(crate) starter: Option<(&'static [File], File)>,
     pub(crate) service_starter: Option<&'static [File]>,
     pub(crate) workload_starter: Option<&'static [File]>,
     pub(crate) server_starters: Option<fn() -> Files>,
-    pub(crate) origin: Option<Origin>,
+    pub(crate) origin: Option<BuildOrigin>,
     /// The exercises, and the support library of each language.
     pub(crate) course: Option<[fn() -> Files; 2]>,
 }
 
-/// Where the source of a program came from.
+/// The location of the source code that this binary was built from.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Origin {
+pub(crate) enum BuildOrigin {
     Checkout(&'static str),
     Git { url: &'static str, revision: &'static str },
 }
@@ -34,13 +34,13 @@ impl Assets {
     /// Sets the checkout that the program was built from.
     #[must_use]
     pub fn built_from_checkout(self, path: &'static str) -> Self {
-        Self { origin: Some(Origin::Checkout(path)), ..self }
+        Self { origin: Some(BuildOrigin::Checkout(path)), ..self }
     }
 
     /// Sets the git repository and revision that the program was built from.
     #[must_use]
     pub fn built_from_git(self, url: &'static str, revision: &'static str) -> Self {
-        Self { origin: Some(Origin::Git { url, revision }), ..self }
+        Self { origin: Some(BuildOrigin::Git { url, revision }), ..self }
     }
 
     /// Sets the crate that `sim new --workload` writes.
@@ -49,7 +49,8 @@ impl Assets {
         Self { workload_starter: Some(files), ..self }
     }
 
-    /// Sets the crate that `sim new` writes, and the file that replaces its counterpart with `--async`.
+    /// Sets the files of the crate that `sim new` writes. With `--async`, `in_async` replaces the file that has the
+    /// same path.
     #[must_use]
     pub fn with_starter(self, files: &'static [File], in_async: File) -> Self {
         Self { starter: Some((files, in_async)), ..self }

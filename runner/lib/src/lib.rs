@@ -1,7 +1,9 @@
-//! The commands of `sim` without its protocols and scenarios. `sim-runner` adds those, and documents the interface. A
-//! program that only has its own protocol can depend on this package under that name, and builds faster.
+//! The commands of `sim`, without the built-in protocols and scenarios. The `sim-runner` crate adds those, and
+//! documents the API. A program that only runs its own protocol builds faster if it depends on this package instead,
+//! renamed to `sim-runner`.
 //!
-//! The commands are built on the crates in `runner/crates`. This file lists the items of those crates that are stable.
+//! The commands are built on the internal crates in `runner/crates`. This file re-exports the items of those crates
+//! that belong to the stable API.
 
 #![forbid(unsafe_code)]
 
@@ -19,7 +21,7 @@ pub use sim_view::site;
 
 pub use self::catalogue::Catalogue;
 
-// There is no command line in a browser.
+// The WebAssembly build runs in a browser, so it omits the command-line modules.
 #[cfg(not(target_family = "wasm"))]
 mod assets;
 #[cfg(not(target_family = "wasm"))]
@@ -48,7 +50,7 @@ pub mod scenario {
     #[doc(hidden)]
     pub use sim_scenario::{BuiltIn, corrected, messages};
 
-    /// The name under which [`MinimumRuns`] was released.
+    /// The former name of [`MinimumRuns`], kept for backward compatibility.
     pub use MinimumRuns as Least;
 }
 
@@ -84,11 +86,11 @@ pub mod proving {
 pub mod story {
     pub use sim_record::story_options::{StateFilter, StoryOptions, WORDS};
 
-    /// The name under which [`StateFilter`] was released.
+    /// The former name of [`StateFilter`], kept for backward compatibility.
     pub use StateFilter as States;
 }
 
-/// The result of a sweep.
+/// The combined results of running a scenario on many seeds.
 pub mod summary {
     pub use sim_record::coverage::Reached;
     pub use sim_record::summary::{

@@ -28,7 +28,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     match Cli::try_parse() {
         Ok(cli) => {
             warn_without_overflow_checks(cli.color);
-            ExitCode::from(commands::execute(catalogue, &released::shipped_or(assets), &cli))
+            ExitCode::from(commands::execute(catalogue, &released::global_assets_or(assets), &cli))
         }
         Err(_) if std::env::args_os().len() <= 1 => {
             complain(Color::Auto, &commands::usage::first_steps(catalogue.scenarios()));
@@ -45,10 +45,13 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     }
 }
 
-/// Rule 8 of the engine's contract makes an integer overflow a failure in every build. Cargo takes the setting from the
-/// root manifest, which a library cannot control, and stable Rust has no `cfg` for it, so this tries an overflow.
+/// Prints a warning if this program was built without overflow checks, because the simulator guarantees that an integer
+/// overflow fails the run in every build.
+///
+/// A library cannot enable the checks, since Cargo takes that setting from the root manifest. Stable Rust has no `cfg`
+/// for it either, so this function causes an overflow and checks whether it panics.
 fn warn_without_overflow_checks(color: Color) {
-    // With `panic = "abort"`, the test overflow would kill the process.
+    // Skip the check with `panic = "abort"`, where the deliberate overflow would kill the process.
     if cfg!(panic = "unwind") && !overflow_panics() {
         let warning = format!(
             "{DOUBTFUL}warning:{DOUBTFUL:#} this program was built without overflow checks, so an integer\n\

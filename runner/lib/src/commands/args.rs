@@ -20,14 +20,16 @@ use sim_view::terminal::Color;
 
 pub(crate) use check::CheckArgs;
 pub(crate) use failure::{ControlArgs, ExplainArgs, ShrinkArgs};
-pub(crate) use list::{ListArgs, Topic};
+pub(crate) use list::{ListArgs, ListTopic};
 pub(crate) use new::{NewArgs, Workload};
 pub(crate) use replay::ReplayArgs;
 pub(crate) use run::RunArgs;
 pub(crate) use scenario::{OverrideArgs, ScenarioArgs};
 pub(crate) use search::{ExploreArgs, ZooArgs};
 pub(crate) use shell::{CompletionsArgs, ManArgs};
-pub(crate) use values::{Export, ExportParser, OutputFormat, SeedSelection, duration, jobs, seed};
+pub(crate) use values::{
+    FormatArg, FormatArgParser, OutputFormat, SeedSelection, duration, jobs, seed,
+};
 
 /// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
 /// with partitions, crashes and lost messages, and can replay any run exactly.

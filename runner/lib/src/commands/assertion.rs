@@ -1,4 +1,4 @@
-//! Runs a sweep from a unit test.
+//! Lets a unit test run a scenario and assert that it passes.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -12,13 +12,15 @@ use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
 use sim_view::report::{Determinism, Difference, FinalVerdict, VerdictKind};
 
-/// Runs a scenario on all its seeds, and every cell if it has a `matrix`, for use as the body of a `#[test]`.
-/// `set` overrides values in the scenario, as `--set` does. The first seed runs twice, so a protocol that is not
-/// deterministic, for example because it iterates over a `HashMap`, does not pass either.
+/// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
+/// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.
+///
+/// The first seed runs twice. A nondeterministic protocol, such as one that iterates over a `HashMap`, therefore fails
+/// the assertion too.
 ///
 /// # Panics
-/// If the scenario cannot be read or does not pass. After a violation, the message contains `PROPERTY was broken` and
-/// the trace of a failing seed.
+/// Panics if the scenario cannot be read or does not pass. After a violation, the message contains `PROPERTY was
+/// broken` and the trace of a failing seed.
 #[track_caller]
 pub fn assert_passes(catalogue: &Catalogue, scenario: impl AsRef<Path>, set: &[&str]) {
     match failure(catalogue, scenario.as_ref(), set) {
@@ -28,7 +30,8 @@ pub fn assert_passes(catalogue: &Catalogue, scenario: impl AsRef<Path>, set: &[&
     }
 }
 
-/// Returns a failure report, or `None` if the scenario passes. A matrix passes if all of its cells do.
+/// Returns a failure report, or `None` if the scenario passes. A scenario with a `matrix` must pass in every
+/// configuration.
 fn failure(
     catalogue: &Catalogue,
     scenario: &Path,
@@ -67,8 +70,8 @@ fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
     if ending.word == VerdictKind::Passed {
         return None;
     }
-    // Users' tests match this message with `#[should_panic = "PROPERTY was broken"]`, as `sim new` taught them to, so
-    // it keeps the released wording.
+    // Say "broken" instead of "violated" for backward compatibility: the tests that `sim new` generates match this
+    // message with `#[should_panic = "PROPERTY was broken"]`.
     let why = ending.why.join("; ").replace(" violated in ", " broken in ");
     let mut report = format!("{}: {why}", ending.word.name().to_uppercase());
     if let Some(parting) = parting {

@@ -1,10 +1,10 @@
 //! `sim check`: checks a recorded history against a consistency model.
 
+pub(super) mod consistency;
 mod etcd;
-mod found;
 mod history;
+mod jepsen_folder;
 pub(super) mod model;
-pub(super) mod promise;
 mod traced;
 
 use std::fs::File;
@@ -44,8 +44,8 @@ pub(super) fn check(catalogue: &Catalogue, args: &CheckArgs, color: Color) -> an
         let sources: Result<Vec<InputFile>, CheckError> =
             args.files.iter().map(|path| open(path)).collect();
         let judged = sources.and_then(|sources| {
-            let judged = traced::judge(catalogue, protocol, sources);
-            judged.map_err(|(file, wrong)| CheckError::new(&args.files[file], wrong))
+            let judged = traced::check(catalogue, protocol, sources);
+            judged.map_err(|(file, error)| CheckError::new(&args.files[file], error))
         });
         verdicts.add(judged.map(|judged| (judged.text(), judged.json(), judged.exit_code())))?;
     } else {
@@ -66,7 +66,7 @@ fn history(
     args: &CheckArgs,
     path: &Path,
 ) -> Result<RenderedVerdict, CheckError> {
-    let judged = history::judge(catalogue, args, path)?;
+    let judged = history::check(catalogue, args, path)?;
     if let Some(page) = &args.html {
         files::write_atomically(page, &judged::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());
@@ -93,8 +93,8 @@ struct VerdictPrinter {
 }
 
 impl VerdictPrinter {
-    fn add(&mut self, said: Result<RenderedVerdict, CheckError>) -> anyhow::Result<()> {
-        let code = match said {
+    fn add(&mut self, result: Result<RenderedVerdict, CheckError>) -> anyhow::Result<()> {
+        let code = match result {
             Ok((text, json, code)) => {
                 if self.as_json {
                     writeln!(self.out, "{json}")?;
@@ -109,7 +109,7 @@ impl VerdictPrinter {
                     writeln!(self.out, "{}", refused.json())?;
                 }
                 self.out.flush()?;
-                super::refuse(self.color, &refused.errors().into());
+                super::print_error(self.color, &refused.errors().into());
                 super::EXIT_ERROR
             }
         };
@@ -118,7 +118,8 @@ impl VerdictPrinter {
         Ok(self.out.flush()?)
     }
 
-    /// The most severe exit code: an unreadable file, then a violation, then an inconclusive result.
+    /// Returns the most severe exit code so far. From most to least severe, these are 2 (unreadable file), 1
+    /// (violation) and 3 (inconclusive).
     fn worst(&self) -> u8 {
         [2, 1, 3].into_iter().find(|code| self.codes.contains(code)).unwrap_or(0)
     }
@@ -145,16 +146,16 @@ fn open(path: &Path) -> Result<InputFile, CheckError> {
 /// An error that prevented a file from being checked.
 struct CheckError {
     name: String,
-    wrong: HistoryError,
+    error: HistoryError,
 }
 
 impl CheckError {
-    fn new(path: &Path, wrong: HistoryError) -> Self {
-        Self { name: name(path), wrong }
+    fn new(path: &Path, error: HistoryError) -> Self {
+        Self { name: name(path), error }
     }
 
     fn json(&self) -> Json {
-        let (line, what, help) = match &self.wrong {
+        let (line, what, help) = match &self.error {
             HistoryError::File(error) => (None, format!("cannot read the file: {error}"), ""),
             HistoryError::Whole { what, help } => (None, what.clone(), &**help),
             HistoryError::Text { number, what, help, .. } => (Some(number), what.clone(), &**help),
@@ -164,8 +165,8 @@ impl CheckError {
 
     /// Converts the error so that it is displayed like a scenario error.
     fn errors(self) -> ScenarioErrors {
-        let Self { name, wrong } = self;
-        match wrong {
+        let Self { name, error } = self;
+        match error {
             HistoryError::File(error) => {
                 let problem = Problem::new(format!("cannot read the file: {error}"));
                 ScenarioErrors::file(&name, problem.help("pass a file, or - for standard input"))

@@ -27,7 +27,8 @@ pub(super) fn draw(
     Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
 }
 
-/// Records the run again with the protocol's highlights, if it has states but no highlights.
+/// Records the run again, this time with the key state fields ("highlights") that the protocol selects for the
+/// timeline. Returns `None` if the trace already has them, if it has no node states, or if the second run differs.
 fn with_highlights(origin: &Origin<'_>, run: &RunTrace) -> Option<RunTrace> {
     if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
         return None;

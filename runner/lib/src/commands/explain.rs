@@ -30,9 +30,10 @@ use sim_view::terminal::{BufferedStdout, Color};
 struct JsonReport<'a> {
     #[serde(flatten)]
     explanation: &'a Explanation,
-    /// The short explanation shows the evidence steps whose rank is below this value.
+    /// A cut-off for the ranked steps in the explanation's `evidence`. The brief text output only shows the steps with
+    /// a lower rank.
     evidence_shown: usize,
-    /// The file of the shrunk scenario, if that is what was explained.
+    /// The path of the shrunk scenario, or `None` if the original run was explained.
     shrunk_scenario: Option<&'a str>,
 }
 
@@ -54,10 +55,12 @@ pub(super) fn explain(
     };
     let named = args.scenario.path();
     let (run, path) = shrunk.as_ref().map_or((&original, named), |(run, path)| (run, path));
-    // Use the run's standalone scenario, so that decisions can be added to its schedule.
+    // Use the standalone scenario that reproduces this run, because the search needs to override individual random
+    // decisions in it.
     let prepare = |text: String| catalogue.prepare(&Source::new(run.source.path.clone(), text));
     let scenario = prepare(run.text.clone())?;
-    // Only compare steps with the same code, since a different program would differ from the very first step.
+    // The control is the correct implementation to compare against. Only use it if it is the same code with the bug
+    // switched off, because a different program would diverge at the very first step.
     let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
     let options = ExplainOptions {
@@ -124,8 +127,8 @@ pub(super) fn explain(
     Ok(if stop.load(Ordering::Relaxed) { signals::exit_code() } else { 0 })
 }
 
-/// Shrinks the run for at most half of the budget, and writes the result. Returns its run and its file, or `None` if the
-/// original run is the better one to explain.
+/// Shrinks the run for at most half of the time budget, and saves the shrunk scenario. Returns the shrunk run and the
+/// scenario's path, or `None` if the original run should be explained instead.
 fn shrink_first(
     catalogue: &Catalogue,
     args: &ExplainArgs,

@@ -14,7 +14,7 @@ use sim_core::explore::{
     Counterexample, Exploration, Limits, Progress, SearchReport, SearchResult, StopReason,
 };
 
-use self::findings::Findings;
+use self::findings::ExplorationResults;
 use super::{cells, labelled, read, threads};
 use crate::commands::args::ExploreArgs;
 use crate::commands::results;
@@ -63,9 +63,10 @@ fn explore_one(
     out: &mut BufferedStdout,
 ) -> anyhow::Result<u8> {
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
-    let mut findings = Findings::new(&*scenario);
+    let mut findings = ExplorationResults::new(&*scenario);
     let mut elapsed = Duration::ZERO;
-    // A search ends at its first violation. If the scenario expects that one, the other properties need another search.
+    // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
+    // check the remaining properties.
     let found = loop {
         let (exploration, depth) =
             scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
@@ -81,13 +82,13 @@ fn explore_one(
         }
     };
     let (verdict, code) = findings.verdict(&found);
-    let notes = unseen(catalogue, source, &*scenario, &found.ending);
-    out.print(figures(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
+    let notes = no_violation_hints(catalogue, source, &*scenario, &found.ending);
+    out.print(statistics(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
     Ok(code)
 }
 
 /// Hints about why a search may have found no violation.
-fn unseen(
+fn no_violation_hints(
     catalogue: &Catalogue,
     source: &Source,
     scenario: &dyn PreparedScenario,
@@ -197,7 +198,7 @@ impl CounterexampleWriter<'_> {
             known: &BestSoFar::default(),
         });
         let Verdict::Violated(violation) = &tidied.outcome().verdict else {
-            unreachable!("only what fails is taken")
+            unreachable!("the shrinker only keeps runs that violate the property")
         };
         let (shown, seed) = (paths::shown(&path), tidied.seed());
         let opening = ScenarioHeader {
@@ -229,13 +230,13 @@ impl CounterexampleWriter<'_> {
     /// The path of the output file.
     fn place(&self) -> PathBuf {
         let name = format!("{}-explored.yaml", self.counterexample.property);
-        let usual = || results::beside_failures(Path::new("results"), &self.source.name).join(name);
+        let usual = || results::failures_folder(Path::new("results"), &self.source.name).join(name);
         self.args.out.clone().unwrap_or_else(usual)
     }
 }
 
 /// Formats the size and cost of the search.
-fn figures(found: &SearchResult, elapsed: Duration, jobs: usize) -> Vec<String> {
+fn statistics(found: &SearchResult, elapsed: Duration, jobs: usize) -> Vec<String> {
     let stand_for = match found.namings {
         1 => String::new(),
         ways => format!(

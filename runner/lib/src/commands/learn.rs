@@ -1,20 +1,20 @@
 //! `sim learn`: programming exercises whose solutions are tested by scenarios.
 //!
-//! Exercises are data, loaded by `course`. A solution is a single file, which `workshop` builds with its language's
-//! support library and `judge` tests. Learners use `lesson`, `progress` and `hints`. Teachers use `marks` to grade
-//! solutions and `verify` to test the exercises.
+//! The `course` module loads the exercises. A solution is a single file, which `builder` compiles together with its
+//! language's support library, and which `grader` tests. The modules `lesson`, `progress` and `hints` implement the
+//! learner's workflow. For teachers, `marks` grades solutions and `verify` tests the exercises themselves.
 
+mod builder;
 mod course;
 mod fairness;
+mod grader;
 mod hints;
 mod isolated;
-mod judge;
 mod language;
 mod lesson;
 mod marks;
 mod progress;
 mod verify;
-mod workshop;
 
 use std::io::Write as _;
 use std::num::NonZeroUsize;
@@ -25,10 +25,10 @@ use clap::{ArgGroup, Args};
 use sim_core::Duration;
 
 use self::course::Course;
-use self::judge::Grader;
+use self::grader::Grader;
 use self::language::{Language, PythonRuntime};
-use self::lesson::Lesson;
-use self::progress::Progress;
+use self::lesson::ExerciseSession;
+use self::progress::LearnerProgress;
 use super::{args, threads};
 use crate::assets::Assets;
 use sim_record::run::catalogue::Catalogue;
@@ -67,7 +67,7 @@ pub(crate) struct LearnArgs {
 
     /// The output format for --mark [default: json]
     #[arg(long, value_name = "FORMAT")]
-    format: Option<marks::Format>,
+    format: Option<marks::GradeFormat>,
 
     /// With --mark, the wall-clock time limit for testing each solution. A solution that exceeds it
     /// is not graded [default: 1h]
@@ -118,19 +118,19 @@ pub(super) fn learn(
     let course = Course::open(assets, args.course.as_deref())?;
     let named = args.exercise.as_deref().map(|name| course.find(name)).transpose()?;
     let (jobs, salt) = (threads(args.jobs), args.salt.as_deref());
-    let (most, python) = (args.seeds.unwrap_or(u64::MAX), args.python(catalogue)?);
-    let judge = Grader { catalogue, jobs, salt, most, python };
+    let (max_seeds, python) = (args.seeds.unwrap_or(u64::MAX), args.python(catalogue)?);
+    let grader = Grader { catalogue, jobs, salt, max_seeds, python };
     if let (Some(program), Some(exercise)) = (&args.program, named) {
-        return isolated::print(&judge, exercise, program);
+        return isolated::print(&grader, exercise, program);
     }
     if args.verify {
-        return verify::verify(&course, named, &judge, args, color);
+        return verify::verify(&course, named, &grader, args, color);
     }
     if !args.marked.is_empty() {
-        return marks::mark(&course, named, &judge, args, color);
+        return marks::mark(&course, named, &grader, args, color);
     }
     // The working directory may be an exercise folder or the parent of those folders.
-    let within = Progress::read(Path::new("."))?.map(|progress| progress.exercise);
+    let within = LearnerProgress::read(Path::new("."))?.map(|progress| progress.exercise);
     let folder = |name: &str| match &within {
         Some(here) if here == name => PathBuf::new(),
         Some(_) => Path::new("..").join(name),
@@ -150,14 +150,20 @@ pub(super) fn learn(
         None => return list(&course, &folder, args, color),
     };
     let command = args.command(&exercise.name);
-    let mut lesson =
-        Lesson::open(exercise, folder(&exercise.name), args.language, judge, command, color)?;
-    if args.hint { lesson.hint_alone() } else { lesson.work(args.once) }
+    let mut lesson = ExerciseSession::open(
+        exercise,
+        folder(&exercise.name),
+        args.language,
+        grader,
+        command,
+        color,
+    )?;
+    if args.hint { lesson.test_and_hint() } else { lesson.work(args.once) }
 }
 
 impl LearnArgs {
-    /// Refuses an option that would have no effect. Clap's `requires` cannot: it is waived if the required option
-    /// conflicts with one that is present.
+    /// Rejects options that would have no effect. Clap's `requires` attribute is not enough for this, because clap
+    /// ignores it when the required option conflicts with another option that was given.
     fn refuse_unused(&self) -> anyhow::Result<()> {
         let is_marking = !self.marked.is_empty();
         let is_teaching = is_marking || self.verify || self.program.is_some();
@@ -171,14 +177,14 @@ impl LearnArgs {
         Ok(())
     }
 
-    /// How solutions in Python run. Marking runs other people's code, so it is confined by default.
+    /// Selects the runtime for Python solutions. Grading runs other people's code, so it defaults to the WASI sandbox.
     fn python(&self, catalogue: &Catalogue) -> anyhow::Result<PythonRuntime> {
         let is_marking = !self.marked.is_empty() || self.program.is_some();
         Ok(match self.python {
             Some(PythonRuntime::Native) => {
-                judge::check_linux_programs(catalogue).map(|()| PythonRuntime::Native)?
+                grader::check_linux_programs(catalogue).map(|()| PythonRuntime::Native)?
             }
-            None if !is_marking && judge::check_linux_programs(catalogue).is_ok() => {
+            None if !is_marking && grader::check_linux_programs(catalogue).is_ok() => {
                 PythonRuntime::Native
             }
             Some(PythonRuntime::Wasi) | None => PythonRuntime::Wasi,
@@ -203,7 +209,7 @@ fn list(
     for exercise in course.exercises() {
         let all = exercise.scenarios().count();
         let folder = folder(&exercise.name);
-        let progress = Progress::read(&folder)?;
+        let progress = LearnerProgress::read(&folder)?;
         let is_outdated = progress.as_ref().is_some_and(|progress| progress.is_outdated(&folder));
         let passed = progress.filter(|_| !is_outdated).map(|progress| progress.count(exercise));
         let state = match passed {

@@ -12,7 +12,7 @@ use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
 use sim_core::subject::Point;
 
-use crate::commands::args::{ListArgs, Topic};
+use crate::commands::args::{ListArgs, ListTopic};
 use sim_record::run::catalogue::{Catalogue, Entry};
 use sim_scenario::vocabulary::COMMON;
 use sim_scenario::{Source, files_below, protocol_of};
@@ -25,13 +25,13 @@ use sim_view::terminal::{BufferedStdout, Color, columns};
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
 
-/// The folder of the scenarios.
+/// The folder that is searched for local scenario files.
 const FOLDER: &str = "scenarios";
 
 pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: Color) -> anyhow::Result<u8> {
-    // Lines are wrapped to fit a terminal, but not for a file or a program.
+    // Wrap lines to the terminal's width. Output to a file or pipe is not wrapped.
     let width = columns().unwrap_or(usize::MAX);
-    let (topic, of) = args.asked();
+    let (topic, of) = args.topic_and_filter();
     let lists = ListFormatter { catalogue, of, width };
     lists.check_name()?;
     let lines = match (topic, of) {
@@ -64,15 +64,16 @@ impl ListFormatter<'_> {
             return Ok(());
         }
         let protocols = self.catalogue.entries().map(|entry| entry.name().into());
-        let names: Vec<String> = Topic::ALL.map(Topic::name).into_iter().chain(protocols).collect();
+        let names: Vec<String> =
+            ListTopic::ALL.map(ListTopic::name).into_iter().chain(protocols).collect();
         let help = suggest::did_you_mean(of, names.iter().map(String::as_str), "The choices are");
         bail!("unknown list or protocol `{of}`: {help}");
     }
 
-    /// Every list that is not empty, below its heading.
+    /// Formats all non-empty lists, each under its heading.
     fn all(&self) -> Vec<String> {
         let mut all = Vec::new();
-        for topic in Topic::ALL {
+        for topic in ListTopic::ALL {
             let lines = self.lines(topic);
             if !lines.is_empty() {
                 all.extend((!all.is_empty()).then(String::new));
@@ -104,39 +105,41 @@ impl ListFormatter<'_> {
         aligned(&cells).into_iter().map(|line| format!("{indent}{line}")).collect()
     }
 
-    fn lines(&self, topic: Topic) -> Vec<String> {
+    fn lines(&self, topic: ListTopic) -> Vec<String> {
         match topic {
-            Topic::Scenarios => self.described(),
-            Topic::Protocols => {
+            ListTopic::Scenarios => self.scenario_lines(),
+            ListTopic::Protocols => {
                 let rows: Vec<_> =
                     self.entries().map(|entry| [entry.name(), entry.promise()]).collect();
                 if rows.is_empty() { Vec::new() } else { self.table("WHAT IT PROVIDES", &rows, 0) }
             }
-            Topic::Properties => self.properties(),
-            Topic::Flaws => self.flaws(),
-            Topic::Points => self.of_each(|entry| {
+            ListTopic::Properties => self.properties(),
+            ListTopic::Flaws => self.flaws(),
+            ListTopic::Points => self.protocol_tables(|entry| {
                 let rows = |points: &[Point]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
                 vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]
             }),
-            Topic::Quantities => {
-                let own = self.of_each(|entry| vec![(QUANTITIES, entry.quantities())]);
-                [self.of_all(QUANTITIES, &COMMON), own].concat()
+            ListTopic::Quantities => {
+                let own = self.protocol_tables(|entry| vec![(QUANTITIES, entry.quantities())]);
+                [self.common_table(QUANTITIES, &COMMON), own].concat()
             }
-            Topic::Lies => {
+            ListTopic::Lies => {
                 let late = ByzantineBehaviour::Late(Duration::ZERO);
                 let plain = ByzantineBehaviour::PLAIN.into_iter().chain([late]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
-                let own = self.of_each(|entry| vec![(BEHAVIOURS, entry.forgeries())]);
-                [self.of_all(BEHAVIOURS, &plain), own].concat()
+                let own = self.protocol_tables(|entry| vec![(BEHAVIOURS, entry.forgeries())]);
+                [self.common_table(BEHAVIOURS, &plain), own].concat()
             }
-            Topic::Schedulers => self.of_each(|entry| vec![(SCHEDULERS, entry.schedulers())]),
+            ListTopic::Schedulers => {
+                self.protocol_tables(|entry| vec![(SCHEDULERS, entry.schedulers())])
+            }
         }
     }
 
     /// Formats the entries that are common to all protocols. They are omitted when filtering by protocol.
-    fn of_all(&self, headings: Headings, rows: &[[&str; 2]]) -> Vec<String> {
+    fn common_table(&self, headings: TableHeadings, rows: &[[&str; 2]]) -> Vec<String> {
         if self.of.is_some() {
             return Vec::new();
         }
@@ -144,7 +147,8 @@ impl ListFormatter<'_> {
         [vec![title], self.table(headings.column, rows, 2)].concat()
     }
 
-    /// Each flaw with its description, and the property and the scenario that reveal it.
+    /// Formats each known bug (flaw) with its description, the property that it violates, and a scenario that exposes
+    /// it.
     fn flaws(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries().filter(|entry| !entry.flaws().is_empty()) {
@@ -179,7 +183,7 @@ impl ListFormatter<'_> {
     }
 
     fn properties(&self) -> Vec<String> {
-        let own = self.of_each(|entry| {
+        let own = self.protocol_tables(|entry| {
             let properties = entry.properties();
             let of_tense = |tense: &str| {
                 let rows = properties.iter().filter(|property| property.1 == tense);
@@ -187,11 +191,11 @@ impl ListFormatter<'_> {
             };
             vec![(SAFETY, of_tense("always")), (LIVENESS, of_tense("eventually"))]
         });
-        [own, self.of_all(SAFETY, &ALWAYS), self.of_all(LIVENESS, &EVENTUALLY)].concat()
+        [own, self.common_table(SAFETY, &ALWAYS), self.common_table(LIVENESS, &EVENTUALLY)].concat()
     }
 
-    /// The tables of each protocol, without empty ones.
-    fn of_each(&self, blocks: impl Fn(&dyn Entry) -> Vec<TitledTable>) -> Vec<String> {
+    /// Formats the tables that `blocks` returns for each protocol, skipping empty ones.
+    fn protocol_tables(&self, blocks: impl Fn(&dyn Entry) -> Vec<TitledTable>) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries() {
             for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
@@ -226,7 +230,7 @@ impl ListFormatter<'_> {
     }
 
     /// The scenarios, each with its description.
-    fn described(&self) -> Vec<String> {
+    fn scenario_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if let Err(error) = files_below(Path::new(FOLDER))
             && error.kind() != io::ErrorKind::NotFound
@@ -238,7 +242,7 @@ impl ListFormatter<'_> {
                 files.iter().map(|file| (shown(file), about(self.catalogue, file))).collect();
             let widest = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
             let rest = self.width.saturating_sub(widest + 2);
-            // If any description is too long for its column, each goes below its name.
+            // Use two columns if all descriptions fit. Otherwise, print each description below the scenario's name.
             let fits = rows.iter().all(|(_, (about, _))| about.chars().count() <= rest);
             for (name, (about, style)) in rows {
                 if fits {
@@ -255,20 +259,22 @@ impl ListFormatter<'_> {
     }
 }
 
-const fn heading(topic: Topic) -> &'static str {
+const fn heading(topic: ListTopic) -> &'static str {
     match topic {
-        Topic::Scenarios => "Scenarios (run one with `sim run SCENARIO`)",
-        Topic::Protocols => "Protocols (select one with `protocol: NAME`)",
-        Topic::Properties => {
+        ListTopic::Scenarios => "Scenarios (run one with `sim run SCENARIO`)",
+        ListTopic::Protocols => "Protocols (select one with `protocol: NAME`)",
+        ListTopic::Properties => {
             "Properties (use `expect: { always: [NAME], eventually: { NAME: 3s } }`)"
         }
-        Topic::Flaws => "Flaws (enable one with `--set config.flaw=NAME`, or run `sim zoo NAME`)",
-        Topic::Points => "Coverage points (require one with `expect: { sometimes: [NAME] }`)",
-        Topic::Quantities => "Quantities (measure one with `measure: [NAME]`)",
-        Topic::Lies => {
+        ListTopic::Flaws => {
+            "Flaws (enable one with `--set config.flaw=NAME`, or run `sim zoo NAME`)"
+        }
+        ListTopic::Points => "Coverage points (require one with `expect: { sometimes: [NAME] }`)",
+        ListTopic::Quantities => "Quantities (measure one with `measure: [NAME]`)",
+        ListTopic::Lies => {
             "Byzantine behaviours (use `faults: [{ corrupt: NODE, how: NAME, at: 0ms }]`)"
         }
-        Topic::Schedulers => {
+        ListTopic::Schedulers => {
             "Schedulers (select one with `network: { scheduler: { NAME: 10ms } }`)"
         }
     }
@@ -286,9 +292,9 @@ const ALWAYS: [[&str; 2]; 4] = [
 const EVENTUALLY: [[&str; 2]; 1] =
     [[builtin::REPLY, "every request is answered within a given time once the faults have ended"]];
 
-/// The title of a table, and the heading of its descriptions.
+/// The title of a table, and the heading of its description column.
 #[derive(Clone, Copy)]
-struct Headings {
+struct TableHeadings {
     title: &'static str,
     column: &'static str,
 }
@@ -296,22 +302,24 @@ struct Headings {
 /// The heading of the first column.
 const NAME: &str = "NAME";
 
-const SAFETY: Headings =
-    Headings { title: "Safety properties (`always`)", column: "WHAT MUST HOLD" };
-const LIVENESS: Headings =
-    Headings { title: "Liveness properties (`eventually`)", column: "WHAT MUST BECOME TRUE" };
-const POINTS: Headings = Headings { title: "Coverage points", column: "WHAT HAPPENED IN THE RUN" };
-const SITES: Headings = Headings {
+const SAFETY: TableHeadings =
+    TableHeadings { title: "Safety properties (`always`)", column: "WHAT MUST HOLD" };
+const LIVENESS: TableHeadings =
+    TableHeadings { title: "Liveness properties (`eventually`)", column: "WHAT MUST BECOME TRUE" };
+const POINTS: TableHeadings =
+    TableHeadings { title: "Coverage points", column: "WHAT HAPPENED IN THE RUN" };
+const SITES: TableHeadings = TableHeadings {
     title: "Unusual code paths (`buggify` sites)",
     column: "WHAT HAPPENS IF IT IS ENABLED",
 };
-const QUANTITIES: Headings = Headings { title: "Quantities", column: "WHAT IS MEASURED" };
-const BEHAVIOURS: Headings =
-    Headings { title: "Byzantine behaviours", column: "WHAT THE FAULTY NODE DOES" };
-const SCHEDULERS: Headings = Headings { title: "Schedulers", column: "WHAT THE SCHEDULER DOES" };
+const QUANTITIES: TableHeadings = TableHeadings { title: "Quantities", column: "WHAT IS MEASURED" };
+const BEHAVIOURS: TableHeadings =
+    TableHeadings { title: "Byzantine behaviours", column: "WHAT THE FAULTY NODE DOES" };
+const SCHEDULERS: TableHeadings =
+    TableHeadings { title: "Schedulers", column: "WHAT THE SCHEDULER DOES" };
 
 /// A table with its headings.
-type TitledTable = (Headings, Vec<[&'static str; 2]>);
+type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 
 /// The description of a scenario, or its first error, with the style to print it in.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {

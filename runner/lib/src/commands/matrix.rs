@@ -1,4 +1,4 @@
-//! `sim run` for a scenario with a `matrix`: sweeps each cell and tabulates the results.
+//! `sim run` for a scenario with a `matrix`: runs each combination of settings (a cell) and tabulates the results.
 
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
@@ -6,9 +6,9 @@ use std::sync::atomic::Ordering;
 use sim_core::Duration;
 
 use super::planned::PlannedScenario;
-use super::run::{Task, doubt_unfinished, left_behind, plan, stopped};
+use super::run::{ScenarioJob, account_for_unfinished, describe_overdue, plan, stopped};
 use crate::commands::args::RunArgs;
-use crate::commands::results::{self, InterimSchedule};
+use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
@@ -35,20 +35,25 @@ pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Sweeps every cell, one after another.
+/// Runs the seeds of every matrix cell, one cell after another, and reports the combined result.
 pub(super) fn run(
-    task: &Task<'_>,
+    task: &ScenarioJob<'_>,
     matrix: &Matrix,
     cells: &[(Source, Box<dyn PreparedScenario>)],
 ) -> anyhow::Result<()> {
-    let Task { args, planned: PlannedScenario { source, written, .. }, stop, invocation, .. } =
-        *task;
+    let ScenarioJob {
+        args,
+        planned: PlannedScenario { source, written, .. },
+        stop,
+        invocation,
+        ..
+    } = *task;
     let clock = Stopwatch::start();
     let path = paths::shown(&source.path);
     let mut progress = TaskProgress::new("cell", cells.len() as u64, args.quiet);
     let name = &source.name;
-    let (rows, said, broken) = (Vec::new(), Vec::new(), Vec::new());
-    let mut tables = InterimSchedule::default();
+    let (rows, cell_reports, broken) = (Vec::new(), Vec::new(), Vec::new());
+    let mut tables = SaveThrottle::default();
     let about_all = cells.first().map_or("", |(_, scenario)| scenario.about());
     let mut grid = MatrixResults {
         args,
@@ -56,7 +61,7 @@ pub(super) fn run(
         about: about_all,
         matrix,
         rows,
-        said,
+        cell_reports,
         broken,
         stopped: Vec::new(),
         clock,
@@ -72,8 +77,8 @@ pub(super) fn run(
             let interrupted =
                 stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
             let mut ending = FinalVerdict::of(summary, None, interrupted);
-            ending.why.extend(left_behind(overdue));
-            doubt_unfinished(&mut ending, summary, unfinished);
+            ending.why.extend(describe_overdue(overdue));
+            account_for_unfinished(&mut ending, summary, unfinished);
             let mut report =
                 Report { name: &folder, ending, ..Report::new(&path, source, scenario, summary) };
             let results = results::write(&args.out, &report, scenario, args.max_failures)?;
@@ -81,29 +86,29 @@ pub(super) fn run(
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session = Session { elapsed, jobs: plan.jobs, invocation, results };
-            let said = (word != VerdictKind::Passed)
+            let cell_reports = (word != VerdictKind::Passed)
                 .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
             let broken = scenario_report::broken(&report, &session, written);
             let seeds =
                 |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
-            let asked = summary.expectations.sometimes.iter();
-            let reached = asked.map(|point| (*point, seeds(point))).collect();
+            let requested = summary.expectations.sometimes.iter();
+            let reached = requested.map(|point| (*point, seeds(point))).collect();
             let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
             let figures = summary.estimates.iter().map(EstimateReport::of).collect();
             anyhow::Ok((
                 Row { cell, ending: report.ending, seeds, service, figures, reached },
-                said,
+                cell_reports,
                 broken,
             ))
         };
-        let mut so_far = InterimSchedule::default();
+        let mut so_far = SaveThrottle::default();
         let (summary, unfinished) =
-            within(budget, scenario, &plan, SummaryDetail::Totals, |summary, news| match news {
+            within(budget, scenario, &plan, SummaryDetail::Totals, |summary, event| match event {
                 SweepEvent::Counted(_) => {
                     progress.is_at(|| about(&labels, summary, &[]));
                     if so_far.is_due() {
                         let report = Report::new(&path, source, scenario, summary);
-                        results::write_so_far(&args.out, &Report { name: &folder, ..report });
+                        results::write_interim(&args.out, &Report { name: &folder, ..report });
                     }
                 }
                 SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
@@ -111,7 +116,7 @@ pub(super) fn run(
                     progress.over();
                     let ended = ended(summary, &UnfinishedSeeds::default(), seeds)
                         .map(|cell| grid.add(cell));
-                    task.leave(ended.and_then(|()| grid.report()));
+                    task.report_and_exit(ended.and_then(|()| grid.report()));
                 }
             });
         grid.add(ended(&summary, &unfinished, &[])?);
@@ -128,14 +133,14 @@ pub(super) fn run(
     task.reports.add(grid.report()?)
 }
 
-/// The progress of a cell: `raft, 2%: 120 of 1,000 seeds`.
-fn about(labels: &str, summary: &Summary, under_way: &[RunningSeed]) -> String {
-    let long = taking_long(under_way);
+/// Formats the progress message for the current matrix cell: its labels, its finished seeds, and any slow seeds.
+fn about(labels: &str, summary: &Summary, running: &[RunningSeed]) -> String {
+    let long = taking_long(running);
     let long = if long.is_empty() { long } else { format!(", still running {long}") };
     format!("now running ({labels}): {}{long}", so_far(summary))
 }
 
-/// The results of the cells, and what is needed to print them.
+/// The results of the matrix cells so far, with the context needed to report them.
 struct MatrixResults<'a> {
     args: &'a RunArgs,
     source: &'a Source,
@@ -144,17 +149,20 @@ struct MatrixResults<'a> {
     matrix: &'a Matrix,
     rows: Vec<Row<'a>>,
     /// The reports for cells that did not pass.
-    said: Vec<String>,
-    /// The expectations that a cell did not meet, each once.
+    cell_reports: Vec<String>,
+    /// The expectations that at least one cell did not meet, without duplicates.
     broken: Vec<UnmetExpectation>,
-    /// The seeds that the budget stopped, for each cell that has any.
+    /// Describes the seeds that were cut short by `--budget`, with one entry per affected cell.
     stopped: Vec<String>,
     clock: Stopwatch,
 }
 
 impl<'a> MatrixResults<'a> {
     /// Adds a cell's results, and its report if it did not pass.
-    fn add(&mut self, (row, said, broken): (Row<'a>, Option<String>, Vec<UnmetExpectation>)) {
+    fn add(
+        &mut self,
+        (row, cell_reports, broken): (Row<'a>, Option<String>, Vec<UnmetExpectation>),
+    ) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
                 let labels = row.cell.labels.join(", ");
@@ -163,7 +171,7 @@ impl<'a> MatrixResults<'a> {
             }
         }
         self.rows.push(row);
-        self.said.extend(said);
+        self.cell_reports.extend(cell_reports);
     }
 
     /// Writes the tables for the cells so far, and returns the folder and the JSON.
@@ -174,13 +182,13 @@ impl<'a> MatrixResults<'a> {
         for measure in grid::measures(rows) {
             files.extend(plot::drawings(matrix, rows, measure)?);
         }
-        Ok((results::place_grid(&args.out, &source.name, &files)?, json))
+        Ok((results::write_matrix_files(&args.out, &source.name, &files)?, json))
     }
 
-    /// Writes the tables; returns the result of all cells.
+    /// Writes the result tables to disk, and returns the combined report for all cells.
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
-        let Self { source, matrix, rows, said, broken, stopped, clock, .. } = self;
+        let Self { source, matrix, rows, cell_reports, broken, stopped, clock, .. } = self;
         let endings: Vec<&FinalVerdict> = rows.iter().map(|row| &row.ending).collect();
         let mut ending = FinalVerdict::together(&endings, matrix.cells.len(), "cell");
         if !stopped.is_empty() {
@@ -188,7 +196,7 @@ impl<'a> MatrixResults<'a> {
         }
         let path = paths::shown(&source.path);
         let verdict = human::verdict(&ending).join("\n");
-        let said: String = said.iter().map(|text| format!("{text}\n")).collect();
+        let cell_reports: String = cell_reports.iter().map(|text| format!("{text}\n")).collect();
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let table = grid::for_people(&path, self.about, matrix, rows, elapsed);
@@ -197,8 +205,11 @@ impl<'a> MatrixResults<'a> {
             seeds,
             ran: format!("{}, {}", many(rows.len() as u64, "cell"), many(seeds, "seed")),
             elapsed,
-            summary: format!("{table}\n{said}results     {}\n\n{verdict}\n", folder.display()),
-            brief: format!("{said}{verdict}\n"),
+            summary: format!(
+                "{table}\n{cell_reports}results     {}\n\n{verdict}\n",
+                folder.display()
+            ),
+            brief: format!("{cell_reports}{verdict}\n"),
             json,
             broken: broken.clone(),
             details: None,

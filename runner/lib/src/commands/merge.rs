@@ -8,8 +8,8 @@ use anyhow::{Context as _, bail};
 use clap::Args;
 use sim_core::Duration;
 
-use super::args::{Export, ExportParser};
-use super::reports::Reports;
+use super::args::{FormatArg, FormatArgParser};
+use super::reports::ReportWriter;
 use super::run::MIN_SEEDS_FOR_REPEAT;
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
@@ -42,21 +42,26 @@ pub(crate) struct MergeArgs {
 
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
-    #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = ExportParser::<ReportFormat>::new())]
-    formats: Vec<Export<ReportFormat>>,
+    #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = FormatArgParser::<ReportFormat>::new())]
+    formats: Vec<FormatArg<ReportFormat>>,
 }
 
 pub(super) fn merge(catalogue: &Catalogue, args: &MergeArgs, color: Color) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
-    let reports = Reports::new(&args.formats, false, color, 1)?;
+    let reports = ReportWriter::new(&args.formats, false, color, 1)?;
     let (sweep, files) = collect(args)?;
     let invocation = Invocation::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        BufferedStdout::new(color).print(again(&sweep, &missing, &invocation, &args.folders[0]))?;
+        BufferedStdout::new(color).print(describe_missing_shards(
+            &sweep,
+            &missing,
+            &invocation,
+            &args.folders[0],
+        ))?;
         return Ok(VerdictKind::Inconclusive.exit_code());
     }
-    results::find_room(&args.out, &sweep.scenario.name)?;
+    results::ensure_writable(&args.out, &sweep.scenario.name)?;
     let source = Source {
         path: PathBuf::from(&sweep.scenario.path),
         name: sweep.scenario.name.clone(),
@@ -65,8 +70,10 @@ pub(super) fn merge(catalogue: &Catalogue, args: &MergeArgs, color: Color) -> an
     };
     let scenario = catalogue.prepare(&source)?;
     let scenario = scenario.as_ref();
-    let MergedShards { summary, first, elapsed, jobs } = add_up(scenario, &sweep, files.values())?;
-    let determinism = first.and_then(|fingerprint| repeated(scenario, &summary, fingerprint));
+    let MergedShards { summary, first, elapsed, jobs } =
+        merge_shards(scenario, &sweep, files.values())?;
+    let determinism =
+        first.and_then(|fingerprint| rerun_first_seed(scenario, &summary, fingerprint));
     let report = Report {
         ending: FinalVerdict::of(&summary, determinism.as_ref(), false),
         determinism,
@@ -122,8 +129,13 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The missing shards, with the commands that run them.
-fn again(sweep: &SweepParameters, missing: &[u64], sim: &Invocation, folder: &Path) -> Vec<String> {
+/// Formats a message that lists the missing shards and the commands to run them.
+fn describe_missing_shards(
+    sweep: &SweepParameters,
+    missing: &[u64],
+    sim: &Invocation,
+    folder: &Path,
+) -> Vec<String> {
     let scenario = &sweep.scenario;
     let command = |&number: &u64| {
         let mut options = vec![
@@ -164,7 +176,7 @@ struct MergedShards {
 }
 
 /// Merges the shard files, which must be in order.
-fn add_up<'a>(
+fn merge_shards<'a>(
     scenario: &dyn PreparedScenario,
     sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
@@ -185,8 +197,8 @@ fn add_up<'a>(
     Ok(merged)
 }
 
-/// Runs the first seed again, as `sim run` does; returns the difference, if there is one.
-fn repeated(
+/// Checks determinism by rerunning the first seed, as `sim run` does. Only returns a result if the two runs differ.
+fn rerun_first_seed(
     scenario: &dyn PreparedScenario,
     summary: &Summary,
     fingerprint: u64,
@@ -198,7 +210,8 @@ fn repeated(
     Some(Determinism { seeds: 1, difference: Some(difference) })
 }
 
-/// Checks that this build reproduces the failures to be saved, since they must be rerun to record them.
+/// Checks that this build reproduces each failure that will be saved. Saving a failure reruns its seed, so a different
+/// build could record the wrong run.
 fn check_failures(
     scenario: &dyn PreparedScenario,
     report: &Report<'_>,

@@ -1,4 +1,4 @@
-//! The commands, one file each.
+//! The subcommands of `sim`, with one module for each, and the helpers that they share.
 
 pub(crate) mod args;
 pub(crate) mod assertion;
@@ -32,7 +32,7 @@ use std::{iter, thread};
 use anyhow::bail;
 
 use crate::assets::Assets;
-use crate::commands::args::{Cli, Command, Export, OverrideArgs, ScenarioArgs};
+use crate::commands::args::{Cli, Command, FormatArg, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{Matrix, ScenarioErrors, Source};
@@ -66,7 +66,7 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
 /// Converts a command's result into an exit code, printing any error.
 fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     done.unwrap_or_else(|error| {
-        refuse(color, &error);
+        print_error(color, &error);
         EXIT_ERROR
     })
 }
@@ -87,7 +87,8 @@ fn prepare(
     Ok((source, prepared))
 }
 
-/// The scenario of each cell of a grid, or the scenario itself if it has no `matrix`.
+/// Expands a scenario's `matrix` into one scenario per combination of settings. A scenario without a matrix is returned
+/// unchanged.
 fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
     match Matrix::of(&source)? {
         Some(matrix) => matrix.scenarios(&source),
@@ -95,9 +96,9 @@ fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
     }
 }
 
-/// The text of a scenario, with its overrides.
+/// Reads a scenario's source, and applies the command-line overrides.
 fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<Source, ScenarioErrors> {
-    change(catalogue.read(scenario.path())?, &scenario.changes)
+    apply_overrides(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
 /// The seed from the command line, or the scenario's seed if it has exactly one.
@@ -108,23 +109,23 @@ fn seed_or_only(seed: Option<u64>, scenario: &dyn PreparedScenario) -> anyhow::R
         .ok_or_else(|| anyhow::anyhow!("no seed given: add one, such as --seed {}", seeds.start))
 }
 
-/// The number of threads: as given, or one for each core.
+/// Returns the number of threads to use: `jobs` if it is set, and otherwise one per core.
 fn threads(jobs: Option<NonZeroUsize>) -> usize {
     jobs.or_else(|| thread::available_parallelism().ok()).map_or(1, NonZeroUsize::get)
 }
 
-/// Applies the overrides of the command line.
-fn change(source: Source, changes: &OverrideArgs) -> Result<Source, ScenarioErrors> {
+/// Applies `--set`, `--program` and `--for` to a scenario.
+fn apply_overrides(source: Source, changes: &OverrideArgs) -> Result<Source, ScenarioErrors> {
     let mut source = source.with_overrides(changes.set())?;
     if let Some(program) = changes.program() {
         source = source.with_overrides(&[format!("config.program={program}")])?;
     }
-    let Some(lasting) = changes.lasting() else { return Ok(source) };
+    let Some(run_length) = changes.run_length() else { return Ok(source) };
     let key = if source.has_swarm() { "run.chaos" } else { "run.for" };
-    source.with_overrides(&[format!("{key}={lasting}")])
+    source.with_overrides(&[format!("{key}={run_length}")])
 }
 
-/// Prints a scenario, with the overrides in place.
+/// Prints a scenario with the command-line overrides applied.
 fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: Color) -> anyhow::Result<u8> {
     print(&read(catalogue, scenario)?.text, color)
 }
@@ -149,7 +150,7 @@ fn labelled(label: &str, text: &str) -> Vec<String> {
 }
 
 /// Checks in advance that each format has its own writable destination.
-fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
+fn check_files<F>(exports: &[FormatArg<F>]) -> anyhow::Result<()> {
     let files: Vec<&Path> = exports.iter().filter_map(|export| export.file.as_deref()).collect();
     if exports.len() - files.len() > 1 {
         bail!("only one format can go to standard output: write FORMAT=FILE for the others");
@@ -165,7 +166,7 @@ fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
 }
 
 /// Prints an error. Scenario errors include their source positions.
-fn refuse(color: Color, error: &anyhow::Error) {
+fn print_error(color: Color, error: &anyhow::Error) {
     match error.downcast_ref::<ScenarioErrors>() {
         Some(errors) => complain(color, &errors.to_string()),
         None => complain(color, &format!("{BAD}error:{BAD:#} {error:#}")),

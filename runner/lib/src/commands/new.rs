@@ -11,7 +11,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail};
 
-use self::source::Source;
+use self::source::DependencySource;
 use crate::assets::{Assets, File};
 use crate::commands::args::{NewArgs, Workload};
 use sim_text::files;
@@ -28,13 +28,13 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Resu
         return server::new(assets, server, folder, color);
     }
     let name = crate_name(folder)?;
-    check_vacant(folder)?;
+    ensure_empty(folder)?;
     let (files, scenario) = match args.workload {
         Some(workload) => (with_workload(assets, workload, &name), "swarm --seeds 200"),
         None => (payments(assets, args.is_async, &name), "lossy"),
     };
     let files = files.context("this build does not include the starter crates")?;
-    let source = Source::find(args, assets.origin)?;
+    let source = DependencySource::find(args, assets.origin)?;
     for (path, text) in files {
         let text = match path {
             "Cargo.toml" => source.fill_in(&text.replacen(EXAMPLE, &name, 1)),
@@ -44,7 +44,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Resu
     }
     let mut out = BufferedStdout::new(color);
     writeln!(out, "Created {name} with a protocol, scenarios and tests.")?;
-    writeln!(out, "It depends on sim at {}. Try it:\n", source.place())?;
+    writeln!(out, "It depends on sim at {}. Try it:\n", source.location())?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
     writeln!(out, "  cargo run -- run {scenario}")?;
     writeln!(out, "  cargo test")?;
@@ -59,7 +59,7 @@ const EXAMPLE: &str = "payments";
 /// The paths and contents of a crate's files.
 type Files = Vec<(&'static str, String)>;
 
-/// The example with its own operations, properties and flaws.
+/// Returns the files of the default starter crate, which is based on the `payments` example.
 fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
     let (files, in_async) = assets.starter?;
     let adapted =
@@ -70,7 +70,8 @@ fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
     Some(files.iter().map(adapted).collect())
 }
 
-/// The example `server`, with another workload in place of its register.
+/// Returns the files of the starter crate for `--workload`. They come from the `server` example, with its register
+/// workload replaced by the chosen one.
 fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<Files> {
     let (module, guarantee) = match workload {
         Workload::Register => ("register", "linearizable"),
@@ -113,7 +114,7 @@ fn crate_name(folder: &Path) -> anyhow::Result<String> {
 }
 
 /// Checks that a folder is empty, or does not exist.
-fn check_vacant(folder: &Path) -> anyhow::Result<()> {
+fn ensure_empty(folder: &Path) -> anyhow::Result<()> {
     match fs::read_dir(folder).map(|mut entries| entries.next().is_none()) {
         Ok(true) => Ok(()),
         Ok(false) => bail!("{} is not empty: name a new folder", folder.display()),

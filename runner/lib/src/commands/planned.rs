@@ -7,7 +7,7 @@ use anyhow::{Context as _, bail};
 use sim_core::subject::Flaw;
 
 use super::run::seeds;
-use super::{change, refuse};
+use super::{apply_overrides, print_error};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
@@ -22,11 +22,11 @@ pub(super) struct PlannedScenario {
     /// The text of the file, without overrides.
     pub(super) written: String,
     pub(super) work: SweepPlan,
-    /// The flaw that the scenario enables, if any.
+    /// The deliberate bug that the scenario enables, if any.
     pub(super) flaw: Option<&'static Flaw>,
 }
 
-/// Either a single sweep, or one sweep per matrix cell.
+/// The work to do for a scenario: either run its seeds once, or run them for each configuration in its `matrix`.
 pub(super) enum SweepPlan {
     Sweep(Box<dyn PreparedScenario>),
     Grid(Matrix, Vec<(Source, Box<dyn PreparedScenario>)>),
@@ -34,7 +34,7 @@ pub(super) enum SweepPlan {
 
 impl PlannedScenario {
     /// Whether the scenario runs more than one seed, and so needs a share of the time budget.
-    pub(super) fn takes_time(&self, args: &RunArgs) -> bool {
+    pub(super) fn has_multiple_seeds(&self, args: &RunArgs) -> bool {
         match &self.work {
             SweepPlan::Sweep(scenario) => {
                 let seeds = seeds(args, scenario.as_ref());
@@ -57,7 +57,7 @@ pub(super) fn all(
     let (mut sources, mut seen) = (Vec::new(), BTreeSet::new());
     for path in &args.scenarios {
         for (file, folder) in files(path, catalogue.scenarios())? {
-            // A file that is named twice, perhaps by its folder, runs once.
+            // Skip duplicates. A file may be named both directly and through its folder.
             if !seen.insert(file.canonicalize().unwrap_or_else(|_| file.clone())) {
                 continue;
             }
@@ -78,7 +78,7 @@ pub(super) fn all(
             Ok(scenario) => planned.push(scenario),
             Err(errors) => {
                 wrong += 1;
-                refuse(color, &errors.into());
+                print_error(color, &errors.into());
             }
         }
     }
@@ -121,7 +121,7 @@ fn plan(
     source: Source,
 ) -> Result<PlannedScenario, ScenarioErrors> {
     let written = source.text.clone();
-    let source = change(source, &args.changes)?;
+    let source = apply_overrides(source, &args.changes)?;
     let work = match Matrix::of(&source)? {
         None => SweepPlan::Sweep(catalogue.prepare(&source)?),
         Some(matrix) => {

@@ -44,7 +44,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: Color) -> anyh
     let first =
         |scenario: &dyn sim_record::run::prepared::PreparedScenario| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
-    replay::check_draws(&run)?;
+    replay::ensure_reproducible_from_seed(&run)?;
     let stage = TimelineEditor {
         catalogue,
         source: &run.source,
@@ -82,7 +82,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: Color) -> anyh
 /// The command that forwards a port of this machine over SSH.
 fn forward(port: u16) -> String {
     let user = std::env::var_os("USER").map(|user| format!("{}@", user.to_string_lossy()));
-    // The variable contains the client address, client port, server address and server port.
+    // `SSH_CONNECTION` contains the client address, client port, server address and server port.
     let connection = std::env::var_os("SSH_CONNECTION").unwrap_or_default();
     let connection = connection.to_string_lossy();
     let host = connection.split(' ').nth(2).unwrap_or("HOST");

@@ -9,7 +9,7 @@ use std::path::Path;
 use anyhow::{Context as _, anyhow, bail};
 use sim_core::{Duration, Time};
 
-use super::{change, drawing, prepare};
+use super::{apply_overrides, drawing, prepare};
 use crate::commands::args::{ReplayArgs, ScenarioArgs};
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::recording::{Event, Recording, ReplayDivergence, ReplayResult};
@@ -37,21 +37,21 @@ pub(super) fn replay(catalogue: &Catalogue, args: &ReplayArgs, color: Color) -> 
     }
     let options = options(args, &out);
     run.scenario.check_story(&options).map_err(|wrong| anyhow!(wrong))?;
-    let is_told = !export::all(catalogue, &run, args, &mut out, color)?;
+    let prints_trace = !export::all(catalogue, &run, args, &mut out, color)?;
     let (replayed, read) = inputs::collect(|| match &args.html {
-        Some(file) => drawn(catalogue, &run, args, file, &mut out),
-        None if is_told => tell(&run, options.clone(), &mut out),
+        Some(file) => write_timeline(catalogue, &run, args, file, &mut out),
+        None if prints_trace => print_trace(&run, options.clone(), &mut out),
         None if run.kept.is_none() => {
             Ok((run.scenario.on_its_own(run.scenario.worker().run(run.seed)), None))
         }
-        None => tell(&run, options.clone(), &mut io::sink()),
+        None => print_trace(&run, options.clone(), &mut io::sink()),
     });
     let (outcome, difference) = replayed?;
     let changes = run.kept.as_ref().and_then(|kept| kept.image.changes(&read));
-    let idle = idle(&run, &outcome);
-    for text in difference.iter().chain(&changes).chain(&idle) {
+    let unapplied = unapplied(&run, &outcome);
+    for text in difference.iter().chain(&changes).chain(&unapplied) {
         let lines = wrapped(text, options.width).join("\n");
-        if is_told {
+        if prints_trace {
             writeln!(out, "\n{lines}")?;
         } else {
             complain(color, &lines);
@@ -63,7 +63,7 @@ pub(super) fn replay(catalogue: &Catalogue, args: &ReplayArgs, color: Color) -> 
         _ if difference.is_some() => INCONCLUSIVE,
         Verdict::Violated(violation) if !lessons.contains(&violation.property) => 1,
         Verdict::Inconclusive { .. } => INCONCLUSIVE,
-        Verdict::Violated(_) | Verdict::Passed if idle.is_some() => INCONCLUSIVE,
+        Verdict::Violated(_) | Verdict::Passed if unapplied.is_some() => INCONCLUSIVE,
         Verdict::Violated(_) | Verdict::Passed => 0,
     })
 }
@@ -86,9 +86,9 @@ impl ReplayTarget {
     }
 }
 
-/// Checks that this build reproduces a saved run from its seed alone. Interactive changes rerun the seed without the
-/// recording.
-pub(super) fn check_draws(run: &ReplayTarget) -> anyhow::Result<()> {
+/// Checks that this build reproduces a saved failure from its seed alone. The interactive views need this, because they
+/// rerun the seed without the recorded random decisions after each edit.
+pub(super) fn ensure_reproducible_from_seed(run: &ReplayTarget) -> anyhow::Result<()> {
     if let (Some(kept), Some(recording)) = (&run.kept, run.recording())
         && (retrace(run, recording)?.changed > 0 || !recording.is_complete)
     {
@@ -115,7 +115,7 @@ fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> a
     use sim_record::run::played::EditableRun;
     use sim_view::debugger::{self, DebuggerOptions, ExitReason};
 
-    check_draws(run)?;
+    ensure_reproducible_from_seed(run)?;
     let stop = signals::install_handlers();
     let run = EditableRun::new(catalogue, (&run.source, &*run.scenario), run.seed);
     Ok(match debugger::show(DebuggerOptions { run, is_colored, stop })? {
@@ -124,21 +124,22 @@ fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> a
     })
 }
 
-/// Resolves a seed or saved failure. `usual` provides a scenario's default seed.
+/// Loads the run to replay from a scenario or a saved failure. For a scenario, `default_seed` chooses the seed if `seed` is
+/// `None`.
 pub(super) fn find_run(
     catalogue: &Catalogue,
     given: &ScenarioArgs,
     seed: Option<u64>,
-    usual: impl Fn(&dyn PreparedScenario) -> anyhow::Result<u64>,
+    default_seed: impl Fn(&dyn PreparedScenario) -> anyhow::Result<u64>,
 ) -> anyhow::Result<ReplayTarget> {
     let path = given.path();
     if !kept::is_saved_failure(path) {
         let (source, scenario) = prepare(catalogue, given)?;
-        let seed = seed.map_or_else(|| usual(&*scenario), Ok)?;
+        let seed = seed.map_or_else(|| default_seed(&*scenario), Ok)?;
         return Ok(ReplayTarget { scenario, source, seed, kept: None });
     }
     let kept = kept::read(path)?;
-    let changed = change(kept.source.clone(), &given.changes)?;
+    let changed = apply_overrides(kept.source.clone(), &given.changes)?;
     let seed = seed.unwrap_or(kept.seed);
     // With a different seed or overrides, the run is expected to differ from the saved one.
     let is_same = seed == kept.seed && changed.overrides.is_empty();
@@ -150,8 +151,8 @@ pub(super) fn find_run(
     Ok(ReplayTarget { scenario, source, seed, kept: is_same.then_some(kept) })
 }
 
-/// Prints the run as a scenario. For a saved failure, decisions that this build would make differently are added to the
-/// schedule where possible.
+/// Prints a scenario that reproduces the run. If this build would make different random decisions from those in a saved
+/// failure, the recorded ones are pinned in the scenario's `schedule` section where possible.
 fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> anyhow::Result<u8> {
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let retraced = recording.map(|(kept, recording)| anyhow::Ok((kept, retrace(run, recording)?)));
@@ -164,13 +165,13 @@ fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> an
     write!(out, "{text}")?;
     out.flush()?;
     let Some((kept, retraced)) = retraced else { return Ok(0) };
-    let unsaid = retraced.changed - retraced.entries.len() as u64;
+    let inexpressible = retraced.changed - retraced.entries.len() as u64;
     let note = match difference(kept, &retraced) {
         Some(difference) => difference,
-        None if unsaid > 0 => format!(
+        None if inexpressible > 0 => format!(
             "the scenario does not reproduce the saved run exactly: {} that this build makes \
              differently cannot be expressed in a schedule",
-            many(unsaid, "decision")
+            many(inexpressible, "decision")
         ),
         None => return Ok(0),
     };
@@ -203,7 +204,7 @@ fn at(since_start: Duration) -> Time {
 }
 
 /// Writes the HTML timeline. Returns the outcome and any difference from the saved run.
-fn drawn(
+fn write_timeline(
     catalogue: &Catalogue,
     run: &ReplayTarget,
     args: &ReplayArgs,
@@ -218,7 +219,7 @@ fn drawn(
     let difference = match (recording, &run.kept) {
         (Some((kept, recording)), _) => difference(kept, &retrace(run, recording)?),
         (None, Some(kept)) if kept.fingerprint != hex(chronicle.outcome.fingerprint) => {
-            Some(another_fingerprint(kept, &chronicle.outcome))
+            Some(describe_fingerprint_mismatch(kept, &chronicle.outcome))
         }
         (None, _) => None,
     };
@@ -234,7 +235,7 @@ fn drawn(
 }
 
 /// Writes the text trace. Returns the outcome and any difference from the saved run.
-fn tell(
+fn print_trace(
     run: &ReplayTarget,
     options: StoryOptions,
     out: &mut dyn io::Write,
@@ -255,7 +256,7 @@ fn print_saved_failure(
     let Some((_, recording)) = &kept.run else {
         let outcome = run.scenario.replay(run.seed, None, &options, out)?;
         let is_other = kept.fingerprint != hex(outcome.fingerprint);
-        let difference = is_other.then(|| another_fingerprint(kept, &outcome));
+        let difference = is_other.then(|| describe_fingerprint_mismatch(kept, &outcome));
         return Ok((outcome, difference));
     };
     let retraced = retrace(run, recording)?;
@@ -287,7 +288,7 @@ const CONTEXT_BEFORE_DIVERGENCE: Duration = Duration::from_millis(50);
 /// Describes how a replay differs from the saved run, if it does.
 fn difference(kept: &SavedFailure, retraced: &ReplayResult) -> Option<String> {
     if let Some(departure) = &retraced.departure {
-        return Some(format!("{} {}", not_the_same(kept), parts(departure)));
+        return Some(format!("{} {}", not_the_same(kept), describe_divergence(departure)));
     }
     let (property, message) = match &retraced.outcome.verdict {
         Verdict::Violated(violation) => (violation.property, violation.message.as_str()),
@@ -306,7 +307,7 @@ fn difference(kept: &SavedFailure, retraced: &ReplayResult) -> Option<String> {
     })
 }
 
-/// The nodes whose states are shown.
+/// Converts the `--state` arguments to a filter. An empty name, from a bare `--state`, selects all nodes.
 fn states(given: &[String]) -> StateFilter {
     match given {
         [] => StateFilter::None,
@@ -321,20 +322,20 @@ fn not_the_same(kept: &SavedFailure) -> String {
 }
 
 /// Describes a divergence: `The runs diverge at event 17. Saved: at 21.3ms, A timer Election. Now: the run had ended.`
-fn parts(departure: &ReplayDivergence) -> String {
-    let told = |event: &Option<Event>| match event {
+fn describe_divergence(departure: &ReplayDivergence) -> String {
+    let describe = |event: &Option<Event>| match event {
         Some(event) => format!("at {}, {}.", event.time, event.label),
         None => String::from("the run had ended."),
     };
     format!(
         "The runs diverge at event {}. Saved: {} Now: {}",
         grouped(departure.event as u64),
-        told(&departure.then),
-        told(&departure.now)
+        describe(&departure.then),
+        describe(&departure.now)
     )
 }
 
-fn another_fingerprint(kept: &SavedFailure, outcome: &Outcome) -> String {
+fn describe_fingerprint_mismatch(kept: &SavedFailure, outcome: &Outcome) -> String {
     format!(
         "{} This run's fingerprint is {}, but the saved failure's is {}. A schema 1 file does \
          not record the run's decisions, so its seed may give a different run in a different \
@@ -345,13 +346,17 @@ fn another_fingerprint(kept: &SavedFailure, outcome: &Outcome) -> String {
     )
 }
 
-/// The decisions of the schedule that did not apply to the run.
-fn idle(run: &ReplayTarget, outcome: &Outcome) -> Option<String> {
+/// Returns a message that lists the entries in the scenario's `schedule` section that never took effect in this run, if
+/// there are any.
+fn unapplied(run: &ReplayTarget, outcome: &Outcome) -> Option<String> {
     let schedule = run.scenario.expectations().schedule;
-    let idle = schedule.iter().zip(&outcome.taken).filter(|(_, taken)| !**taken);
-    let idle: Vec<String> =
-        idle.map(|((line, anchor), _)| format!("`{anchor}` (line {line})")).collect();
-    (!idle.is_empty()).then(|| {
-        format!("These entries of the schedule did not apply to this run: {}.", idle.join(", "))
+    let unapplied = schedule.iter().zip(&outcome.taken).filter(|(_, taken)| !**taken);
+    let unapplied: Vec<String> =
+        unapplied.map(|((line, anchor), _)| format!("`{anchor}` (line {line})")).collect();
+    (!unapplied.is_empty()).then(|| {
+        format!(
+            "These entries of the schedule did not apply to this run: {}.",
+            unapplied.join(", ")
+        )
     })
 }

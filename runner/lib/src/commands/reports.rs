@@ -6,8 +6,8 @@ use std::io::Write as _;
 
 use anyhow::Context as _;
 
-use super::{EXIT_ERROR, check_files, print, refuse};
-use crate::commands::args::Export;
+use super::{EXIT_ERROR, check_files, print, print_error};
+use crate::commands::args::FormatArg;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_search::sweep::SummaryDetail;
 use sim_text::files::write_atomically;
@@ -17,35 +17,43 @@ use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::suite::Suite;
 use sim_view::terminal::Color;
 
-/// The results so far.
-pub(super) struct Reports<'a> {
-    formats: &'a [Export<ReportFormat>],
+/// Collects the report of each scenario, and writes it in the requested formats.
+pub(super) struct ReportWriter<'a> {
+    formats: &'a [FormatArg<ReportFormat>],
     is_quiet: bool,
     color: Color,
     /// The number of scenarios.
     scenarios: usize,
     clock: Stopwatch,
     reports: RefCell<Vec<ScenarioReport>>,
-    /// Why the files of some results could not be written.
-    lost: RefCell<Vec<anyhow::Error>>,
+    /// The errors that occurred while writing result files. They are printed after the verdict.
+    deferred_errors: RefCell<Vec<anyhow::Error>>,
 }
 
-impl<'a> Reports<'a> {
+impl<'a> ReportWriter<'a> {
     /// Checks that each format's destination is writable.
     pub(super) fn new(
-        formats: &'a [Export<ReportFormat>],
+        formats: &'a [FormatArg<ReportFormat>],
         is_quiet: bool,
         color: Color,
         scenarios: usize,
     ) -> anyhow::Result<Self> {
         check_files(formats)?;
-        let (reports, lost) = (RefCell::default(), RefCell::default());
-        Ok(Self { formats, is_quiet, color, scenarios, clock: Stopwatch::start(), reports, lost })
+        let (reports, deferred_errors) = (RefCell::default(), RefCell::default());
+        Ok(Self {
+            formats,
+            is_quiet,
+            color,
+            scenarios,
+            clock: Stopwatch::start(),
+            reports,
+            deferred_errors,
+        })
     }
 
     /// Prints the number of scenarios, if there are several and the output is human-readable.
     pub(super) fn announce(&self) -> anyhow::Result<()> {
-        if !self.is_alone() && !self.is_quiet && self.printed() == ReportFormat::Human {
+        if !self.is_single_scenario() && !self.is_quiet && self.printed() == ReportFormat::Human {
             print(&format!("Running {} scenarios\n", self.scenarios), self.color)?;
         }
         Ok(())
@@ -59,8 +67,8 @@ impl<'a> Reports<'a> {
         }
     }
 
-    /// Whether there is one scenario only.
-    pub(super) const fn is_alone(&self) -> bool {
+    /// Whether only one scenario is being run.
+    pub(super) const fn is_single_scenario(&self) -> bool {
         self.scenarios == 1
     }
 
@@ -79,12 +87,12 @@ impl<'a> Reports<'a> {
     }
 
     /// Saves an error to print after the verdict.
-    pub(super) fn lost(&self, error: anyhow::Error) {
-        self.lost.borrow_mut().push(error);
+    pub(super) fn defer_error(&self, error: anyhow::Error) {
+        self.deferred_errors.borrow_mut().push(error);
     }
 
     /// Whether to skip the remaining scenarios, because of an interruption or `--fail-fast`.
-    pub(super) fn end_early(&self, fail_fast: bool) -> bool {
+    pub(super) fn should_stop(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
         let last = reports.last().map(|report| report.ending.word);
         last == Some(VerdictKind::Interrupted) || fail_fast && last == Some(VerdictKind::Failed)
@@ -95,7 +103,7 @@ impl<'a> Reports<'a> {
         let reports = self.reports.borrow();
         let suite = self.suite(&reports);
         let printed = print(&self.printed().of_all(&suite), self.color);
-        for Export { format, file } in self.formats {
+        for FormatArg { format, file } in self.formats {
             let Some(file) = file else { continue };
             let text = format.text(&suite);
             let written = match format {
@@ -107,14 +115,14 @@ impl<'a> Reports<'a> {
             };
             if let Err(error) = written.with_context(|| format!("cannot write {}", file.display()))
             {
-                self.lost(error);
+                self.defer_error(error);
             }
         }
-        let lost = self.lost.borrow();
-        lost.iter().for_each(|error| refuse(self.color, error));
+        let deferred_errors = self.deferred_errors.borrow();
+        deferred_errors.iter().for_each(|error| print_error(self.color, error));
         printed?;
         let word = suite.ending().word;
-        Ok(if !lost.is_empty() && word != VerdictKind::Interrupted {
+        Ok(if !deferred_errors.is_empty() && word != VerdictKind::Interrupted {
             EXIT_ERROR
         } else {
             word.exit_code()

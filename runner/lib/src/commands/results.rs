@@ -29,12 +29,12 @@ use sim_view::report::Report;
 use sim_view::report::json::Sweep;
 
 /// Checks in advance that the results folder is writable.
-pub(crate) fn find_room(out: &Path, name: &str) -> anyhow::Result<()> {
+pub(crate) fn ensure_writable(out: &Path, name: &str) -> anyhow::Result<()> {
     ensure_folder_writable(&folder_of(out, name))
 }
 
-/// The folder of a scenario's failures.
-pub(crate) fn beside_failures(out: &Path, name: &str) -> PathBuf {
+/// Returns the folder in which a scenario's failing runs are saved.
+pub(crate) fn failures_folder(out: &Path, name: &str) -> PathBuf {
     folder_of(out, name).join(FAILURES)
 }
 
@@ -42,14 +42,14 @@ const FAILURES: &str = "failures";
 
 /// Decides when to write interim results: after the first run, and then every few seconds.
 #[derive(Default)]
-pub(crate) struct InterimSchedule {
+pub(crate) struct SaveThrottle {
     written: Option<Stopwatch>,
 }
 
 /// The interval between interim summaries, which limits how much is lost if the process is killed.
 const SUMMARY_INTERVAL: Duration = Duration::from_secs(10);
 
-impl InterimSchedule {
+impl SaveThrottle {
     pub(crate) fn is_due(&mut self) -> bool {
         let is_due = self.written.is_none_or(|last| last.elapsed() >= SUMMARY_INTERVAL);
         if is_due {
@@ -60,12 +60,12 @@ impl InterimSchedule {
 }
 
 /// Writes an interim summary. Errors are ignored here, because the final write reports them.
-pub(crate) fn write_so_far(out: &Path, report: &Report<'_>) {
-    let _ = place_summary(&folder_of(out, report.name), &report.unfinished());
+pub(crate) fn write_interim(out: &Path, report: &Report<'_>) {
+    let _ = write_summary(&folder_of(out, report.name), &report.unfinished());
 }
 
-fn place_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
-    place(&folder.join("summary.json"), &Sweep::new(report))
+fn write_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
+    write_json(&folder.join("summary.json"), &Sweep::new(report))
 }
 
 /// Writes all results, and returns the folder and the number of saved failures. If no seed ran, earlier results are
@@ -85,7 +85,7 @@ pub(crate) fn write(
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // Replace the old summary first, so that new failures never appear next to a stale one.
-        place_summary(&folder, &report.unfinished())?;
+        write_summary(&folder, &report.unfinished())?;
     }
     let mut kept = BTreeSet::new();
     for property in report.summary.failures.keys() {
@@ -93,19 +93,19 @@ pub(crate) fn write(
             let name = OsString::from(format!("{property}-{}.json", failure.seed));
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let (run, read) = inputs::collect(|| scenario.record(report.text, failure.seed));
-            let file = file_of(report, property, failure, run, FileHashes::of(&read));
-            place(&failures.join(&name), &file)?;
+            let file = saved_failure_file(report, property, failure, run, FileHashes::of(&read));
+            write_json(&failures.join(&name), &file)?;
             kept.insert(name);
         }
     }
     remove_all_but(&failures, &kept)
         .with_context(|| format!("cannot remove old failures from {}", failures.display()))?;
-    place_summary(&folder, report)?;
+    write_summary(&folder, report)?;
     Ok(Some((folder, kept.len())))
 }
 
 /// Builds the contents of a saved failure.
-fn file_of(
+fn saved_failure_file(
     report: &Report<'_>,
     property: &str,
     failure: &Failure,
@@ -129,7 +129,7 @@ fn file_of(
 }
 
 /// Writes a matrix's tables, given as (file name, contents), and returns their folder.
-pub(crate) fn place_grid(
+pub(crate) fn write_matrix_files(
     out: &Path,
     name: &str,
     files: &[(String, String)],
@@ -139,20 +139,20 @@ pub(crate) fn place_grid(
     Ok(folder)
 }
 
-/// The folder of a scenario's results.
+/// Returns the folder in which a scenario's results are saved.
 fn folder_of(out: &Path, name: &str) -> PathBuf {
-    out.join(inside(name))
+    out.join(sanitise_name(name))
 }
 
 /// Converts a scenario name into a path that cannot escape the results folder.
-fn inside(name: &str) -> PathBuf {
+fn sanitise_name(name: &str) -> PathBuf {
     let parts = Path::new(name).components();
     let folder: PathBuf = parts.filter(|part| matches!(part, Component::Normal(_))).collect();
     if folder.as_os_str().is_empty() { PathBuf::from("scenario") } else { folder }
 }
 
 /// Writes an object as JSON.
-fn place(path: &Path, content: &impl Serialize) -> anyhow::Result<()> {
+fn write_json(path: &Path, content: &impl Serialize) -> anyhow::Result<()> {
     let text = serde_json::to_string_pretty(content)?;
     write_atomically(path, &format!("{text}\n"))
 }
@@ -193,9 +193,9 @@ mod tests {
 
     #[test]
     fn names_cannot_escape_the_folder() {
-        assert_eq!(inside("raft/swarm"), Path::new("raft/swarm"));
-        assert_eq!(inside("/etc/../x"), Path::new("etc/x"));
-        assert_eq!(inside("../.."), Path::new("scenario"));
+        assert_eq!(sanitise_name("raft/swarm"), Path::new("raft/swarm"));
+        assert_eq!(sanitise_name("/etc/../x"), Path::new("etc/x"));
+        assert_eq!(sanitise_name("../.."), Path::new("scenario"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! `sim run`: runs a sweep.
+//! `sim run`: runs each scenario on many seeds (a sweep), and reports the results.
 
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -8,10 +8,10 @@ use sim_core::hash::content;
 use sim_core::subject::Flaw;
 
 use super::planned::{self, PlannedScenario, SweepPlan};
-use super::reports::Reports;
+use super::reports::ReportWriter;
 use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
-use crate::commands::results::{self, InterimSchedule};
+use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{Notes, PreparedScenario};
 use sim_record::run::{panics, signals};
@@ -40,12 +40,13 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow
         );
     }
     let scenarios = planned::all(catalogue, args, color)?;
-    // Validate up front, so that a long sweep does not lose its results at the end.
+    // Check the options and output folders before running anything, so that a long sweep cannot fail at the very end
+    // and lose its results.
     for PlannedScenario { source, work, .. } in &scenarios {
         if matches!(work, SweepPlan::Grid(..)) {
             matrix::check(args)?;
         }
-        results::find_room(&args.out, &source.name)?;
+        results::ensure_writable(&args.out, &source.name)?;
     }
     if let Some(shard) = args.shard {
         let [PlannedScenario { source, work: SweepPlan::Sweep(scenario), .. }] = &scenarios[..]
@@ -54,20 +55,27 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
-    let reports = Reports::new(&args.formats, args.quiet, color, scenarios.len())?;
+    let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len())?;
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), Budget::new(args.budget));
     let invocation = Invocation::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
-        let rest = scenarios[place..].iter().filter(|planned| planned.takes_time(args));
+        let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
         let budget = budget.share(rest.count());
-        let task =
-            Task { args, color, planned, reports: &reports, budget, stop, invocation: &invocation };
+        let task = ScenarioJob {
+            args,
+            color,
+            planned,
+            reports: &reports,
+            budget,
+            stop,
+            invocation: &invocation,
+        };
         match &planned.work {
             SweepPlan::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
             SweepPlan::Grid(grid, cells) => matrix::run(&task, grid, cells)?,
         }
-        if reports.end_early(args.fail_fast) {
+        if reports.should_stop(args.fail_fast) {
             break;
         }
     }
@@ -75,117 +83,120 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow
 }
 
 /// A scenario and the context needed to run it.
-pub(super) struct Task<'a> {
+pub(super) struct ScenarioJob<'a> {
     pub(super) args: &'a RunArgs,
     pub(super) color: Color,
     pub(super) planned: &'a PlannedScenario,
-    pub(super) reports: &'a Reports<'a>,
+    pub(super) reports: &'a ReportWriter<'a>,
     pub(super) budget: Budget,
     pub(super) stop: &'static AtomicBool,
     pub(super) invocation: &'a Invocation,
 }
 
-impl Task<'_> {
+impl ScenarioJob<'_> {
     /// Reports the result and exits without waiting for the seeds that are still running.
-    pub(super) fn leave(&self, report: anyhow::Result<ScenarioReport>) {
+    pub(super) fn report_and_exit(&self, report: anyhow::Result<ScenarioReport>) {
         let _writes = signals::begin_writing_results();
         let added = report.and_then(|report| self.reports.add(report));
         signals::exit(exit_code(added.and_then(|()| self.reports.finish()), self.color));
     }
 }
 
-/// Sweeps one scenario, runs its first seeds again, and reports.
-fn sweep(task: &Task<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
-    let Task { args, planned: PlannedScenario { source, .. }, stop, invocation, .. } = *task;
-    hint_at_panics(invocation, source);
-    let asked = args.verify_determinism.map(|verify| verify.0);
+/// Runs one scenario on all selected seeds, reruns the first seeds to check determinism, and reports the result.
+fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
+    let ScenarioJob { args, planned: PlannedScenario { source, .. }, stop, invocation, .. } = *task;
+    install_panic_hint(invocation, source);
+    let requested = args.verify_determinism.map(|verify| verify.0);
     let (plan, path) = (plan(args, scenario, stop), paths::shown(&source.path));
-    let sweeper = SweepRunner { task, scenario, plan, path, twice: asked.unwrap_or(1) };
+    let sweeper =
+        SweepRunner { task, scenario, plan, path, seeds_to_rerun: requested.unwrap_or(1) };
 
-    let (summary, unfinished, fingerprints, elapsed) = sweeper.first_time();
+    let (summary, unfinished, fingerprints, elapsed) = sweeper.first_pass();
     let swept = SweepResult { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
 
-    let is_compared = asked.is_some() || summary.ran >= MIN_SEEDS_FOR_REPEAT;
-    let determinism = is_compared.then(|| sweeper.second_time(&fingerprints, &swept));
+    let is_compared = requested.is_some() || summary.ran >= MIN_SEEDS_FOR_REPEAT;
+    let determinism = is_compared.then(|| sweeper.check_determinism(&fingerprints, &swept));
     // Only report an automatic determinism check if it found a difference.
-    let determinism = determinism.filter(|found| asked.is_some() || found.difference.is_some());
+    let determinism = determinism.filter(|found| requested.is_some() || found.difference.is_some());
 
     task.reports.add(sweeper.conclude(&swept, determinism)?)
 }
 
 /// Makes internal panics print the command that replays the current seed.
-pub(super) fn hint_at_panics(invocation: &Invocation, source: &Source) {
+pub(super) fn install_panic_hint(invocation: &Invocation, source: &Source) {
     let (invocation, Source { path, overrides, .. }) = (invocation.clone(), source.clone());
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
 
 /// Runs the phases of one scenario's sweep.
 struct SweepRunner<'a> {
-    task: &'a Task<'a>,
+    task: &'a ScenarioJob<'a>,
     scenario: &'a dyn PreparedScenario,
     plan: Plan<'a>,
-    /// The file of the scenario, as reports show it.
+    /// The scenario's path, as displayed in reports.
     path: String,
-    /// The number of seeds that may run a second time.
-    twice: u64,
+    /// The maximum number of seeds to rerun for the determinism check.
+    seeds_to_rerun: u64,
 }
 
 impl SweepRunner<'_> {
-    /// Runs the sweep. Returns the summary, the seeds cut off by the budget, the first fingerprints and the elapsed
-    /// time.
-    fn first_time(&self) -> (Summary, UnfinishedSeeds, Vec<u64>, Duration) {
-        let Task { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
+    /// Runs all seeds once. Returns the summary, the seeds that the time budget cut short, the fingerprints needed for
+    /// the determinism check, and the elapsed time.
+    fn first_pass(&self) -> (Summary, UnfinishedSeeds, Vec<u64>, Duration) {
+        let ScenarioJob { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
             *self.task;
-        let what = match reports.is_alone() {
+        let what = match reports.is_single_scenario() {
             true => String::from("run"),
             false => format!("of {} ({}) run", source.name, reports.place()),
         };
         let seeds = self.plan.seeds.end - self.plan.seeds.start;
         let mut progress = Progress::new(what, seeds, args.quiet, budget);
-        let (mut fingerprints, mut so_far) = (Vec::new(), InterimSchedule::default());
+        let (mut fingerprints, mut so_far) = (Vec::new(), SaveThrottle::default());
         let (plan, detail) = (&self.plan, reports.detail());
-        let (summary, unfinished) = within(budget, self.scenario, plan, detail, |summary, news| {
-            progress.update(summary, &news);
-            match news {
-                SweepEvent::Counted(outcome) => {
-                    if summary.ran <= self.twice {
-                        fingerprints.push(outcome.fingerprint);
+        let (summary, unfinished) =
+            within(budget, self.scenario, plan, detail, |summary, event| {
+                progress.update(summary, &event);
+                match event {
+                    SweepEvent::Counted(outcome) => {
+                        if summary.ran <= self.seeds_to_rerun {
+                            fingerprints.push(outcome.fingerprint);
+                        }
+                        if so_far.is_due() {
+                            let report = Report::new(&self.path, source, self.scenario, summary);
+                            results::write_interim(&args.out, &report);
+                        }
                     }
-                    if so_far.is_due() {
-                        let report = Report::new(&self.path, source, self.scenario, summary);
-                        results::write_so_far(&args.out, &report);
+                    SweepEvent::Overdue(overdue) => {
+                        let (unfinished, elapsed) = (&UnfinishedSeeds::default(), progress.over());
+                        let swept = SweepResult { summary, unfinished, overdue, elapsed };
+                        self.task.report_and_exit(self.conclude(&swept, None));
                     }
+                    SweepEvent::Waits(_) => {}
                 }
-                SweepEvent::Overdue(overdue) => {
-                    let (unfinished, elapsed) = (&UnfinishedSeeds::default(), progress.over());
-                    let swept = SweepResult { summary, unfinished, overdue, elapsed };
-                    self.task.leave(self.conclude(&swept, None));
-                }
-                SweepEvent::Waits(_) => {}
-            }
-        });
+            });
         (summary, unfinished, fingerprints, progress.over())
     }
 
     /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
     /// finds state that leaks from one run to the next.
-    fn second_time(&self, fingerprints: &[u64], swept: &SweepResult<'_>) -> Determinism {
+    fn check_determinism(&self, fingerprints: &[u64], swept: &SweepResult<'_>) -> Determinism {
         let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
         let (seeds, notes) = (from..from + count, Notes::default());
         let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
         let is_quiet = self.task.args.quiet;
         let mut progress = Progress::new("rerun", count, is_quiet, Budget::new(None));
-        let (mut first_time, mut differs) = (fingerprints.iter(), None);
-        let again = watched(self.scenario, &plan, SummaryDetail::Totals, |summary, news| {
-            progress.update(summary, &news);
-            match news {
-                SweepEvent::Counted(outcome) if first_time.next() != Some(&outcome.fingerprint) => {
+        let (mut first_pass, mut differs) = (fingerprints.iter(), None);
+        let again = watched(self.scenario, &plan, SummaryDetail::Totals, |summary, event| {
+            progress.update(summary, &event);
+            match event {
+                SweepEvent::Counted(outcome) if first_pass.next() != Some(&outcome.fingerprint) => {
                     differs = Some(outcome.seed);
                     return ControlFlow::Break(());
                 }
                 SweepEvent::Overdue(overdue) => {
                     progress.over();
-                    self.task.leave(self.conclude(&SweepResult { overdue, ..*swept }, None));
+                    self.task
+                        .report_and_exit(self.conclude(&SweepResult { overdue, ..*swept }, None));
                 }
                 SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
             }
@@ -202,27 +213,28 @@ impl SweepRunner<'_> {
         swept: &SweepResult<'_>,
         determinism: Option<Determinism>,
     ) -> anyhow::Result<ScenarioReport> {
-        let Task { args, planned, reports, stop, invocation, .. } = *self.task;
+        let ScenarioJob { args, planned, reports, stop, invocation, .. } = *self.task;
         let PlannedScenario { source, written, flaw, .. } = planned;
         let SweepResult { summary, unfinished, overdue, elapsed } = *swept;
         let compared = determinism.as_ref();
         let is_cut = !summary.is_complete()
             || !overdue.is_empty()
             || compared.is_some_and(|found| {
-                found.difference.is_none() && found.seeds < summary.ran.min(self.twice)
+                found.difference.is_none() && found.seeds < summary.ran.min(self.seeds_to_rerun)
             });
         let mut ending =
             FinalVerdict::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
-        ending.why.extend(left_behind(overdue));
-        doubt_unfinished(&mut ending, summary, unfinished);
+        ending.why.extend(describe_overdue(overdue));
+        account_for_unfinished(&mut ending, summary, unfinished);
         if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
-            ending.why.extend(hidden(flaw, summary, &ending));
+            ending.why.extend(undetected_flaw_hint(flaw, summary, &ending));
         }
         let report = Report::new(&self.path, source, self.scenario, summary);
         let mut report = Report { ending, determinism, ..report };
         let results = results::write(&args.out, &report, self.scenario, args.max_failures);
-        let results = results.map_err(|error| reports.lost(error)).unwrap_or_default();
-        // Add this after writing the files, so that they match those of an unbudgeted sweep of the same seeds.
+        let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
+        // Mention the stopped seeds only after writing the result files. The files then match those from running the
+        // completed seeds without `--budget`.
         report.ending.why.extend(stopped(unfinished));
         let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
         let seeds = match unfinished.stopped() {
@@ -233,8 +245,9 @@ impl SweepRunner<'_> {
     }
 }
 
-/// If the sweep passed even though a flaw is enabled, points to the scenario that exposes the flaw.
-fn hidden(flaw: &Flaw, summary: &Summary, ending: &FinalVerdict) -> Option<String> {
+/// If all runs passed even though a deliberate bug is enabled, returns a hint that names a scenario that does expose
+/// the bug.
+fn undetected_flaw_hint(flaw: &Flaw, summary: &Summary, ending: &FinalVerdict) -> Option<String> {
     let is_hidden = ending.word == VerdictKind::Passed && summary.broken_runs() == 0;
     let Flaw { name, scenario, .. } = flaw;
     is_hidden.then(|| {
@@ -255,18 +268,19 @@ struct SweepResult<'a> {
 }
 
 /// Describes the seeds that an interrupted sweep did not wait for.
-pub(super) fn left_behind(overdue: &[RunningSeed]) -> Option<String> {
+pub(super) fn describe_overdue(overdue: &[RunningSeed]) -> Option<String> {
     let seeds = taking_long(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
 }
 
-/// Describes the seeds that the budget stopped.
+/// Describes the seeds that were cut short because the time budget expired, if there are any.
 pub(super) fn stopped(unfinished: &UnfinishedSeeds) -> Option<String> {
     unfinished.stopped().map(|seeds| format!("stopped by --budget: {seeds}"))
 }
 
-/// Makes a sweep inconclusive if the budget expired before any seed finished, or before a violation was counted.
-pub(super) fn doubt_unfinished(
+/// Makes the verdict inconclusive if the time budget expired before any seed finished, or if a seed violated a property
+/// too late to be included in the summary.
+pub(super) fn account_for_unfinished(
     ending: &mut FinalVerdict,
     summary: &Summary,
     unfinished: &UnfinishedSeeds,
@@ -290,7 +304,7 @@ pub(super) fn doubt_unfinished(
     }
 }
 
-/// The settings of the sweep.
+/// Builds the settings for running a scenario's seeds from the command-line arguments.
 pub(super) fn plan<'a>(
     args: &RunArgs,
     scenario: &dyn PreparedScenario,
@@ -306,7 +320,7 @@ pub(super) fn plan<'a>(
     }
 }
 
-/// The number of failing seeds of each property that `summary.json` lists, or more with `--max-failures`.
+/// The maximum number of failing seeds that `summary.json` lists per property, unless `--max-failures` is higher.
 const MAX_LISTED_SEEDS: usize = 100;
 
 /// The seeds to run, from the command line or the scenario. With only a time budget, the range is unbounded.
@@ -314,7 +328,8 @@ pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u6
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
         Some(seeds) => seeds.starting_at(salted.start),
-        // A single-seed scenario, such as a shrunk one, may not show its bug on other seeds.
+        // If the scenario specifies a single seed, as shrunk scenarios do, keep that seed. Other seeds may not trigger
+        // the bug.
         None if own.end - own.start == 1 => own,
         None if args.budget.is_some() => salted.start..u64::MAX,
         None => salted,

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use super::exit_code;
-use super::run::{hint_at_panics, left_behind, plan};
+use super::run::{describe_overdue, install_panic_hint, plan};
 use crate::commands::args::RunArgs;
 use crate::commands::results;
 use sim_record::file_parts::BuildInfo;
@@ -33,24 +33,24 @@ pub(super) fn run(
     let whole = plan(args, scenario, signals::install_handlers());
     let path = paths::shown(&source.path);
     let invocation = Invocation::of_this_process();
-    hint_at_panics(&invocation, source);
+    install_panic_hint(&invocation, source);
     let plan = Plan { seeds: shard.seeds(&whole.seeds), ..whole };
-    let folder = results::beside_failures(&args.out, &source.name).with_file_name("shards");
+    let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
     let mut writer = Writer::new(&folder, shard)?;
     let program = program();
     let interrupted = |summary: &Summary, overdue: &[RunningSeed]| {
         let mut ending = FinalVerdict::of(summary, None, true);
-        ending.why.extend(left_behind(overdue));
+        ending.why.extend(describe_overdue(overdue));
         ending.why.push(format!("shard {shard} is incomplete and must be run again"));
         BufferedStdout::new(color).print(human::verdict(&ending))?;
         Ok(ending.word.exit_code())
     };
     let seeds = plan.seeds.end - plan.seeds.start;
     let mut progress = Progress::new("run", seeds, args.quiet, Budget::new(None));
-    // Only `sim merge` knows whether an HTML report is wanted, so a shard always has the data for one.
-    let summary = watched(scenario, &plan, SummaryDetail::OverTime, |summary, news| {
-        progress.update(summary, &news);
-        match news {
+    // Always collect time series, because `sim merge` may later be asked for an HTML report, which needs them.
+    let summary = watched(scenario, &plan, SummaryDetail::OverTime, |summary, event| {
+        progress.update(summary, &event);
+        match event {
             SweepEvent::Counted(outcome) if !writer.add(outcome) => return ControlFlow::Break(()),
             SweepEvent::Overdue(overdue) => {
                 progress.over();

@@ -17,7 +17,7 @@ pub(super) fn completions(args: &CompletionsArgs, color: Color) -> anyhow::Resul
     generate(args.shell, &mut Cli::command(), program(), &mut script);
     let mut script = String::from_utf8(script)?;
     if args.shell == Shell::Zsh {
-        // With `*::`, zsh stops completing options after the first file argument.
+        // Replace the `*::` that clap generates, which makes zsh stop completing options after the first file argument.
         script = script.replace("\n'*::", "\n'*:");
     }
     print(&script, color)
@@ -26,7 +26,7 @@ pub(super) fn completions(args: &CompletionsArgs, color: Color) -> anyhow::Resul
 /// Writes a man page for each command.
 pub(super) fn man(args: &ManArgs) -> anyhow::Result<u8> {
     ensure_folder_writable(&args.out)?;
-    // clap needs a `'static` name.
+    // Leak the program's name, because clap needs a `'static` string.
     let command = Cli::command().name(&*program().leak());
     let written = std::fs::create_dir_all(&args.out)
         .and_then(|()| clap_mangen::generate_to(command, &args.out));

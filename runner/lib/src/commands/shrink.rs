@@ -81,12 +81,12 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> 
     })
 }
 
-/// Where the shrunk scenario of a run is written, given the file that the user named.
+/// Returns the default output path for the shrunk scenario. `path` is the input file that the user named.
 pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
     if kept::is_saved_failure(path) {
         return path.with_extension("yaml");
     }
-    results::beside_failures(Path::new("results"), &run.source.name)
+    results::failures_folder(Path::new("results"), &run.source.name)
         .join(format!("{}-{}.yaml", run.property, run.seed))
 }
 
@@ -134,12 +134,12 @@ pub(super) fn check(
     }
 }
 
-/// The input of the step that violates an invariant.
+/// Returns the name of the event, such as a message or timer, that a node was handling when it violated an invariant.
 fn last_input(run: &FailingRun) -> Option<&str> {
     Some(run.outcome.signature.as_ref()?.last_step()?.1)
 }
 
-/// Describes how the correct implementation fared on the shrunk scenario.
+/// Describes the result of running the correct implementation (the control) on the shrunk scenario.
 pub(super) fn control_report(control: &Control, result: &ControlResult) -> String {
     let with = match control {
         Control::BuiltInSolution => "with the built-in solution".into(),
@@ -199,7 +199,8 @@ fn summary(
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {
-        // If the scenario passes with the bug switched off, it must still be exposing that same bug.
+        // Warn that shrinking may have switched to a different bug. That cannot have happened if the same code passes
+        // the scenario with the original bug switched off.
         let doubt = if control.is_same_code() { "" } else { "; this may be a different bug" };
         let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));

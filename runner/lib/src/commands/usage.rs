@@ -31,7 +31,7 @@ pub(crate) fn first_steps(built_in: BuiltIn) -> String {
     )
 }
 
-/// Adds the command that the user probably meant to an error.
+/// Extends a usage error with a suggestion for the command that the user probably meant.
 pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
     if let Some(tip) = tip(&error, built_in) {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));

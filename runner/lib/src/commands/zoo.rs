@@ -1,4 +1,4 @@
-//! `sim zoo`: checks that every known flaw is still detected, and measures how many seeds that takes.
+//! `sim zoo`: checks that every known bug (flaw) is still detected, and measures how many seeds that takes.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -14,7 +14,7 @@ use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, Color, DOUBTFUL, GOOD};
 
-/// The number of runs per protocol in which a reply is swapped.
+/// The number of runs per protocol in which a client is given a wrong reply, to test that the checkers notice.
 const SWAPS: u64 = 200;
 
 pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow::Result<u8> {
@@ -24,7 +24,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow
     let swaps = zoo::swaps(catalogue, &args.flaws, &args.scenarios)?;
     drop(reads);
     let file = args.out.join("zoo.md");
-    // A partial or quick run must not overwrite a complete table.
+    // Only write `zoo.md` after a full search of all flaws, so that partial results never overwrite the complete table.
     let file = (args.flaws.is_empty() && !args.fast && !args.replies).then_some(file);
     if let Some(file) = &file {
         files::ensure_file_writable(file)?;

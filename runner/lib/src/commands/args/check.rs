@@ -7,8 +7,8 @@ use sim_core::Duration;
 use sim_histories::Format as HistoryFormat;
 
 use super::duration;
+use crate::commands::check::consistency::ConsistencyArg;
 use crate::commands::check::model::ModelNameParser;
-use crate::commands::check::promise::ConsistencyArg;
 
 #[derive(Args, Debug)]
 pub(crate) struct CheckArgs {

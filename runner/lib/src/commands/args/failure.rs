@@ -9,7 +9,8 @@ use sim_search::shrink::Control;
 
 use super::{OutputFormat, ScenarioArgs, duration, jobs, seed};
 
-/// The correct implementation that must pass a shrunk scenario.
+/// The options that select a control: a known-correct implementation that must pass the shrunk scenario, to show that
+/// the scenario still exposes a real bug.
 #[derive(Args, Debug)]
 pub(crate) struct ControlArgs {
     /// A correct program that must pass the shrunk scenario [default: the built-in solution for
@@ -139,7 +140,8 @@ pub(crate) struct ExplainArgs {
 }
 
 impl ExplainArgs {
-    /// Whether the run is shrunk first. Programs that read the JSON rely on it being about the run that they named.
+    /// Whether to shrink the run before explaining it. This is off by default for JSON output, because scripts expect
+    /// the explanation to describe exactly the run that they asked about.
     pub(crate) fn shrinks(&self) -> bool {
         self.shrink || (!self.no_shrink && self.format == OutputFormat::Human)
     }

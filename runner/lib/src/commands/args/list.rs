@@ -19,13 +19,15 @@ pub(crate) struct ListArgs {
 
 impl ListArgs {
     /// The topic and the protocol filter, which can be given in either order.
-    pub(crate) fn asked(&self) -> (Option<Topic>, Option<&str>) {
+    pub(crate) fn topic_and_filter(&self) -> (Option<ListTopic>, Option<&str>) {
         match (&self.what, self.of.as_deref()) {
-            (Some(ListTarget::Name(name)), Some(topic)) if Topic::from_str(topic, true).is_ok() => {
-                (Topic::from_str(topic, true).ok(), Some(name))
+            (Some(ListTarget::Name(name)), Some(topic))
+                if ListTopic::from_str(topic, true).is_ok() =>
+            {
+                (ListTopic::from_str(topic, true).ok(), Some(name))
             }
             (Some(ListTarget::Name(name)), _) => (None, Some(name)),
-            (Some(ListTarget::Topic(topic)), of) => (Some(*topic), of),
+            (Some(ListTarget::ListTopic(topic)), of) => (Some(*topic), of),
             (None, of) => (None, of),
         }
     }
@@ -34,7 +36,7 @@ impl ListArgs {
 /// The first argument of `sim list`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum ListTarget {
-    Topic(Topic),
+    ListTopic(ListTopic),
     Name(String),
 }
 
@@ -53,17 +55,17 @@ impl TypedValueParser for ListTargetParser {
     ) -> Result<ListTarget, clap::Error> {
         let invalid = || clap::Error::new(clap::error::ErrorKind::InvalidUtf8).with_cmd(command);
         let text = value.to_str().ok_or_else(invalid)?;
-        Ok(Topic::from_str(text, true)
-            .map_or_else(|_| ListTarget::Name(text.into()), ListTarget::Topic))
+        Ok(ListTopic::from_str(text, true)
+            .map_or_else(|_| ListTarget::Name(text.into()), ListTarget::ListTopic))
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
-        Some(Box::new(Topic::ALL.into_iter().filter_map(|topic| topic.to_possible_value())))
+        Some(Box::new(ListTopic::ALL.into_iter().filter_map(|topic| topic.to_possible_value())))
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub(crate) enum Topic {
+pub(crate) enum ListTopic {
     /// Protocols that can be simulated
     Protocols,
     /// Built-in scenarios and those in the `scenarios` folder
@@ -82,7 +84,7 @@ pub(crate) enum Topic {
     Flaws,
 }
 
-impl Topic {
+impl ListTopic {
     pub(crate) const ALL: [Self; 8] = [
         Self::Protocols,
         Self::Scenarios,

@@ -47,7 +47,7 @@ pub(crate) struct NewArgs {
     pub(crate) rev: Option<String>,
 }
 
-/// A module of `sim-workloads`.
+/// The ready-made workloads that `--workload` accepts. Each corresponds to a module of the `sim-workloads` crate.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Workload {
     /// One value, with write and read

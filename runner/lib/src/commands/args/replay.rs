@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use sim_core::Duration;
 
-use super::{Export, ExportParser, ScenarioArgs, duration, seed};
+use super::{FormatArg, FormatArgParser, ScenarioArgs, duration, seed};
 use sim_view::export::ExportFormat;
 
 #[derive(Args, Debug)]
@@ -70,8 +70,8 @@ pub(crate) struct ReplayArgs {
     /// Export the run in another tool's format; may be repeated. Without a file name, the export is
     /// printed instead of the trace
     #[arg(long = "export", value_name = "FORMAT[=FILE]", conflicts_with_all = ["as_scenario", "html"],
-          value_parser = ExportParser::<ExportFormat>::new())]
-    pub(crate) exports: Vec<Export<ExportFormat>>,
+          value_parser = FormatArgParser::<ExportFormat>::new())]
+    pub(crate) exports: Vec<FormatArg<ExportFormat>>,
 
     /// Show each node's state before every step, and what the step changed. Use `--state=NAME` (may
     /// be repeated) to select nodes

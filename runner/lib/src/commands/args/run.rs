@@ -7,7 +7,7 @@ use std::str::FromStr;
 use clap::Args;
 use sim_core::Duration;
 
-use super::{Export, ExportParser, OverrideArgs, SeedSelection, duration, jobs, seed};
+use super::{FormatArg, FormatArgParser, OverrideArgs, SeedSelection, duration, jobs, seed};
 use sim_record::run::shards::Shard;
 use sim_view::report::format::ReportFormat;
 
@@ -80,8 +80,8 @@ pub(crate) struct RunArgs {
 
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
-    #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = ExportParser::<ReportFormat>::new())]
-    pub(crate) formats: Vec<Export<ReportFormat>>,
+    #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = FormatArgParser::<ReportFormat>::new())]
+    pub(crate) formats: Vec<FormatArg<ReportFormat>>,
 
     /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]

@@ -34,7 +34,7 @@ pub(crate) struct OverrideArgs {
     /// the scenario generates random faults (it has a `swarm` section), this sets `run.chaos`
     /// instead: the period in which faults occur. The recovery period that follows is unchanged
     #[arg(long = "for", value_name = "DURATION")]
-    lasting: Option<String>,
+    run_length: Option<String>,
 
     /// The executable, script or WASI module that each node runs in a `maelstrom` scenario. Short
     /// for `--set config.program=FILE`
@@ -54,7 +54,7 @@ impl OverrideArgs {
     }
 
     /// The value of `--for`.
-    pub(crate) fn lasting(&self) -> Option<&str> {
-        self.lasting.as_deref()
+    pub(crate) fn run_length(&self) -> Option<&str> {
+        self.run_length.as_deref()
     }
 }

@@ -53,15 +53,15 @@ impl FromStr for SeedSelection {
     }
 }
 
-/// A format, and its destination.
+/// A `FORMAT[=FILE]` argument: an output format, and where to write it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Export<F> {
+pub(crate) struct FormatArg<F> {
     pub(crate) format: F,
     /// The output file, or `None` for standard output.
     pub(crate) file: Option<PathBuf>,
 }
 
-impl<F: ValueEnum> FromStr for Export<F> {
+impl<F: ValueEnum> FromStr for FormatArg<F> {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -80,26 +80,26 @@ impl<F: ValueEnum> FromStr for Export<F> {
     }
 }
 
-/// Parses an [`Export`], and lists the formats for the help text and shell completions.
+/// Parses a [`FormatArg`], and lists the formats for the help text and shell completions.
 #[derive(Clone)]
-pub(crate) struct ExportParser<F>(PhantomData<F>);
+pub(crate) struct FormatArgParser<F>(PhantomData<F>);
 
-impl<F> ExportParser<F> {
+impl<F> FormatArgParser<F> {
     pub(crate) const fn new() -> Self {
         Self(PhantomData)
     }
 }
 
-impl<F: ValueEnum + Send + Sync + 'static> TypedValueParser for ExportParser<F> {
-    type Value = Export<F>;
+impl<F: ValueEnum + Send + Sync + 'static> TypedValueParser for FormatArgParser<F> {
+    type Value = FormatArg<F>;
 
     fn parse_ref(
         &self,
         command: &clap::Command,
         argument: Option<&clap::Arg>,
         value: &OsStr,
-    ) -> Result<Export<F>, clap::Error> {
-        TypedValueParser::parse_ref(&<Export<F>>::from_str, command, argument, value)
+    ) -> Result<FormatArg<F>, clap::Error> {
+        TypedValueParser::parse_ref(&<FormatArg<F>>::from_str, command, argument, value)
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {

@@ -9,15 +9,16 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::traced::Event;
+use super::traced::TraceEvent;
 
 /// The etcd trace lines read so far.
 #[derive(Default)]
 pub(super) struct EtcdTrace {
-    lines: Vec<Line>,
+    lines: Vec<TraceLine>,
 }
 
-struct Line {
+/// A parsed trace event, with the file and line that it came from.
+struct TraceLine {
     file: usize,
     number: u64,
     time: f64,
@@ -36,22 +37,22 @@ struct LogRecord {
 struct EtcdEvent {
     name: String,
     nid: String,
-    state: State,
+    state: RaftState,
     role: String,
     /// How many entries the log has.
     log: u64,
-    msg: Option<Message>,
+    msg: Option<RaftMessage>,
 }
 
 #[derive(Deserialize)]
-struct State {
+struct RaftState {
     term: u64,
     commit: u64,
 }
 
 /// A sent or received message. Its entries start after `index`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
-struct Message {
+struct RaftMessage {
     from: String,
     to: String,
     term: u64,
@@ -65,11 +66,11 @@ struct Message {
 
 /// The reconstructed state of a node.
 #[derive(Default)]
-struct Node {
+struct NodeState {
     /// The term of each log entry.
     log: Vec<u64>,
     commit: u64,
-    has_begun: bool,
+    has_started: bool,
 }
 
 impl EtcdTrace {
@@ -77,20 +78,20 @@ impl EtcdTrace {
     pub(super) fn read(&mut self, file: usize, number: u64, text: &str) -> Result<(), String> {
         let logged: LogRecord = serde_json::from_str(text)
             .map_err(|error| format!("this is not a valid etcd raft trace event: {error}"))?;
-        self.lines.push(Line { file, number, time: logged.ts, event: logged.event });
+        self.lines.push(TraceLine { file, number, time: logged.ts, event: logged.event });
         Ok(())
     }
 
     /// Converts the trace into our event format.
-    pub(super) fn events(mut self) -> Vec<Event<'static>> {
+    pub(super) fn events(mut self) -> Vec<TraceEvent<'static>> {
         // Sort by time so that sends precede receives, even if each node has its own log file.
         self.lines.sort_by(|one, other| one.time.total_cmp(&other.time));
-        let mut nodes: BTreeMap<String, Node> = BTreeMap::new();
-        let mut sent: BTreeMap<Message, Vec<u64>> = BTreeMap::new();
+        let mut nodes: BTreeMap<String, NodeState> = BTreeMap::new();
+        let mut sent: BTreeMap<RaftMessage, Vec<u64>> = BTreeMap::new();
         let mut events = Vec::new();
-        for Line { file, number: line, event, .. } in self.lines {
+        for TraceLine { file, number: line, event, .. } in self.lines {
             let name = format!("n{}", event.nid);
-            let mut tell = |kind: &str, fields: serde_json::Value| {
+            let mut emit = |kind: &str, fields: serde_json::Value| {
                 let mut text = json!({ "node": name, "event": kind });
                 let term = fields["term"].as_u64().unwrap_or(0);
                 if let (Some(all), serde_json::Value::Object(fields)) =
@@ -99,35 +100,36 @@ impl EtcdTrace {
                     all.extend(fields);
                 }
                 let (node, kind, text) = (name.clone(), kind.to_owned(), text.to_string().into());
-                events.push(Event { file, line, node, kind, term, text });
+                events.push(TraceEvent { file, line, node, kind, term, text });
             };
-            let EtcdEvent { name: kind, nid, state: State { term, commit }, role, log, msg } =
+            let EtcdEvent { name: kind, nid, state: RaftState { term, commit }, role, log, msg } =
                 event;
             let node = nodes.entry(nid.clone()).or_default();
             match (kind.as_str(), &msg) {
-                ("InitState", _) if !node.has_begun => node.has_begun = true,
+                ("InitState", _) if !node.has_started => node.has_started = true,
                 ("InitState", _) => {
-                    tell("restart", json!({}));
+                    emit("restart", json!({}));
                     node.commit = 0;
                 }
-                ("BecomeFollower", _) => tell("follower", json!({ "term": term })),
+                ("BecomeFollower", _) => emit("follower", json!({ "term": term })),
                 ("BecomeCandidate", _) => {
-                    tell("vote", json!({ "term": term, "for": format!("n{nid}") }));
+                    emit("vote", json!({ "term": term, "for": format!("n{nid}") }));
                 }
-                ("BecomeLeader", _) => tell("leader", json!({ "term": term })),
+                ("BecomeLeader", _) => emit("leader", json!({ "term": term })),
                 ("SendRequestVoteResponse", Some(message))
                     if !message.reject && message.to != nid =>
                 {
                     let candidate = format!("n{}", message.to);
-                    tell("vote", json!({ "term": message.term, "for": candidate }));
+                    emit("vote", json!({ "term": message.term, "for": candidate }));
                 }
                 _ => {}
             }
-            // Every node starts with the configuration entries that define the cluster's members.
+            // Entries that a node appends by itself have its current term. They are either a leader's new entries, or
+            // the initial configuration entries that every node starts with.
             if role == "StateLeader" || kind == "ApplyConfChange" {
                 for index in node.log.len() as u64..log {
                     node.log.push(term);
-                    tell("append", json!({ "index": index + 1, "term": term }));
+                    emit("append", json!({ "index": index + 1, "term": term }));
                 }
             }
             match (kind.as_str(), msg) {
@@ -146,7 +148,7 @@ impl EtcdTrace {
                         if node.log.get(place) != Some(&term) {
                             node.log.truncate(place);
                             node.log.push(term);
-                            tell("append", json!({ "index": place + 1, "term": term }));
+                            emit("append", json!({ "index": place + 1, "term": term }));
                         }
                     }
                 }
@@ -154,7 +156,7 @@ impl EtcdTrace {
             }
             if commit > node.commit && commit <= node.log.len() as u64 {
                 node.commit = commit;
-                tell("commit", json!({ "index": commit }));
+                emit("commit", json!({ "index": commit }));
             }
         }
         events

@@ -9,24 +9,24 @@ use sim_histories::{
     ShouldContinue, Verdict,
 };
 
-use super::promise::ConsistencyArg;
-use super::{CheckError, found, model, open};
+use super::consistency::ConsistencyArg;
+use super::{CheckError, jepsen_folder, model, open};
 use crate::commands::args::CheckArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_view::judged::{CheckedHistory, ModelsByVerdict};
 
-/// Checks a file, or the history in the folder of a test.
-pub(super) fn judge(
+/// Checks the history at `path`, which is either a file or a Jepsen test folder.
+pub(super) fn check(
     catalogue: &Catalogue,
     args: &CheckArgs,
     path: &Path,
 ) -> Result<CheckedHistory, CheckError> {
-    let file = found::history(path).map_err(|wrong| CheckError::new(path, wrong))?;
+    let file = jepsen_folder::history(path).map_err(|error| CheckError::new(path, error))?;
     let (first, lacks_results) = check_file(catalogue, args, &file)?;
     if lacks_results && path.is_dir() {
-        for other in found::alternatives(&file) {
+        for other in jepsen_folder::alternatives(&file) {
             // Compare the operation counts, so that a truncated log is not mistaken for the whole history.
             if let Ok((mut judged, false)) = check_file(catalogue, args, &other)
                 && judged.history.operations() == first.history.operations()
@@ -43,42 +43,44 @@ pub(super) fn judge(
     Ok(first)
 }
 
-/// The verdict on a file, and whether it is unknown because the file omits results.
+/// Checks one history file. The returned flag is true if the verdict is unknown because the file omits the results of
+/// some operations.
 fn check_file(
     catalogue: &Catalogue,
     args: &CheckArgs,
     path: &Path,
 ) -> Result<(CheckedHistory, bool), CheckError> {
     let (file, source) = open(path)?;
-    let wrong = |wrong: HistoryError| CheckError::new(path, wrong);
-    let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
-    let (mut settings, requested) = chosen(catalogue, args, &history).map_err(wrong)?;
+    let error = |error: HistoryError| CheckError::new(path, error);
+    let mut history = sim_histories::read(source, args.format).map_err(error)?;
+    let (mut settings, requested) = select_settings(catalogue, args, &history).map_err(error)?;
     settings.initial.clone_from(&args.initial);
     settings.infers_initial = args.infer_initial;
     settings.total = args.total;
     settings.budget = u64::MAX;
     settings.lists_anomalies = args.anomalies;
-    let limits = Limits::new(args);
-    let goes_on = || limits.goes_on();
-    let mut checked = history.check(&settings, &goes_on).map_err(wrong)?;
+    let limits = ResourceLimits::new(args);
+    let should_continue = || limits.should_continue();
+    let mut checked = history.check(&settings, &should_continue).map_err(error)?;
     checked.assumptions.extend(requested);
     let (mut keeps, mut promises) = (None, ModelsByVerdict::default());
     if let Verdict::Violated(found) = &checked.verdict {
         if args.anomalies {
-            promises = all(&mut history, &settings, &goes_on);
+            promises = all(&mut history, &settings, &should_continue);
         }
-        // No guarantee allows a read of a value that nothing wrote.
+        // Look for a weaker guarantee that does hold. Skip this if a read returned a value that was never written,
+        // because no guarantee allows that.
         if found.anomaly != Anomaly::GarbageRead.to_string() {
             keeps = settings.guarantee.weaker().into_iter().find(|weaker| {
-                let limits = limits.beside();
-                verdict(&mut history, &settings, *weaker, &|| limits.goes_on())
+                let limits = limits.for_follow_up();
+                verdict(&mut history, &settings, *weaker, &|| limits.should_continue())
                     == Some(Verdict::Holds)
             });
         }
     }
     let why = match &checked.verdict {
         Verdict::Unknown(why) => why.clone(),
-        _ => limits.reached(),
+        _ => limits.describe_exceeded(),
     };
     let judged = CheckedHistory {
         file,
@@ -96,8 +98,9 @@ fn check_file(
     Ok((judged, checked.lacks_results))
 }
 
-/// The model and the guarantee to check. If the file chose them, also returns the assumption that says so.
-fn chosen(
+/// Selects the data model and the consistency guarantee to check. If they come from the history file instead of the
+/// command line, also returns an assumption that tells the user so.
+fn select_settings(
     catalogue: &Catalogue,
     args: &CheckArgs,
     history: &RecordedHistory,
@@ -118,28 +121,29 @@ fn chosen(
     Ok((ConsistencyArg::settings(args.consistency, history, model)?, None))
 }
 
-/// The verdict for another guarantee; `None` if that does not apply to the history.
+/// Checks the history against `guarantee` instead of the one in `settings`. Returns `None` if that guarantee does not
+/// apply to the history.
 fn verdict(
     history: &mut RecordedHistory,
     settings: &Settings,
     guarantee: Guarantee,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> Option<Verdict> {
     let mut settings = settings.clone();
     (settings.guarantee, settings.lists_anomalies) = (guarantee, false);
-    history.check(&settings, goes_on).ok().map(|checked| checked.verdict)
+    history.check(&settings, should_continue).ok().map(|checked| checked.verdict)
 }
 
-/// All guarantees that apply to the history, grouped by their verdicts.
+/// Checks the history against every applicable guarantee, and groups the guarantees by their verdicts.
 fn all(
     history: &mut RecordedHistory,
     settings: &Settings,
-    goes_on: ShouldContinue<'_>,
+    should_continue: ShouldContinue<'_>,
 ) -> ModelsByVerdict {
     let mut promises = ModelsByVerdict::default();
-    // A workload has only its own guarantee.
+    // Skip this for workloads such as Jepsen's `bank`, which define their own guarantee and support no others.
     for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {
-        let list = match verdict(history, settings, guarantee, goes_on) {
+        let list = match verdict(history, settings, guarantee, should_continue) {
             Some(Verdict::Holds) => &mut promises.kept,
             Some(Verdict::Violated(_)) => &mut promises.ruled_out,
             Some(Verdict::Exhausted | Verdict::Unknown(_)) => &mut promises.unknown,
@@ -151,14 +155,14 @@ fn all(
 }
 
 /// The time and memory limits for checking a history.
-struct Limits {
+struct ResourceLimits {
     watch: Stopwatch,
     budget: Duration,
     /// The memory limit in bytes. It is raised if the parsed history alone would exceed it.
     memory: usize,
 }
 
-impl Limits {
+impl ResourceLimits {
     fn new(args: &CheckArgs) -> Self {
         let megabytes = usize::try_from(args.memory).unwrap_or(usize::MAX);
         let allowed = megabytes.saturating_mul(1 << 20);
@@ -166,15 +170,16 @@ impl Limits {
         Self { watch: Stopwatch::start(), budget: args.budget, memory }
     }
 
-    /// Tighter limits for an optional follow-up check, which may take as long as the work so far, or at least a second.
-    fn beside(&self) -> Self {
+    /// Returns tighter limits for an optional follow-up check. That check may take as long as the work so far, or one
+    /// second if that is longer.
+    fn for_follow_up(&self) -> Self {
         let spent = self.watch.elapsed();
         let until = spent.saturating_add(spent.max(Duration::from_secs(1)));
         Self { budget: until.min(self.budget), ..*self }
     }
 
     /// Describes which limit was reached.
-    fn reached(&self) -> String {
+    fn describe_exceeded(&self) -> String {
         if self.watch.elapsed() < self.budget {
             let megabytes = self.memory >> 20;
             format!(
@@ -186,7 +191,7 @@ impl Limits {
         }
     }
 
-    fn goes_on(&self) -> bool {
+    fn should_continue(&self) -> bool {
         self.watch.elapsed() < self.budget && used() < self.memory
     }
 }

@@ -20,7 +20,7 @@ use sim_view::judged::traced::{CheckedTrace, InvariantResult};
 pub(super) type TraceParseError = (usize, HistoryError);
 
 /// Checks the log files of one run against a protocol's invariants.
-pub(super) fn judge(
+pub(super) fn check(
     catalogue: &Catalogue,
     protocol: &str,
     sources: Vec<InputFile>,
@@ -50,12 +50,12 @@ pub(super) fn judge(
             NodeId(u32::try_from(place).expect("fewer than 2^32 nodes"))
         };
         let node = named(&event.node);
-        let here = |wrong| (event.file, wrong);
+        let here = |error| (event.file, error);
         let fields = Json::Object(object(&event.text, event.line).map_err(here)?);
         let mut fields = <dyn erased_serde::Deserializer<'_>>::erase(&fields);
         let found = tracer.read(node, &mut fields, &mut named);
         let found = found.map_err(|what| what.replace("unknown variant", "unknown event"));
-        let found = found.map_err(|what| here(mistake(&event.text, event.line, what, 0)))?;
+        let found = found.map_err(|what| here(line_error(&event.text, event.line, what, 0)))?;
         *kinds.entry(&event.kind).or_default() += 1;
         for (property, message) in found {
             let message = Names::new(nodes.clone()).rename(&message);
@@ -84,8 +84,8 @@ pub(super) fn judge(
     })
 }
 
-/// An event logged by a node, in our documented format.
-pub(super) struct Event<'a> {
+/// An event logged by a node, in the JSON format that `sim check --help` describes.
+pub(super) struct TraceEvent<'a> {
     pub(super) file: usize,
     pub(super) line: u64,
     pub(super) node: String,
@@ -98,12 +98,12 @@ pub(super) struct Event<'a> {
 /// Parses a line as a JSON object.
 fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, HistoryError> {
     serde_json::from_str(text).map_err(|error| {
-        mistake(text, number, "this is not a JSON object".into(), error.column().max(1) - 1)
+        line_error(text, number, "this is not a JSON object".into(), error.column().max(1) - 1)
     })
 }
 
 /// Builds an error that points at a line.
-fn mistake(text: &str, number: u64, what: String, from: usize) -> HistoryError {
+fn line_error(text: &str, number: u64, what: String, from: usize) -> HistoryError {
     let help = r#"an event looks like {"node": "n1", "event": "leader", "term": 3} (see sim check --help)"#;
     let span = from.min(text.len())..text.len();
     HistoryError::Text { number, text: text.to_owned(), span, what, help: help.into() }
@@ -115,8 +115,8 @@ fn read(sources: Vec<InputFile>) -> Result<(Vec<String>, Vec<String>), TracePars
     for (place, (name, mut source)) in sources.into_iter().enumerate() {
         let mut bytes = Vec::new();
         source.read_to_end(&mut bytes).map_err(|error| (place, error.into()))?;
-        if let Some(wrong) = unreadable(&bytes) {
-            return Err((place, wrong));
+        if let Some(error) = unreadable(&bytes) {
+            return Err((place, error));
         }
         let text = String::from_utf8_lossy(&bytes);
         let text = text.trim_start_matches('\u{feff}');
@@ -146,29 +146,29 @@ struct EventHeader {
 ///
 /// Each node's events keep their log order. Events from different nodes are ordered by term, since an event cannot
 /// cause one in an earlier term. The verdict therefore does not depend on the order of the files.
-fn events(texts: &[String]) -> Result<Vec<Event<'_>>, TraceParseError> {
+fn events(texts: &[String]) -> Result<Vec<TraceEvent<'_>>, TraceParseError> {
     let mut etcd = EtcdTrace::default();
-    let mut events: Vec<Event<'_>> = Vec::new();
+    let mut events: Vec<TraceEvent<'_>> = Vec::new();
     for (file, text) in texts.iter().enumerate() {
         for (line, text) in (1..).zip(text.lines()) {
             let text = text.trim_end();
             if text.is_empty() {
                 continue;
             }
-            let head: EventHeader = object(text, line).map_err(|wrong| (file, wrong))?;
-            let wrong = |what| (file, mistake(text, line, what, 0));
+            let head: EventHeader = object(text, line).map_err(|error| (file, error))?;
+            let error = |what| (file, line_error(text, line, what, 0));
             if head.event.is_object() {
-                etcd.read(file, line, text).map_err(wrong)?;
+                etcd.read(file, line, text).map_err(error)?;
                 continue;
             }
             let node = match head.node {
                 Json::String(name) => name,
                 Json::Number(number) => number.to_string(),
-                _ => return Err(wrong("this event has no `node` field".into())),
+                _ => return Err(error("this event has no `node` field".into())),
             };
             let kind = head.event.as_str().unwrap_or_default().to_owned();
             let term = head.term.as_u64().unwrap_or(0);
-            events.push(Event { file, line, node, kind, term, text: text.into() });
+            events.push(TraceEvent { file, line, node, kind, term, text: text.into() });
         }
     }
     events.extend(etcd.events());

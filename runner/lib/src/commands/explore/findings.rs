@@ -1,4 +1,4 @@
-//! The verdict of `sim explore`: what its searches establish about each expectation of the scenario.
+//! Combines the results of one or more exhaustive searches into the verdict of `sim explore`.
 
 use std::collections::BTreeSet;
 
@@ -15,8 +15,8 @@ use sim_text::words::{WIDTH, listed, many, wrapped};
 use sim_view::terminal::{BAD, DOUBTFUL, GOOD};
 
 /// The results of the searches so far.
-pub(super) struct Findings {
-    /// A summary without runs, for the scenario's expectations and warnings.
+pub(super) struct ExplorationResults {
+    /// An empty summary, which is only used to access the scenario's expectations and warnings.
     scenario: Summary,
     checklist: Checklist,
     /// The properties that the next search checks.
@@ -27,14 +27,14 @@ pub(super) struct Findings {
     reached: BTreeSet<&'static str>,
 }
 
-impl Findings {
+impl ExplorationResults {
     pub(super) fn new(scenario: &dyn PreparedScenario) -> Self {
         let (open, scenario) = (scenario.explorable(), scenario.summary(0..0, 0));
         let mut checklist = scenario.requested();
-        for item @ (tense, name) in checklist.open() {
+        for item @ (kind, name) in checklist.open() {
             let is_timed = [builtin::ANSWERED_WITHIN, builtin::NO_RUNAWAY].contains(&name)
                 || scenario.expectations.eventually.iter().any(|(goal, _)| *goal == name);
-            let is_outside = match tense {
+            let is_outside = match kind {
                 ExpectationKind::Always | ExpectationKind::Violated => {
                     is_timed || builtin::EARLY_WARNINGS.contains(&name)
                 }
@@ -55,25 +55,26 @@ impl Findings {
         &self.open
     }
 
-    /// Records the result of a search. Returns whether another one is needed.
+    /// Records the result of a search. Returns whether another search is needed to check the remaining properties.
     pub(super) fn add(&mut self, explored: &SearchReport) -> bool {
         let SearchResult { ending, points, .. } = &explored.found;
         self.reached.extend(points);
         let is_over = matches!(ending, StopReason::Complete | StopReason::TooDeep);
-        if let StopReason::Violated(it) = ending {
-            if !self.scenario.is_lesson(it.property) {
-                self.checklist.record((ExpectationKind::Always, it.property), Status::Violated);
+        if let StopReason::Violated(violation) = ending {
+            if !self.scenario.is_lesson(violation.property) {
+                self.checklist
+                    .record((ExpectationKind::Always, violation.property), Status::Violated);
                 return false;
             }
-            self.checklist.record((ExpectationKind::Violated, it.property), Status::Held);
-            self.expected.push(it.property);
-            self.open.retain(|property| *property != it.property);
+            self.checklist.record((ExpectationKind::Violated, violation.property), Status::Held);
+            self.expected.push(violation.property);
+            self.open.retain(|property| *property != violation.property);
             if !self.open.is_empty() {
                 return true;
             }
         }
-        for item @ (tense, name) in self.checklist.open() {
-            if tense == ExpectationKind::Sometimes && self.reached.contains(name) {
+        for item @ (kind, name) in self.checklist.open() {
+            if kind == ExpectationKind::Sometimes && self.reached.contains(name) {
                 self.checklist.record(item, Status::Held);
             } else if let Some(status) = self.status(item, explored).filter(|_| is_over) {
                 self.checklist.record(item, status);
@@ -82,8 +83,9 @@ impl Findings {
         false
     }
 
-    /// The result of an item after a search that found no violation within its bounds.
-    fn status(&self, (tense, name): ChecklistItem, explored: &SearchReport) -> Option<Status> {
+    /// Returns the status of one expectation after a search that found no violation, or `None` if the search did not
+    /// cover it.
+    fn status(&self, (kind, name): ChecklistItem, explored: &SearchReport) -> Option<Status> {
         let SearchResult { ending, depth, stand_for, .. } = &explored.found;
         let missing = |what: String| match ending {
             StopReason::Complete => Status::Unmet(what),
@@ -91,7 +93,7 @@ impl Findings {
         };
         let was_searched = self.open.contains(&name) || name == builtin::NO_PANIC;
         let unchecked = explored.unchecked.iter().find(|(property, _)| *property == name);
-        Some(match (tense, unchecked) {
+        Some(match (kind, unchecked) {
             (ExpectationKind::Sometimes, _) => missing(format!("no run reaches {name}")),
             _ if !was_searched => return None,
             (_, Some((_, why))) => Status::NotChecked(format!("{name} was not checked: {why}")),
@@ -107,9 +109,11 @@ impl Findings {
     pub(super) fn verdict(&self, last: &SearchResult) -> (Vec<String>, u8) {
         let (states, depth) = (many(last.stand_for, "state"), last.depth);
         let (style, word, mut why, code) = match (self.checklist.conclusion(), &last.ending) {
-            (Conclusion::Violated, StopReason::Violated(it)) => {
-                let why =
-                    format!("{} after {depth} steps; no shorter run violates it", it.property);
+            (Conclusion::Violated, StopReason::Violated(violation)) => {
+                let why = format!(
+                    "{} after {depth} steps; no shorter run violates it",
+                    violation.property
+                );
                 (BAD, "VIOLATED", vec![why], 1)
             }
             (Conclusion::Violated, _) => unreachable!("a violation ends the last search"),

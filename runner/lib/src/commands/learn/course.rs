@@ -20,8 +20,8 @@ fn below(files: &Files, folder: &str) -> Files {
     files.iter().filter_map(inner).collect()
 }
 
-/// The file that makes a folder an exercise.
-const FACTS: &str = "exercise.yaml";
+/// The name of the manifest file that identifies a folder as an exercise.
+const MANIFEST: &str = "exercise.yaml";
 
 /// The file that describes the task.
 pub(super) const TEXT: &str = "README.md";
@@ -30,7 +30,7 @@ pub(super) const TEXT: &str = "README.md";
 pub(super) struct Course(Vec<Exercise>);
 
 impl Course {
-    /// The exercises in a folder, or the built-in ones.
+    /// Loads the exercises from `folder`, or the built-in exercises if no folder is given.
     pub(super) fn open(assets: &Assets, folder: Option<&Path>) -> anyhow::Result<Self> {
         let [built_in, libraries] = assets.course.context(
             "this build has no exercises because it cannot run programs: rebuild it with the \
@@ -38,16 +38,16 @@ impl Course {
         )?;
         let files = folder.map_or_else(|| Ok(built_in()), read)?;
         let folder = folder.unwrap_or_else(|| Path::new(""));
-        let names = files.keys().filter_map(|path| path.strip_suffix(FACTS)?.strip_suffix('/'));
+        let names = files.keys().filter_map(|path| path.strip_suffix(MANIFEST)?.strip_suffix('/'));
         let exercise =
             |name: &str| Exercise::new(name, folder.join(name), below(&files, name), libraries);
         let mut exercises = names.map(exercise).collect::<anyhow::Result<Vec<_>>>()?;
         ensure!(
             !exercises.is_empty(),
-            "{} contains no exercises: each exercise is a subfolder with a file named {FACTS}",
+            "{} contains no exercises: each exercise is a subfolder with a file named {MANIFEST}",
             shown(folder)
         );
-        exercises.sort_by_key(|exercise| exercise.facts.order);
+        exercises.sort_by_key(|exercise| exercise.manifest.order);
         Ok(Self(exercises))
     }
 
@@ -66,13 +66,13 @@ impl Course {
     }
 }
 
-/// The files of the exercises in a folder.
+/// Reads the files of every exercise in a course folder.
 fn read(course: &Path) -> anyhow::Result<Files> {
     let mut files = Files::new();
     let cannot = || format!("cannot read the course {}", shown(course));
     for entry in fs::read_dir(course).with_context(cannot)? {
         let folder = entry.with_context(cannot)?.path();
-        if !folder.join(FACTS).is_file() {
+        if !folder.join(MANIFEST).is_file() {
             continue;
         }
         let others = Language::ALL.map(reference).into_iter().chain([TEXT.into()]);
@@ -95,7 +95,7 @@ pub(super) struct Exercise {
     folder: PathBuf,
     files: Files,
     libraries: fn() -> Files,
-    pub(super) facts: ExerciseManifest,
+    pub(super) manifest: ExerciseManifest,
 }
 
 /// The contents of `exercise.yaml`.
@@ -139,9 +139,10 @@ impl Exercise {
         files: Files,
         libraries: fn() -> Files,
     ) -> anyhow::Result<Self> {
-        let place = shown(&folder.join(FACTS));
-        let facts = Source::new(folder.join(FACTS), files[FACTS].clone()).read_as("exercise")?;
-        let exercise = Self { name: name.into(), folder, files, libraries, facts };
+        let place = shown(&folder.join(MANIFEST));
+        let manifest =
+            Source::new(folder.join(MANIFEST), files[MANIFEST].clone()).read_as("exercise")?;
+        let exercise = Self { name: name.into(), folder, files, libraries, manifest };
         let lacks = |what: &str| format!("{} is missing {what}", shown(&exercise.folder));
         ensure!(exercise.files.contains_key(TEXT), lacks("README.md, which describes the task"));
         ensure!(
@@ -149,7 +150,7 @@ impl Exercise {
             lacks("a scenario, such as scenarios/1-NAME.yaml")
         );
         ensure!(exercise.languages().next().is_some(), lacks("reference.rs, .go or .py"));
-        let ExerciseManifest { begins_with, mistakes, .. } = &exercise.facts;
+        let ExerciseManifest { begins_with, mistakes, .. } = &exercise.manifest;
         let scenarios = || exercise.scenarios().map(|(name, _)| name);
         for WrongSolution { name, fails, .. } in mistakes {
             if let Some(fails) = fails.iter().find(|name| !scenarios().any(|known| known == *name))
@@ -190,11 +191,12 @@ impl Exercise {
 
     /// The mistake that learners have to find.
     pub(super) fn planted(&self) -> Option<&WrongSolution> {
-        let name = self.facts.begins_with.as_ref()?;
-        self.facts.mistakes.iter().find(|mistake| mistake.name == *name)
+        let name = self.manifest.begins_with.as_ref()?;
+        self.manifest.mistakes.iter().find(|mistake| mistake.name == *name)
     }
 
-    /// The name and source of each scenario, sorted by name, which runs from easiest to hardest.
+    /// Returns the name and source of each scenario. They are sorted by name, and the names are numbered from easiest
+    /// to hardest.
     pub(super) fn scenarios(&self) -> impl Iterator<Item = (&str, &str)> {
         self.files.iter().filter_map(|(path, text)| {
             Some((path.strip_prefix("scenarios/")?.strip_suffix(".yaml")?, text.as_str()))
@@ -239,7 +241,7 @@ impl Exercise {
         mistake: &WrongSolution,
         language: Language,
     ) -> anyhow::Result<String> {
-        let place = format!("{}: the mistake {}", shown(&self.folder.join(FACTS)), mistake.name);
+        let place = format!("{}: the mistake {}", shown(&self.folder.join(MANIFEST)), mistake.name);
         let mut text = self.reference(language)?.to_owned();
         let edits = mistake.edits.get(&language);
         for [old, new] in

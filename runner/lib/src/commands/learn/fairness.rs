@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use anyhow::Context as _;
 
 use super::course::Exercise;
-use super::judge::{self, Failure, Grader};
+use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
 use sim_record::outcome::Verdict;
 use sim_scenario::Source;
@@ -16,37 +16,38 @@ use sim_search::shrink::{self, BestSoFar, Control, ShrinkOptions};
 
 /// The maximum number of runs to spend on shrinking for a hint.
 pub(super) const RUNS: u64 = 500;
-/// The number of seeds on which the reference solution must pass, besides the scenario's own.
+/// The number of additional seeds on which the reference solution must pass the shrunk scenario.
 const SEEDS: u64 = 20;
 
 /// The result of shrinking a wrong solution's failure.
-pub(super) struct FairnessReport {
+pub(super) struct ShrinkCheckResult {
     /// The size of the shrunk run.
     pub(super) size: String,
-    /// The shrunk scenario and the reference solution's result, if that is not a pass.
+    /// If the reference solution does not pass the shrunk scenario, the text of that scenario and the reason.
     pub(super) unfair: Option<String>,
 }
 
-/// Shrinks a failure without a control, and runs the reference solution on the result. `None` if no single run failed.
+/// Shrinks a wrong solution's failure without consulting a correct implementation, and then runs the reference solution
+/// on the shrunk scenario. Returns `None` if the failure is not tied to one seed.
 pub(super) fn check(
-    judge: &Grader<'_>,
+    grader: &Grader<'_>,
     exercise: &Exercise,
-    failure: &Failure,
+    failure: &SolutionFailure,
     (wrong, reference): (&Path, &Path),
-) -> anyhow::Result<Option<FairnessReport>> {
+) -> anyhow::Result<Option<ShrinkCheckResult>> {
     let Some(seed) = failure.seed else { return Ok(None) };
     let mut sources = exercise.sources().filter(|(name, _)| *name == failure.scenario);
     let (_, source) = sources.next().context("the exercise has no such scenario")?;
-    let source = source.with_overrides(&judge::overrides(wrong))?;
-    let text = judge.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
-    let run =
-        FailingRun::of(judge.catalogue, source, seed, text)?.context("the seed no longer fails")?;
+    let source = source.with_overrides(&grader::overrides(wrong))?;
+    let text = grader.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
+    let run = FailingRun::of(grader.catalogue, source, seed, text)?
+        .context("the seed no longer fails")?;
     let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));
     let shrunk = shrink::shrink(&ShrinkOptions {
-        jobs: judge.jobs,
+        jobs: grader.jobs,
         runs: RUNS,
         ..run.shrink_options(
-            judge.catalogue,
+            grader.catalogue,
             &Control::None,
             &stop,
             &progress,
@@ -54,7 +55,7 @@ pub(super) fn check(
         )
     });
     let text = shrunk.text("A shrunk failure.", false);
-    let scenario = judge.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;
+    let scenario = grader.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;
     let mut worker = scenario.worker();
     let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
         let outcome = worker.run(seed);
@@ -66,5 +67,5 @@ pub(super) fn check(
         };
         Some(format!("{text}seed {seed} of the reference solution: {why}"))
     });
-    Ok(Some(FairnessReport { size: shrunk.after().in_a_line(), unfair }))
+    Ok(Some(ShrinkCheckResult { size: shrunk.after().in_a_line(), unfair }))
 }

@@ -1,7 +1,8 @@
-//! The first and last hints, which come from the exercise. The middle two come from `sim replay` and `sim explain`.
+//! Builds the first and the last of a learner's four hints from the exercise's manifest. The other two are the output
+//! of `sim replay` and `sim explain`.
 
 use super::course::{Exercise, WrongSolution};
-use super::judge::Failure;
+use super::grader::SolutionFailure;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_view::page::origin;
@@ -19,23 +20,23 @@ pub(super) fn promise(
     catalogue: &Catalogue,
     exercise: &Exercise,
     scenario: &dyn PreparedScenario,
-    failure: &Failure,
+    failure: &SolutionFailure,
 ) -> String {
-    let own = exercise.facts.promises.get(&failure.breaks).map(String::as_str);
+    let own = exercise.manifest.promises.get(&failure.breaks).map(String::as_str);
     let promise = own.or_else(|| origin::promise(catalogue, scenario, &failure.breaks));
     let promise = promise.map(|promise| format!("{}: {}\n\n", failure.breaks, promise.trim()));
     format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
 }
 
 /// Lists the known mistakes that best match a failure, by scenario and by the kind of violation.
-pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
-    let likeness = |mistake: &WrongSolution| {
+pub(super) fn mistakes(exercise: &Exercise, failure: &SolutionFailure) -> String {
+    let similarity = |mistake: &WrongSolution| {
         2 * u8::from(mistake.fails.contains(&failure.scenario))
-            + u8::from(mistake.breaks_as(failure))
+            + u8::from(mistake.matches_failure(failure))
     };
-    let known = &exercise.facts.mistakes;
-    let most = known.iter().map(likeness).max().unwrap_or(0);
-    let Failure { scenario, breaks, .. } = failure;
+    let known = &exercise.manifest.mistakes;
+    let most = known.iter().map(similarity).max().unwrap_or(0);
+    let SolutionFailure { scenario, breaks, .. } = failure;
     let opening = match most {
         0 => return format!("No known mistake fails {scenario} or violates {breaks}."),
         1 => {
@@ -44,13 +45,13 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
         2 => format!("These mistakes also fail {scenario}, but in a different way:"),
         _ => format!("These mistakes also fail first at {scenario}, and in the same way:"),
     };
-    let alike = known.iter().filter(|mistake| likeness(mistake) == most);
+    let alike = known.iter().filter(|mistake| similarity(mistake) == most);
     alike.fold(opening, |text, mistake| format!("{text}\n\n  {}", mistake.about.trim()))
 }
 
 impl WrongSolution {
     /// Whether a failure's property and message match this mistake.
-    pub(super) fn breaks_as(&self, failure: &Failure) -> bool {
+    pub(super) fn matches_failure(&self, failure: &SolutionFailure) -> bool {
         self.breaks.contains(&failure.breaks) && failure.message.contains(&self.says)
     }
 }

@@ -1,7 +1,7 @@
 //! Tests a solution for `--mark` in a process of its own.
 //!
-//! A program's resource limits apply per node, and do not bound total memory or wall-clock time. Process isolation
-//! keeps a solution that exhausts either from affecting the others' grades.
+//! The simulator limits the resources of each node, but not a solution's total memory or wall-clock time. With a
+//! separate process, a solution that exhausts either cannot affect the grades of other solutions.
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _, Write as _};
@@ -13,7 +13,7 @@ use sim_core::Duration;
 
 use super::LearnArgs;
 use super::course::Exercise;
-use super::judge::{Failure, Grader};
+use super::grader::{Grader, SolutionFailure};
 use super::lesson::{pause, sim};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::words::clipped;
@@ -26,13 +26,13 @@ const BUDGET: Duration = Duration::from_secs(3_600);
 pub(super) struct TestResult {
     /// The number of scenarios passed before the first failure.
     pub(super) passed: usize,
-    pub(super) failed: Option<Failure>,
+    pub(super) failed: Option<SolutionFailure>,
 }
 
 /// Tests a program in a child process. The inner error explains why there is no result.
 ///
 /// # Errors
-/// If the process cannot be started, which is not the fault of the solution.
+/// Fails if the process cannot be started, which is not the fault of the solution.
 pub(super) fn test(
     exercise: &Exercise,
     program: &Path,
@@ -49,15 +49,19 @@ pub(super) fn test(
     if status.success() {
         return Ok(Ok(serde_json::from_str(&contents(&mut out)?)?));
     }
-    // The program is in a temporary folder, whose name differs each time.
+    // Hide the program's temporary path, which would make the message differ between runs.
     let errors = contents(&mut errors)?.replace(&*program.to_string_lossy(), "the solution");
     let errors = clipped(&errors.split_whitespace().collect::<Vec<_>>().join(" "), 500);
     Ok(Err(format!("the solution could not be tested ({status}): {errors}")))
 }
 
 /// The child's side of [`test()`]: tests a program and prints the result as JSON.
-pub(super) fn print(judge: &Grader<'_>, exercise: &Exercise, program: &Path) -> anyhow::Result<u8> {
-    let (passed, failed) = judge.first_failure(exercise, program, |_| false)?;
+pub(super) fn print(
+    grader: &Grader<'_>,
+    exercise: &Exercise,
+    program: &Path,
+) -> anyhow::Result<u8> {
+    let (passed, failed) = grader.first_failure(exercise, program, |_| false)?;
     writeln!(io::stdout(), "{}", serde_json::to_string(&TestResult { passed, failed })?)?;
     Ok(0)
 }

@@ -13,7 +13,7 @@ pub(super) enum Language {
     Python,
 }
 
-/// How solutions in Python run. Those in other languages are always built for WASI.
+/// The runtime for Python solutions. Rust and Go solutions are always compiled for WASI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum PythonRuntime {
     /// As a Linux program, with the installed Python. This is not a security sandbox
@@ -41,7 +41,7 @@ impl Language {
         }
     }
 
-    /// The file that a learner writes.
+    /// Returns the name of the file that contains the learner's solution.
     pub(super) fn solution(self) -> String {
         format!("solution.{}", self.extension())
     }

@@ -11,12 +11,12 @@ use std::time::Duration as RealTime;
 use anyhow::{Context as _, ensure};
 use sim_core::hash::content;
 
+use super::builder::{self, SolutionBuilder};
 use super::course::{self, Exercise};
+use super::grader::{self, Grader, ScenarioVerdict, SolutionFailure};
 use super::hints::{self, HINTS};
-use super::judge::{self, Failure, Grader, Verdict};
 use super::language::Language;
-use super::progress::Progress;
-use super::workshop::{self, SolutionBuilder};
+use super::progress::LearnerProgress;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
@@ -33,42 +33,43 @@ const POLL_INTERVAL: RealTime = RealTime::from_millis(100);
 /// The time limit for shrinking or explaining while the learner waits.
 const TIME: &str = "--budget=30s";
 
-pub(super) struct Lesson<'a> {
+/// Builds and tests a learner's solution to one exercise, and shows the results and hints.
+pub(super) struct ExerciseSession<'a> {
     exercise: &'a Exercise,
-    workshop: SolutionBuilder,
-    judge: Grader<'a>,
+    builder: SolutionBuilder,
+    grader: Grader<'a>,
     /// The command that resumes this exercise.
     command: String,
     out: BufferedStdout,
     /// The contents of the solution when the current test started.
-    judged: Vec<u8>,
+    tested_source: Vec<u8>,
 }
 
 /// The result of testing one version of the solution.
 enum AttemptResult {
     Done,
-    /// No run failed, but `--seeds` left some out.
+    /// No run failed, but `--seeds` skipped some of the seeds.
     Incomplete,
     DoesNotBuild,
-    Failed(Failure, PathBuf),
+    Failed(SolutionFailure, PathBuf),
     /// The solution changed while it was being tested.
     Outdated,
 }
 
-impl<'a> Lesson<'a> {
+impl<'a> ExerciseSession<'a> {
     /// Opens an exercise folder, creating any missing files.
     pub(super) fn open(
         exercise: &'a Exercise,
         folder: PathBuf,
         language: Option<Language>,
-        judge: Grader<'a>,
+        grader: Grader<'a>,
         command: String,
         color: Color,
     ) -> anyhow::Result<Self> {
-        let (name, found) = (&exercise.name, Progress::read(&folder)?);
+        let (name, found) = (&exercise.name, LearnerProgress::read(&folder)?);
         let is_vacant =
             !folder.exists() || fs::read_dir(&folder).is_ok_and(|mut it| it.next().is_none());
-        let language = workshop::language_in(&folder, language)?;
+        let language = builder::language_in(&folder, language)?;
         let has_solution =
             language.is_some_and(|language| folder.join(language.solution()).is_file());
         ensure!(
@@ -79,32 +80,32 @@ impl<'a> Lesson<'a> {
         );
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
         let skeleton = exercise.skeleton(language)?;
-        found.unwrap_or_else(|| Progress::new(exercise)).write(&folder)?;
-        let workshop = SolutionBuilder::open(exercise, folder, language, judge.python)?;
-        workshop.supply(course::TEXT, exercise.text())?;
-        workshop.supply(".gitignore", "/target/\n/results/\n")?;
-        workshop.supply(&language.solution(), &skeleton)?;
+        found.unwrap_or_else(|| LearnerProgress::new(exercise)).write(&folder)?;
+        let builder = SolutionBuilder::open(exercise, folder, language, grader.python)?;
+        builder.create_if_missing(course::TEXT, exercise.text())?;
+        builder.create_if_missing(".gitignore", "/target/\n/results/\n")?;
+        builder.create_if_missing(&language.solution(), &skeleton)?;
         for (scenario, text) in exercise.scenarios() {
-            workshop.supply(&course::file_of(scenario), text)?;
+            builder.create_if_missing(&course::file_of(scenario), text)?;
         }
         Ok(Self {
             exercise,
-            workshop,
-            judge,
+            builder,
+            grader,
             command,
             out: BufferedStdout::new(color),
-            judged: Vec::new(),
+            tested_source: Vec::new(),
         })
     }
 
     /// Tests the solution after every save until it passes, and returns the exit code.
     pub(super) fn work(&mut self, is_once: bool) -> anyhow::Result<u8> {
-        let (text, solution) = (shown(&self.at(course::TEXT)), shown(&self.workshop.solution()));
-        self.say(&format!("{}. The task is in {text}.\n", self.exercise.title()))?;
+        let (text, solution) = (shown(&self.at(course::TEXT)), shown(&self.builder.solution()));
+        self.print_wrapped(&format!("{}. The task is in {text}.\n", self.exercise.title()))?;
         if !self.at("target").exists() {
-            self.say("The first build is slow; later builds are faster.\n")?;
+            self.print_wrapped("The first build is slow; later builds are faster.\n")?;
         }
-        let enters = (!is_once && io::stdin().is_terminal()).then(enters);
+        let enter_presses = (!is_once && io::stdin().is_terminal()).then(enter_presses);
         loop {
             let round = self.round()?;
             match &round {
@@ -114,24 +115,26 @@ impl<'a> Lesson<'a> {
                 AttemptResult::DoesNotBuild => {}
                 AttemptResult::Failed(failure, program) => {
                     self.show_smallest(failure, program)?;
-                    let how = match enters {
+                    let how = match enter_presses {
                         Some(_) => "Press Enter for a hint.".into(),
                         None => format!("For a hint:\n  {} --hint", self.command),
                     };
                     let score = self.score()?;
-                    self.say(&format!("\n{score}"))?;
+                    self.print_wrapped(&format!("\n{score}"))?;
                     self.out.print([how])?;
                 }
             }
             if is_once {
                 return Ok(1);
             }
-            self.say(&format!(
+            self.print_wrapped(&format!(
                 "Checking {solution} every time you save it. Press Ctrl-C to stop.\n"
             ))?;
-            while !self.is_saved() {
+            while !self.solution_has_changed() {
                 pause();
-                let is_asked = enters.as_ref().is_some_and(|enters| enters.try_recv().is_ok());
+                let is_asked = enter_presses
+                    .as_ref()
+                    .is_some_and(|enter_presses| enter_presses.try_recv().is_ok());
                 if let (true, AttemptResult::Failed(failure, program)) = (is_asked, &round) {
                     self.hint(failure, program)?;
                 }
@@ -153,7 +156,7 @@ impl<'a> Lesson<'a> {
     }
 
     /// Tests the solution once, shows the next hint if it fails, and returns the exit code.
-    pub(super) fn hint_alone(&mut self) -> anyhow::Result<u8> {
+    pub(super) fn test_and_hint(&mut self) -> anyhow::Result<u8> {
         loop {
             match self.round()? {
                 AttemptResult::Done => return Ok(0),
@@ -161,7 +164,7 @@ impl<'a> Lesson<'a> {
                 AttemptResult::DoesNotBuild => return Ok(1),
                 AttemptResult::Outdated => {}
                 AttemptResult::Failed(failure, program) => {
-                    self.say("")?;
+                    self.print_wrapped("")?;
                     return self.hint(&failure, &program).map(|()| 1);
                 }
             }
@@ -170,15 +173,15 @@ impl<'a> Lesson<'a> {
 
     /// Builds the solution, and runs the scenarios that it has not passed, up to the first failure.
     fn round(&mut self) -> anyhow::Result<AttemptResult> {
-        let solution = self.workshop.solution();
-        self.judged =
+        let solution = self.builder.solution();
+        self.tested_source =
             fs::read(&solution).with_context(|| format!("cannot read {}", shown(&solution)))?;
         let mut progress = self.progress()?;
-        progress.take_up(self.workshop.language, &self.judged);
-        let program = match self.workshop.build()? {
+        progress.set_solution(self.builder.language, &self.tested_source);
+        let program = match self.builder.build()? {
             Ok(program) => program,
             Err(errors) => {
-                progress.write(&self.workshop.folder)?;
+                progress.write(&self.builder.folder)?;
                 let verdict = format!("{BAD}FAILED{BAD:#}  {} does not build", shown(&solution));
                 self.out.print([errors, String::new(), verdict])?;
                 return Ok(AttemptResult::DoesNotBuild);
@@ -188,37 +191,42 @@ impl<'a> Lesson<'a> {
         for name in progress.begin(self.exercise, hex(content(&fs::read(&program)?))) {
             let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, ""));
             spinner.is_at(|| name.into());
-            let verdict = self.judge.sweep((name, self.source(name)?), &program, |runs| {
+            let verdict = self.grader.sweep((name, self.source(name)?), &program, |runs| {
                 spinner.tried(runs, clock.elapsed());
-                !self.is_saved()
+                !self.solution_has_changed()
             });
             spinner.over();
             match verdict? {
-                Verdict::Ended => return Ok(AttemptResult::Outdated),
-                ref verdict @ (Verdict::Passed(runs) | Verdict::PassedSome(runs)) => {
-                    if matches!(verdict, Verdict::Passed(_)) {
+                ScenarioVerdict::Cancelled => return Ok(AttemptResult::Outdated),
+                ref
+                verdict @ (ScenarioVerdict::Passed(runs) | ScenarioVerdict::PassedSome(runs)) => {
+                    if matches!(verdict, ScenarioVerdict::Passed(_)) {
                         progress.pass(name);
                     }
-                    progress.write(&self.workshop.folder)?;
+                    progress.write(&self.builder.folder)?;
                     let (runs, time) = (many(runs, "run"), spent(clock.elapsed()));
                     writeln!(self.out, "{GOOD}passed{GOOD:#}  {name:width$}  {runs} in {time}")?;
                     self.out.flush()?;
                 }
-                Verdict::Failed(failure) => {
+                ScenarioVerdict::Failed(failure) => {
                     progress.fail(&failure);
-                    progress.write(&self.workshop.folder)?;
-                    writeln!(self.out, "{BAD}FAILED{BAD:#}  {name:width$}  {}", failure.briefly())?;
+                    progress.write(&self.builder.folder)?;
+                    writeln!(
+                        self.out,
+                        "{BAD}FAILED{BAD:#}  {name:width$}  {}",
+                        failure.headline()
+                    )?;
                     let indented = |line: &str| format!("        {line}");
-                    self.say(
+                    self.print_wrapped(
                         &failure.message.lines().map(indented).collect::<Vec<_>>().join("\n"),
                     )?;
                     return Ok(AttemptResult::Failed(failure, program));
                 }
             }
         }
-        progress.write(&self.workshop.folder)?;
+        progress.write(&self.builder.folder)?;
         if progress.open(self.exercise).next().is_some() {
-            self.say(
+            self.print_wrapped(
                 "INCONCLUSIVE: no run failed, but --seeds left some out; run again without --seeds \
                  to complete the exercise",
             )?;
@@ -230,7 +238,7 @@ impl<'a> Lesson<'a> {
     }
 
     /// Prints the paths of the shrunk failure and its HTML timeline.
-    fn show_smallest(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
+    fn show_smallest(&mut self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<()> {
         let Some(smallest) = self.shrunk(failure, program)? else { return Ok(()) };
         let picture = smallest.with_extension("html");
         writeln!(self.out, "\nshrunk run     {}", shown(&smallest))?;
@@ -240,9 +248,9 @@ impl<'a> Lesson<'a> {
         Ok(self.out.flush()?)
     }
 
-    /// Shrinks a failure, or reuses an earlier result, and returns the file. Returns `None` if no single run failed or
-    /// the solution has changed.
-    fn shrunk(&self, failure: &Failure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
+    /// Returns the path of the shrunk scenario for a failure, shrinking it first unless the result is cached. Returns
+    /// `None` if the failure is not tied to one seed, or if the solution changes in the meantime.
+    fn shrunk(&self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
         let Some(seed) = failure.seed else { return Ok(None) };
         let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
         let scenario = self.at(&course::file_of(&failure.scenario));
@@ -253,24 +261,29 @@ impl<'a> Lesson<'a> {
         let mut shrink = sim("shrink")?;
         shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, "--out"]).arg(&smallest);
         shrink.arg(format!("--runs={}", super::fairness::RUNS));
-        shrink.args(judge::overrides(program).map(|one| format!("--set={one}")));
-        if !self.finish(shrink.arg(format!("--jobs={}", self.judge.jobs)))? {
+        shrink.args(grader::overrides(program).map(|one| format!("--set={one}")));
+        if !self.finish(shrink.arg(format!("--jobs={}", self.grader.jobs)))? {
             return Ok(None);
         }
         fs::write(origin, of)?;
         Ok(Some(smallest))
     }
 
-    fn hint(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
+    fn hint(&mut self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<()> {
         let mut progress = self.progress()?;
         let number = progress.next_hint(HINTS.len());
-        progress.write(&self.workshop.folder)?;
-        self.say(&format!("Hint {} of {}: {}\n", number + 1, HINTS.len(), HINTS[number]))?;
+        progress.write(&self.builder.folder)?;
+        self.print_wrapped(&format!(
+            "Hint {} of {}: {}\n",
+            number + 1,
+            HINTS.len(),
+            HINTS[number]
+        ))?;
         match number {
             0 => {
-                let scenario = self.judge.prepare(self.source(&failure.scenario)?, program)?;
-                self.say(&hints::promise(
-                    self.judge.catalogue,
+                let scenario = self.grader.prepare(self.source(&failure.scenario)?, program)?;
+                self.print_wrapped(&hints::promise(
+                    self.grader.catalogue,
                     self.exercise,
                     &*scenario,
                     failure,
@@ -279,14 +292,18 @@ impl<'a> Lesson<'a> {
             1 | 2 => match self.shrunk(failure, program)? {
                 Some(smallest) if number == 1 => self.show("replay", &smallest, &[])?,
                 Some(smallest) => self.show("explain", &smallest, &["--no-shrink", TIME])?,
-                None => self.say("There is no single run to show.")?,
+                None => self.print_wrapped("There is no single run to show.")?,
             },
-            _ => self.say(&hints::mistakes(self.exercise, &self.earliest(failure, program)?))?,
+            _ => self.print_wrapped(&hints::mistakes(
+                self.exercise,
+                &self.earliest(failure, program)?,
+            ))?,
         }
-        self.say("")
+        self.print_wrapped("")
     }
 
-    /// Runs another command as a hint. Its output suggests options that `learn` does not have, so the hint names it.
+    /// Shows the output of another `sim` command as a hint. The command line is printed first, because the output
+    /// suggests options that belong to that command and not to `sim learn`.
     fn show(&mut self, command: &str, scenario: &Path, options: &[&str]) -> anyhow::Result<()> {
         let program = Invocation::of_this_process().program();
         let line = [&[&*program, command, &quoted(&shown(scenario))], options].concat().join(" ");
@@ -300,13 +317,17 @@ impl<'a> Lesson<'a> {
         Ok(())
     }
 
-    /// Finds the failure in the easiest scenario, which is how known mistakes are identified. An edit may have broken a
-    /// scenario that passed before.
-    fn earliest(&self, failure: &Failure, program: &Path) -> anyhow::Result<Failure> {
+    /// Returns the failure in the easiest scenario that the solution fails, because known mistakes are matched by that
+    /// scenario. Easier scenarios are rerun, since an edit may have broken one that passed before.
+    fn earliest(
+        &self,
+        failure: &SolutionFailure,
+        program: &Path,
+    ) -> anyhow::Result<SolutionFailure> {
         let progress = self.progress()?;
         for name in progress.open(self.exercise).filter(|name| *name < failure.scenario.as_str()) {
-            let verdict = self.judge.sweep((name, self.source(name)?), program, |_| true)?;
-            if let Verdict::Failed(earlier) = verdict {
+            let verdict = self.grader.sweep((name, self.source(name)?), program, |_| true)?;
+            if let ScenarioVerdict::Failed(earlier) = verdict {
                 return Ok(earlier);
             }
         }
@@ -321,35 +342,39 @@ impl<'a> Lesson<'a> {
             spinner.waited(clock.elapsed());
             if let Some(status) = child.try_wait()? {
                 spinner.over();
-                // Replaying a violation exits with code 1.
+                // Exit code 1 also counts as success, because `sim replay` returns it for a run with a violation.
                 return Ok(matches!(status.code(), Some(0 | 1)));
             }
-            if self.is_saved() {
+            if self.solution_has_changed() {
                 child.kill()?;
             }
             pause();
         }
     }
 
-    /// Whether the solution has changed. An editor may remove or empty the file for a moment while it saves.
-    fn is_saved(&self) -> bool {
-        fs::read(self.workshop.solution()).is_ok_and(|now| !now.is_empty() && now != self.judged)
+    /// Whether the solution has changed since the current test started. A missing or empty file does not count, because
+    /// editors can cause that briefly while saving.
+    fn solution_has_changed(&self) -> bool {
+        fs::read(self.builder.solution())
+            .is_ok_and(|now| !now.is_empty() && now != self.tested_source)
     }
 
-    fn progress(&self) -> anyhow::Result<Progress> {
-        Ok(Progress::read(&self.workshop.folder)?.unwrap_or_else(|| Progress::new(self.exercise)))
+    fn progress(&self) -> anyhow::Result<LearnerProgress> {
+        Ok(LearnerProgress::read(&self.builder.folder)?
+            .unwrap_or_else(|| LearnerProgress::new(self.exercise)))
     }
 
-    /// The learner's copy of a scenario, which the printed commands refer to.
+    /// Reads the learner's copy of a scenario. That copy is used so that the commands shown to the learner reproduce
+    /// the same runs.
     fn source(&self, name: &str) -> anyhow::Result<Source> {
         Ok(Source::read(self.at(&course::file_of(name)))?)
     }
 
     fn at(&self, path: &str) -> PathBuf {
-        self.workshop.folder.join(path)
+        self.builder.folder.join(path)
     }
 
-    fn say(&mut self, text: &str) -> anyhow::Result<()> {
+    fn print_wrapped(&mut self, text: &str) -> anyhow::Result<()> {
         Ok(self.out.print(wrapped(&format!("{text}\n"), WIDTH))?)
     }
 }
@@ -365,9 +390,9 @@ pub(super) fn sim(command: &str) -> anyhow::Result<Command> {
 /// Returns a channel that receives a message whenever the learner presses Enter.
 #[expect(
     clippy::disallowed_methods,
-    reason = "a read of the terminal cannot be ended, so no scope can wait for it"
+    reason = "reading the terminal cannot be cancelled, so a scoped thread would never finish"
 )]
-fn enters() -> mpsc::Receiver<()> {
+fn enter_presses() -> mpsc::Receiver<()> {
     let (send, receive) = mpsc::channel();
     thread::spawn(move || {
         io::stdin().lines().map_while(Result::ok).try_for_each(|_| send.send(()))

@@ -12,17 +12,17 @@ use clap::ValueEnum;
 use serde::Serialize;
 
 use super::LearnArgs;
+use super::builder::{self, ScratchDirs};
 use super::course::{Course, Exercise};
+use super::grader::{Grader, SolutionFailure};
 use super::isolated::{self, TestResult};
-use super::judge::{Failure, Grader};
 use super::language::Language;
-use super::progress::Progress;
-use super::workshop::{self, ScratchDirs};
+use super::progress::LearnerProgress;
 use sim_text::paths::shown;
 use sim_view::terminal::{BufferedStdout, Color};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub(super) enum Format {
+pub(super) enum GradeFormat {
     /// One JSON object per line
     Json,
     /// A CSV table with a header row
@@ -41,7 +41,7 @@ struct Grade {
     /// nothing would pass any that only check safety.
     passed: usize,
     of: usize,
-    failed: Option<Failure>,
+    failed: Option<SolutionFailure>,
     /// Why the solution could not be graded.
     error: Option<String>,
     /// The value of `--seeds`, if given.
@@ -53,13 +53,13 @@ struct Grade {
 pub(super) fn mark(
     course: &Course,
     named: Option<&Exercise>,
-    judge: &Grader<'_>,
+    grader: &Grader<'_>,
     args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (mut out, mut scratch) = (BufferedStdout::new(color), ScratchDirs::new(judge.python)?);
-    let format = args.format.unwrap_or(Format::Json);
-    if format == Format::Csv {
+    let (mut out, mut scratch) = (BufferedStdout::new(color), ScratchDirs::new(grader.python)?);
+    let format = args.format.unwrap_or(GradeFormat::Json);
+    if format == GradeFormat::Csv {
         let seeds = if args.seeds.is_some() { ",seeds" } else { "" };
         writeln!(out, "folder,exercise,language,passed,of,failed,error{seeds}")?;
     }
@@ -73,7 +73,7 @@ pub(super) fn mark(
                             (mark.passed, mark.failed) = (passed, failed)
                         }
                         Err(why) => {
-                            check_exercise(exercise, language, judge, &mut scratch)?;
+                            check_exercise(exercise, language, grader, &mut scratch)?;
                             mark.error = Some(why);
                         }
                     },
@@ -84,24 +84,25 @@ pub(super) fn mark(
             Err(error) => mark.error = Some(format!("{error:#}")),
         }
         match format {
-            Format::Json => writeln!(out, "{}", serde_json::to_string(&mark)?)?,
-            Format::Csv => out.write_all(&mark.row()?)?,
+            GradeFormat::Json => writeln!(out, "{}", serde_json::to_string(&mark)?)?,
+            GradeFormat::Csv => out.write_all(&mark.row()?)?,
         }
         out.flush()?;
     }
     Ok(0)
 }
 
-/// Fails if the scenarios cannot even load the reference solution, in which case the learner is not at fault.
+/// Checks that the exercise's scenarios can load the reference solution. If they cannot, the exercise itself is broken
+/// and the learner is not at fault.
 fn check_exercise(
     exercise: &Exercise,
     language: Language,
-    judge: &Grader<'_>,
+    grader: &Grader<'_>,
     scratch: &mut ScratchDirs,
 ) -> anyhow::Result<()> {
     let reference = scratch.build(exercise, language, exercise.reference(language)?.as_bytes())?;
     let reference = reference.map_err(anyhow::Error::msg)?;
-    exercise.sources().try_for_each(|(_, source)| judge.prepare(source, &reference).map(drop))
+    exercise.sources().try_for_each(|(_, source)| grader.prepare(source, &reference).map(drop))
 }
 
 impl Grade {
@@ -116,16 +117,16 @@ impl Grade {
         let own = || {
             let missing =
                 "cannot tell which exercise this folder is for: use `sim learn EXERCISE --mark`";
-            course.find(&Progress::read(folder)?.context(missing)?.exercise)
+            course.find(&LearnerProgress::read(folder)?.context(missing)?.exercise)
         };
         let exercise = named.map_or_else(own, Ok)?;
         (self.exercise, self.of) = (Some(exercise.name.clone()), exercise.scenarios().count());
-        self.language = workshop::language_in(folder, language)?;
+        self.language = builder::language_in(folder, language)?;
         let language =
             self.language.context("there is no solution.rs, solution.go or solution.py")?;
         exercise.reference(language)?;
         let (name, mut solution) = (language.solution(), Vec::new());
-        // Opening a named pipe would wait forever.
+        // Require a regular file, because opening a named pipe would block forever.
         ensure!(folder.join(&name).is_file(), "there is no file {name}");
         File::open(folder.join(&name))
             .and_then(|file| file.take(MAX_SIZE + 1).read_to_end(&mut solution))

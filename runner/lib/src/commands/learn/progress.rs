@@ -9,7 +9,7 @@ use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
-use super::judge::Failure;
+use super::grader::SolutionFailure;
 use super::language::Language;
 use sim_core::hash::content;
 use sim_text::files;
@@ -19,30 +19,32 @@ use sim_text::words::hex;
 const FILE: &str = ".sim-learn.json";
 const SCHEMA: u32 = 1;
 
+/// Records which scenarios a learner has passed, and how many hints have been shown.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Progress {
+pub(super) struct LearnerProgress {
     schema: u32,
     pub(super) exercise: String,
     /// The hash of the most recently tested program.
     pub(super) program: String,
-    /// The language and hash of that program's source. Earlier releases did not record them.
+    /// The language and source hash of the most recently tested solution. Files written by earlier releases lack this
+    /// field.
     #[serde(default)]
     solution: Option<(Language, String)>,
     /// The scenarios whose latest result is a pass, each with the hash of the program that passed.
     passed: BTreeMap<String, String>,
     /// The most recent failure. `hints` counts the hints shown for it.
-    failure: Option<Failure>,
+    failure: Option<SolutionFailure>,
     hints: usize,
 }
 
-impl Progress {
+impl LearnerProgress {
     pub(super) fn new(exercise: &Exercise) -> Self {
         let (program, passed) = Default::default();
         let exercise = exercise.name.clone();
         Self { schema: SCHEMA, exercise, program, solution: None, passed, failure: None, hints: 0 }
     }
 
-    /// The progress in a folder; `None` if that is not the folder of an exercise.
+    /// Reads the progress file in a folder. Returns `None` if the folder has no such file.
     pub(super) fn read(folder: &Path) -> anyhow::Result<Option<Self>> {
         let file = folder.join(FILE);
         let cannot = || {
@@ -88,10 +90,11 @@ impl Progress {
         self.passed.insert(scenario.into(), self.program.clone());
     }
 
-    pub(super) fn fail(&mut self, failure: &Failure) {
+    pub(super) fn fail(&mut self, failure: &SolutionFailure) {
         self.passed.remove(&failure.scenario);
-        let is_like =
-            |last: Failure| last.scenario == failure.scenario && last.breaks == failure.breaks;
+        let is_like = |last: SolutionFailure| {
+            last.scenario == failure.scenario && last.breaks == failure.breaks
+        };
         if !self.failure.replace(failure.clone()).is_some_and(is_like) {
             self.hints = 0;
         }
@@ -109,13 +112,14 @@ impl Progress {
         exercise.scenarios().count() - self.open(exercise).count()
     }
 
-    /// The number of scenarios that only an earlier program has passed.
+    /// Returns the number of scenarios that an earlier version of the solution passed, but the current version has not
+    /// passed yet.
     pub(super) fn count_earlier(&self, exercise: &Exercise) -> usize {
         self.open(exercise).filter(|name| self.passed.contains_key(*name)).count()
     }
 
     /// Records the solution being tested. No scenario counts as passed until [`begin`](Self::begin) is called.
-    pub(super) fn take_up(&mut self, language: Language, solution: &[u8]) {
+    pub(super) fn set_solution(&mut self, language: Language, solution: &[u8]) {
         self.solution = Some((language, hex(content(solution))));
         self.program.clear();
     }

@@ -3,10 +3,10 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
+use super::builder::ScratchDirs;
 use super::course::{Course, Exercise, WrongSolution};
-use super::judge::{Failure, Grader};
+use super::grader::{Grader, SolutionFailure};
 use super::language::Language;
-use super::workshop::ScratchDirs;
 use super::{LearnArgs, fairness};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::durations::spent;
@@ -16,14 +16,14 @@ use sim_view::terminal::{BAD, BufferedStdout, Color, GOOD};
 pub(super) fn verify(
     course: &Course,
     named: Option<&Exercise>,
-    judge: &Grader<'_>,
+    grader: &Grader<'_>,
     args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (scratch, out) = (ScratchDirs::new(judge.python)?, BufferedStdout::new(color));
+    let (scratch, out) = (ScratchDirs::new(grader.python)?, BufferedStdout::new(color));
     let folder = args.shrink.then(tempfile::tempdir).transpose()?;
     let reference = folder.as_ref().map(|folder| folder.path().join("reference"));
-    let mut check = SolutionCheck { judge, scratch, reference, out, solutions: 0, wrong: 0 };
+    let mut check = SolutionVerifier { grader, scratch, reference, out, solutions: 0, wrong: 0 };
     for exercise in named.map_or_else(|| course.exercises(), std::slice::from_ref) {
         for language in exercise
             .languages()
@@ -41,7 +41,7 @@ pub(super) fn verify(
                 check.solution(exercise, language, &skeleton, BundledSolution::Skeleton)?;
             }
             for mistake in exercise
-                .facts
+                .manifest
                 .mistakes
                 .iter()
                 .filter(|mistake| mistake.edits.contains_key(&language))
@@ -51,7 +51,7 @@ pub(super) fn verify(
             }
         }
     }
-    let SolutionCheck { mut out, solutions, wrong, .. } = check;
+    let SolutionVerifier { mut out, solutions, wrong, .. } = check;
     anyhow::ensure!(solutions > 0, "no exercise has a reference solution in this language");
     let solutions = many(solutions, "solution");
     match wrong {
@@ -93,16 +93,16 @@ impl BundledSolution<'_> {
         }
     }
 
-    /// If the solution did not behave as declared, describes the expected result. With a salt, a mistake may first fail
-    /// in any scenario.
-    fn missed(self, first: Option<&Failure>, is_salted: bool) -> Option<String> {
+    /// Returns what the solution should have done, or `None` if it behaved as the exercise declares. `--salt` changes
+    /// the seeds, so with that option any failure of a wrong solution is accepted.
+    fn missed(self, first: Option<&SolutionFailure>, is_salted: bool) -> Option<String> {
         match (self, first) {
             (Self::Reference, None) | (Self::Skeleton, Some(_)) => None,
             (Self::Reference, Some(_)) => Some("pass".into()),
             (Self::Skeleton, None) => Some("fail".into()),
             (Self::Mistake(_), Some(_)) if is_salted => None,
             (Self::Mistake(it), Some(first))
-                if self.may_fail(&first.scenario) && it.breaks_as(first) =>
+                if self.may_fail(&first.scenario) && it.matches_failure(first) =>
             {
                 None
             }
@@ -114,17 +114,19 @@ impl BundledSolution<'_> {
     }
 }
 
-struct SolutionCheck<'a> {
-    judge: &'a Grader<'a>,
+/// Tests the solutions that come with the exercises, and counts those that do not behave as declared.
+struct SolutionVerifier<'a> {
+    grader: &'a Grader<'a>,
     scratch: ScratchDirs,
-    /// With `--shrink`: where the current reference solution is kept, because the next build replaces it.
+    /// The path of a copy of the built reference solution, if `--shrink` was given. The copy is needed because building
+    /// the next solution overwrites the original.
     reference: Option<PathBuf>,
     out: BufferedStdout,
     solutions: u64,
     wrong: u64,
 }
 
-impl SolutionCheck<'_> {
+impl SolutionVerifier<'_> {
     /// Builds and tests a solution, and prints the result.
     fn solution(
         &mut self,
@@ -140,21 +142,21 @@ impl SolutionCheck<'_> {
                 Err(errors) => ("does not build".into(), Some("build".into()), errors),
                 Ok(program) => {
                     let all_seeds = |scenario: &str| known.may_fail(scenario);
-                    let (_, first) = self.judge.first_failure(exercise, &program, all_seeds)?;
-                    let missed = known.missed(first.as_ref(), self.judge.salt.is_some());
+                    let (_, first) = self.grader.first_failure(exercise, &program, all_seeds)?;
+                    let missed = known.missed(first.as_ref(), self.grader.salt.is_some());
                     match (known, &self.reference, &first) {
                         (BundledSolution::Reference, Some(kept), _) => {
                             _ = std::fs::copy(&program, kept)?
                         }
                         (_, Some(kept), Some(failure)) => {
                             shrunk =
-                                fairness::check(self.judge, exercise, failure, (&program, kept))?;
+                                fairness::check(self.grader, exercise, failure, (&program, kept))?;
                         }
                         _ => {}
                     }
                     match first {
                         Some(it) => {
-                            (format!("{}: {}", it.scenario, it.briefly()), missed, it.message)
+                            (format!("{}: {}", it.scenario, it.headline()), missed, it.message)
                         }
                         None => ("passes".into(), missed, String::new()),
                     }

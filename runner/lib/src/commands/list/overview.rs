@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{FOLDER, HEADING, ListFormatter};
-use crate::commands::args::Topic;
+use crate::commands::args::ListTopic;
 use sim_text::paths::shown;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
@@ -11,7 +11,7 @@ use sim_text::words::{WIDTH, in_rows};
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.name().into()).collect();
     let scenarios = scenarios(lists, &protocols);
-    // Each command ends with a protocol, as an example.
+    // Use the first protocol's name as the example argument of the suggested commands.
     let one = protocols.first().map_or("NAME", String::as_str);
     let heading = |title, command| format!("{HEADING}{title}{HEADING:#}  {command} {one}");
     let mut lines = Vec::new();
@@ -24,9 +24,9 @@ pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
         lines.push(String::new());
     }
     lines.push(heading("Other lists", "to filter by protocol, add its name: sim list flaws"));
-    let others = Topic::ALL
+    let others = ListTopic::ALL
         .into_iter()
-        .filter(|other| ![Topic::Protocols, Topic::Scenarios].contains(other));
+        .filter(|other| ![ListTopic::Protocols, ListTopic::Scenarios].contains(other));
     let rows: Vec<[Cell; 2]> = others
         .map(|topic| [format!("  sim list {}", topic.name()).into(), topic.about().into()])
         .collect();

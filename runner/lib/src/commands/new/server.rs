@@ -10,7 +10,7 @@ use sim_text::paths::shown;
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, Color};
 
-use super::check_vacant;
+use super::ensure_empty;
 use crate::assets::Assets;
 
 pub(super) fn new(
@@ -30,7 +30,7 @@ pub(super) fn new(
         "there is no starter for `{server}`: choose one of {}, and adapt it",
         Vec::from_iter(servers).join(", ")
     );
-    check_vacant(folder)?;
+    ensure_empty(folder)?;
     for (path, text) in &starters {
         let (owner, name) = path.split_once('/').unwrap_or((server, path));
         if owner == server {

@@ -1,4 +1,4 @@
-//! `sim new --tokio`: writes `simulation/` beside a service, with its nodes, clients, scenarios and tests.
+//! `sim new --tokio`: adds a `simulation/` crate to an existing service, with nodes, clients, scenarios and tests.
 
 use std::fs;
 use std::io::Write as _;
@@ -8,8 +8,8 @@ use std::process::Command;
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
 
-use super::versions::{Patches, without_tokio};
-use super::{Source, check_vacant};
+use super::versions::{CargoPatches, without_tokio};
+use super::{DependencySource, ensure_empty};
 use crate::assets::Assets;
 use crate::commands::args::NewArgs;
 use sim_text::files;
@@ -19,22 +19,23 @@ use sim_view::terminal::{BufferedStdout, Color};
 
 pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
-    let (package, workspace) = Package::at(service)?;
+    let (package, workspace) = CargoPackage::at(service)?;
     let folder = service.join("simulation");
     let folder = folder.strip_prefix(".").unwrap_or(&folder);
-    check_vacant(folder)?;
+    ensure_empty(folder)?;
     let files = assets.service_starter.context("this build does not include the starter crates")?;
-    let source = Source::find(args, assets.origin)?;
+    let source = DependencySource::find(args, assets.origin)?;
     let read = |path: &Path| {
         fs::read_to_string(path).with_context(|| format!("cannot read {}", shown(path)))
     };
     let (manifest, lock) = (workspace.join("Cargo.toml"), workspace.join("Cargo.lock"));
-    // `simulation/` is next to the service's manifest, so both are the same depth below the workspace root.
+    // Compute the relative path from `simulation/` to the workspace root. That folder is next to the service's
+    // manifest, so it needs one `..` for each component of the manifest's path.
     let root = match Path::new(&package.manifest_path).strip_prefix(&workspace) {
         Ok(inside) => inside.components().map(|_| "..").collect(),
         Err(_) => workspace,
     };
-    let patches = Patches::read(&read(&manifest)?, &root)
+    let patches = CargoPatches::read(&read(&manifest)?, &root)
         .with_context(|| format!("cannot copy the patches in {}", shown(&manifest)))?;
     if lock.exists() {
         files::write_atomically(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
@@ -87,23 +88,23 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Resu
 
 /// A package, as `cargo metadata` describes it.
 #[derive(Deserialize)]
-struct Package {
+struct CargoPackage {
     name: String,
     manifest_path: String,
-    targets: Vec<Target>,
+    targets: Vec<CargoTarget>,
 }
 
 #[derive(Deserialize)]
-struct Target {
+struct CargoTarget {
     kind: Vec<String>,
 }
 
-impl Package {
-    /// The package in a folder, and the root of its workspace.
+impl CargoPackage {
+    /// Runs `cargo metadata` to find the package in `folder` and the root of its workspace.
     fn at(folder: &Path) -> anyhow::Result<(Self, PathBuf)> {
         #[derive(Deserialize)]
-        struct Metadata {
-            packages: Vec<Package>,
+        struct CargoMetadata {
+            packages: Vec<CargoPackage>,
             workspace_root: PathBuf,
         }
         let manifest = absolute(&folder.join("Cargo.toml"));
@@ -122,7 +123,7 @@ impl Package {
                 String::from_utf8_lossy(&output.stderr).trim()
             );
         }
-        let metadata: Metadata = serde_json::from_slice(&output.stdout)?;
+        let metadata: CargoMetadata = serde_json::from_slice(&output.stdout)?;
         let mut packages = metadata.packages.into_iter();
         let package = packages.find(|package| Path::new(&package.manifest_path) == manifest);
         package.map(|package| (package, metadata.workspace_root)).with_context(|| {

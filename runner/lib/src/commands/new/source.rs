@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::bail;
 
-use crate::assets::Origin;
+use crate::assets::BuildOrigin;
 use crate::commands::args::NewArgs;
 use sim_text::paths::{absolute, shown};
 
@@ -23,7 +23,7 @@ const ADVICE: &str = "Pass --path CHECKOUT or --git URL to say where the source 
 
 /// The location of the `sim` source code.
 #[derive(Debug)]
-pub(super) enum Source {
+pub(super) enum DependencySource {
     /// The absolute path of a checkout.
     Checkout(String),
     Git {
@@ -32,9 +32,9 @@ pub(super) enum Source {
     },
 }
 
-impl Source {
-    /// The source on the command line, or else the one that this program was built from.
-    pub(super) fn find(args: &NewArgs, origin: Option<Origin>) -> anyhow::Result<Self> {
+impl DependencySource {
+    /// Returns the location given by `--path` or `--git`, or else the location that this program was built from.
+    pub(super) fn find(args: &NewArgs, origin: Option<BuildOrigin>) -> anyhow::Result<Self> {
         match (&args.path, &args.git) {
             (Some(path), _) if is_checkout(path) => Ok(Self::Checkout(shown(&absolute(path)))),
             (Some(path), _) => {
@@ -43,21 +43,25 @@ impl Source {
             (None, Some(url)) if !url.contains("://") => bail!(
                 "Cargo cannot use `{url}` as a git URL: begin it with https://, ssh:// or file://"
             ),
-            (None, Some(url)) if is_gone(url) => bail!("there is no git repository at {url}"),
+            (None, Some(url)) if is_missing_local_repository(url) => {
+                bail!("there is no git repository at {url}")
+            }
             (None, Some(url)) => Ok(Self::Git { url: url.clone(), revision: args.rev.clone() }),
             (None, None) => Self::of_this_build(origin),
         }
     }
 
-    fn of_this_build(origin: Option<Origin>) -> anyhow::Result<Self> {
+    fn of_this_build(origin: Option<BuildOrigin>) -> anyhow::Result<Self> {
         let gone = match origin {
-            Some(Origin::Checkout(path)) if is_checkout(Path::new(path)) => {
+            Some(BuildOrigin::Checkout(path)) if is_checkout(Path::new(path)) => {
                 return Ok(Self::Checkout(shown(Path::new(path))));
             }
-            Some(Origin::Git { url, revision }) if !is_gone(url) => {
+            Some(BuildOrigin::Git { url, revision }) if !is_missing_local_repository(url) => {
                 return Ok(Self::Git { url: url.into(), revision: Some(revision.into()) });
             }
-            Some(Origin::Checkout(place) | Origin::Git { url: place, .. }) => place,
+            Some(BuildOrigin::Checkout(location) | BuildOrigin::Git { url: location, .. }) => {
+                location
+            }
             None => bail!("this build of sim does not know where its source came from.\n{ADVICE}"),
         };
         bail!("sim was built from {gone}, which no longer has its source.\n{ADVICE}")
@@ -78,9 +82,9 @@ impl Source {
         manifest.lines().map(|line| filled(line).unwrap_or_else(|| line.into()) + "\n").collect()
     }
 
-    /// The keys of a dependency on the crate in this folder.
+    /// Returns the `path` or `git` keys of a Cargo dependency on the crate that is in `folder` of the `sim` repository.
     fn keys(&self, folder: &str) -> String {
-        // A JSON string is also a TOML string.
+        // Quote values as JSON strings, which are also valid TOML strings.
         let string = |text: &str| serde_json::Value::from(text);
         match self {
             Self::Checkout(path) => format!("path = {}", string(&format!("{path}/{folder}"))),
@@ -91,10 +95,10 @@ impl Source {
         }
     }
 
-    /// The path or URL.
-    pub(super) fn place(&self) -> &str {
-        let (Self::Checkout(place) | Self::Git { url: place, .. }) = self;
-        place
+    /// Returns the checkout's path or the repository's URL.
+    pub(super) fn location(&self) -> &str {
+        let (Self::Checkout(location) | Self::Git { url: location, .. }) = self;
+        location
     }
 }
 
@@ -103,9 +107,9 @@ fn is_checkout(path: &Path) -> bool {
 }
 
 /// Whether a URL names a local folder that does not exist. Anything else is left to Cargo.
-fn is_gone(url: &str) -> bool {
+fn is_missing_local_repository(url: &str) -> bool {
     let plain_path = url.strip_prefix("file://").filter(|path| cfg!(unix) && !path.contains('%'));
-    // Git omits the `.git` suffix when it records a URL.
+    // Also try the path with a `.git` suffix, which Git omits when it records a URL.
     plain_path.is_some_and(|path| {
         path.starts_with('/')
             && !Path::new(path).exists()
@@ -121,21 +125,23 @@ mod tests {
     fn a_build_whose_source_is_gone_asks_for_one() {
         let folder = tempfile::tempdir().expect("a folder");
         let gone = &*format!("{}/gone", folder.path().display()).leak();
-        let mut origins = vec![None, Some(Origin::Checkout(gone))];
+        let mut origins = vec![None, Some(BuildOrigin::Checkout(gone))];
         if cfg!(unix) {
-            origins
-                .push(Some(Origin::Git { url: format!("file://{gone}").leak(), revision: "1a" }));
+            origins.push(Some(BuildOrigin::Git {
+                url: format!("file://{gone}").leak(),
+                revision: "1a",
+            }));
         }
         for origin in origins {
-            let error = Source::of_this_build(origin).expect_err("no source").to_string();
+            let error = DependencySource::of_this_build(origin).expect_err("no source").to_string();
             assert!(error.ends_with(ADVICE) && error.contains(gone) == origin.is_some(), "{error}");
         }
     }
 
     #[test]
     fn a_build_from_git_pins_its_revision() {
-        let origin = Origin::Git { url: "https://example.com/sim", revision: "1a" };
-        let source = Source::of_this_build(Some(origin)).expect("a source");
+        let origin = BuildOrigin::Git { url: "https://example.com/sim", revision: "1a" };
+        let source = DependencySource::of_this_build(Some(origin)).expect("a source");
         let manifest = "other = { git = \"x\" }\nsim-core = { git = \"SOURCE\", features = [] }\n";
         let filled = manifest.replace("\"SOURCE\"", "\"https://example.com/sim\", rev = \"1a\"");
         assert_eq!(source.fill_in(manifest), filled);

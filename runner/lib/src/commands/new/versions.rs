@@ -1,4 +1,4 @@
-//! Gives the simulation of a service the same versions of its dependencies as the service's own workspace.
+//! Copies a service's lock file and `[patch]` sections, so that its simulation crate uses the same dependency versions.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,14 +14,14 @@ const HEADER: &str = "[patch.crates-io]\n";
 
 /// The `[patch]` sections of a workspace.
 #[derive(Default)]
-pub(super) struct Patches {
-    /// The lines for each source.
+pub(super) struct CargoPatches {
+    /// The text of each `[patch.SOURCE]` section, keyed by its source, such as `crates-io`.
     sections: BTreeMap<String, String>,
-    /// Whether a patch of tokio was left out.
+    /// Whether the workspace patches tokio. That patch is not copied, because the simulated tokio replaces it.
     pub(super) has_tokio: bool,
 }
 
-impl Patches {
+impl CargoPatches {
     /// Reads a workspace manifest. `root` is the path from the simulation crate to that workspace.
     pub(super) fn read(manifest: &str, root: &Path) -> anyhow::Result<Self> {
         let document = DeTable::parse(manifest)?;
@@ -42,7 +42,7 @@ impl Patches {
         Ok(patches)
     }
 
-    /// The simulation's manifest with these patches.
+    /// Adds these patches to the manifest of the simulation crate.
     pub(super) fn add_to(&self, mut manifest: String) -> String {
         for (source, lines) in &self.sections {
             manifest = match source.as_str() {
@@ -83,7 +83,8 @@ fn string(text: &str) -> String {
     serde_json::Value::from(text).to_string()
 }
 
-/// A lock file without tokio 1, which Cargo would prefer to the patch. Cargo repairs the references to it.
+/// Removes tokio 1.x from a lock file, because Cargo would otherwise keep the locked version instead of using the
+/// simulated tokio. Cargo repairs the dangling references on the next build.
 pub(super) fn without_tokio(lock: &str) -> String {
     const ENTRY: &str = "[[package]]\n";
     let lock = lock.replace("\r\n", "\n");
@@ -103,7 +104,7 @@ mod tests {
             [patch.'file:///b'.b]
             git = 'file:///c'
             features = ['x']";
-        let patches = Patches::read(manifest, Path::new("../..")).unwrap();
+        let patches = CargoPatches::read(manifest, Path::new("../..")).unwrap();
         assert!(patches.has_tokio);
         assert_eq!(
             patches.add_to(HEADER.into()).replace('"', "'"),

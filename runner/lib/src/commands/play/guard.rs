@@ -34,13 +34,13 @@ impl AccessGuard {
     }
 
     /// Returns the query string if the request is authorised.
-    pub(super) fn admits<'a>(&self, asked: RequestInfo<'a>) -> Option<&'a str> {
+    pub(super) fn authorise<'a>(&self, request: RequestInfo<'a>) -> Option<&'a str> {
         let own = [format!("127.0.0.1:{}", self.port), format!("localhost:{}", self.port)];
-        let is_own_host = asked.host.is_some_and(|host| own.iter().any(|own| own == host));
+        let is_own_host = request.host.is_some_and(|host| own.iter().any(|own| own == host));
         let is_own_page = |origin: &str| own.iter().any(|own| format!("http://{own}") == origin);
-        let (path, query) = asked.target.split_once('?').unwrap_or((asked.target, ""));
+        let (path, query) = request.target.split_once('?').unwrap_or((request.target, ""));
         let is_secret = path == format!("/{}/", self.secret);
-        (is_own_host && asked.origin.is_none_or(is_own_page) && is_secret).then_some(query)
+        (is_own_host && request.origin.is_none_or(is_own_page) && is_secret).then_some(query)
     }
 }
 
@@ -50,27 +50,30 @@ mod tests {
 
     const GUARDED: &str = "/5ec/";
 
-    fn admits(target: &str, host: Option<&str>, origin: Option<&str>) -> bool {
+    fn authorise(target: &str, host: Option<&str>, origin: Option<&str>) -> bool {
         let guard = AccessGuard { port: 8_000, secret: "5ec".into() };
-        guard.admits(RequestInfo { target, host, origin }).is_some()
+        guard.authorise(RequestInfo { target, host, origin }).is_some()
     }
 
     #[test]
     fn requests_from_our_page_are_allowed() {
         let host = Some("127.0.0.1:8000");
-        assert!(admits(GUARDED, host, None));
-        assert!(admits("/5ec/?event=3", Some("localhost:8000"), Some("http://127.0.0.1:8000")));
+        assert!(authorise(GUARDED, host, None));
+        assert!(authorise("/5ec/?event=3", Some("localhost:8000"), Some("http://127.0.0.1:8000")));
     }
 
     #[test]
     fn other_requests_are_rejected() {
         let host = Some("127.0.0.1:8000");
-        assert!(!admits("/", host, None), "without the secret");
-        assert!(!admits("/5ec", host, None), "another path");
-        assert!(!admits(GUARDED, None, None), "no host");
-        assert!(!admits(GUARDED, Some("elsewhere.example:8000"), None), "a name that leads here");
-        assert!(!admits(GUARDED, Some("127.0.0.1:8001"), None), "another port");
-        assert!(!admits(GUARDED, host, Some("http://elsewhere.example")), "another page");
-        assert!(!admits(GUARDED, host, Some("null")), "a page without an origin");
+        assert!(!authorise("/", host, None), "without the secret");
+        assert!(!authorise("/5ec", host, None), "another path");
+        assert!(!authorise(GUARDED, None, None), "no host");
+        assert!(
+            !authorise(GUARDED, Some("elsewhere.example:8000"), None),
+            "a name that leads here"
+        );
+        assert!(!authorise(GUARDED, Some("127.0.0.1:8001"), None), "another port");
+        assert!(!authorise(GUARDED, host, Some("http://elsewhere.example")), "another page");
+        assert!(!authorise(GUARDED, host, Some("null")), "a page without an origin");
     }
 }

@@ -19,21 +19,21 @@ pub(super) fn answer(stage: &TimelineEditor<'_>, guard: &AccessGuard, request: R
         let header = request.headers().iter().find(|header| header.field.equiv(name));
         header.map(|header| header.value.as_str())
     };
-    let asked = RequestInfo { target: request.url(), host: value("Host"), origin: value("Origin") };
-    let answer = match guard.admits(asked) {
-        Some(query) => admitted(stage, request.method(), query),
+    let info = RequestInfo { target: request.url(), host: value("Host"), origin: value("Origin") };
+    let answer = match guard.authorise(info) {
+        Some(query) => route(stage, request.method(), query),
         None => text(403, String::new()),
     };
     let _ = request.respond(answer);
 }
 
-fn admitted(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpResponse {
+fn route(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpResponse {
     let answer = match method {
         Method::Get => stage.page(&PageQuery::read(query)).map(|page| {
-            with(Response::from_data(page), "Content-Type", "text/html; charset=utf-8")
+            with_headers(Response::from_data(page), "Content-Type", "text/html; charset=utf-8")
         }),
         Method::Post => save(stage, query)
-            .map(|saved| with(text(303, String::new()), "Location", &format!("?{saved}"))),
+            .map(|saved| with_headers(text(303, String::new()), "Location", &format!("?{saved}"))),
         _ => Ok(text(405, String::from("only GET and POST are supported"))),
     };
     answer.unwrap_or_else(|error| text(500, format!("{error:#}")))
@@ -42,7 +42,7 @@ fn admitted(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpRes
 /// Saves the run that `query` describes as a scenario in the current folder. Returns the query string to redirect to.
 fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
     let changed = stage.change(&PageQuery::read(query))?;
-    let file = unused(&changed.stem());
+    let file = unused_path(&changed.stem());
     files::ensure_file_writable(&file)?;
     files::write_atomically(&file, &changed.played.source.text)?;
     let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
@@ -51,7 +51,7 @@ fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
 }
 
 /// Finds an unused file name: `partition-7.yaml`, then `partition-7-2.yaml`, and so on.
-fn unused(stem: &str) -> PathBuf {
+fn unused_path(stem: &str) -> PathBuf {
     let first = PathBuf::from(format!("{stem}.yaml"));
     let others = (2_u64..).map(|number| PathBuf::from(format!("{stem}-{number}.yaml")));
     let mut files = std::iter::once(first).chain(others);
@@ -60,11 +60,11 @@ fn unused(stem: &str) -> PathBuf {
 
 fn text(status: u16, text: String) -> HttpResponse {
     let answer = Response::from_data(text.into_bytes()).with_status_code(status);
-    with(answer, "Content-Type", "text/plain; charset=utf-8")
+    with_headers(answer, "Content-Type", "text/plain; charset=utf-8")
 }
 
 /// Adds a header, along with security headers that stop other sites from reading or framing the response.
-fn with(answer: HttpResponse, name: &str, value: &str) -> HttpResponse {
+fn with_headers(answer: HttpResponse, name: &str, value: &str) -> HttpResponse {
     let kept = [
         ("Cache-Control", "no-store"),
         ("Cross-Origin-Resource-Policy", "same-origin"),

@@ -47,7 +47,7 @@ pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<Ru
     line.borrow().over();
     let Some(recorded) = recorded else {
         let (most, from) = (grouped(MAX_EVENTS as u64), excerpt.from.since(Time::ZERO));
-        let until = below(reached.get().since(Time::ZERO));
+        let until = round_down(reached.get().since(Time::ZERO));
         bail!(
             "the trace has more than {most} events, which is too many to read: select part of \
              the run, such as --from {from} --until {until}"
@@ -57,7 +57,7 @@ pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<Ru
 }
 
 /// A round duration slightly shorter than `time`.
-fn below(time: Duration) -> Duration {
+fn round_down(time: Duration) -> Duration {
     let nanos = time.as_nanos() / 100 * 99;
     let unit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(1));
     Duration::from_nanos(nanos - nanos % unit)

@@ -15,44 +15,47 @@ use sim_scenario::Source;
 use sim_search::sweep::{Plan, sweep};
 use sim_view::report::{FinalVerdict, VerdictKind};
 
+/// Runs an exercise's scenarios against a compiled solution.
 #[derive(Clone, Copy)]
 pub(super) struct Grader<'a> {
     pub(super) catalogue: &'a Catalogue,
     pub(super) jobs: usize,
     pub(super) salt: Option<&'a str>,
     /// The maximum number of seeds to run per scenario.
-    pub(super) most: u64,
+    pub(super) max_seeds: u64,
     pub(super) python: PythonRuntime,
 }
 
-pub(super) enum Verdict {
+/// The result of running one scenario against a solution.
+pub(super) enum ScenarioVerdict {
     /// All of the scenario's seeds passed. Contains their number.
     Passed(u64),
-    /// This many runs passed, and `--seeds` left out the others.
+    /// All runs passed, but `--seeds` skipped some of the scenario's seeds. Contains the number of runs.
     PassedSome(u64),
-    Failed(Failure),
+    Failed(SolutionFailure),
     /// The caller cancelled the sweep before any run failed.
-    Ended,
+    Cancelled,
 }
 
-/// The first failure of a sweep.
+/// Describes how a solution first failed a scenario.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Failure {
+pub(super) struct SolutionFailure {
     pub(super) scenario: String,
-    /// The violated property, or the sweep's verdict if no single seed failed.
+    /// The name of the violated property. If no individual run failed, this is the overall verdict instead, such as
+    /// `inconclusive`.
     pub(super) breaks: String,
     pub(super) seed: Option<u64>,
     pub(super) message: String,
 }
 
-/// The overrides that make a scenario's nodes run `program`. The interpreter is used because it finishes the first runs
-/// before compilation would.
+/// Returns the overrides that make a scenario's nodes run `program`. They select the WebAssembly interpreter, which
+/// gives the learner the first results sooner than compiling would.
 pub(super) fn overrides(program: &Path) -> [String; 2] {
     let program = serde_json::Value::from(program.to_string_lossy());
     [format!("config.program={program}"), "config.runtime=interpreter".into()]
 }
 
-/// Checks that this machine can run Linux programs, by preparing a scenario with one that every system has.
+/// Checks that this machine can simulate Linux programs, by preparing a scenario that runs `/usr/bin/env`.
 pub(super) fn check_linux_programs(catalogue: &Catalogue) -> anyhow::Result<()> {
     let probe = "{ protocol: maelstrom, nodes: [n0], config: { program: /usr/bin/env }, \
                  run: { for: 1s }, expect: { always: [no_panic] } }";
@@ -72,18 +75,18 @@ impl Grader<'_> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 
-    /// Sweeps a scenario until the first failure, or until `goes_on` returns false. `goes_on` receives the number of
-    /// runs so far.
+    /// Runs a scenario's seeds until one fails or `should_continue` returns false. `should_continue` receives the number of runs so
+    /// far.
     pub(super) fn sweep(
         &self,
         (name, source): (&str, Source),
         program: &Path,
-        mut goes_on: impl FnMut(u64) -> bool,
-    ) -> anyhow::Result<Verdict> {
+        mut should_continue: impl FnMut(u64) -> bool,
+    ) -> anyhow::Result<ScenarioVerdict> {
         let scenario = self.prepare(source, program)?;
         let seeds = salted(&*scenario, self.salt);
         let plan = Plan {
-            seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(self.most)),
+            seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(self.max_seeds)),
             jobs: self.jobs,
             fail_fast: true,
             remembered: 1,
@@ -91,51 +94,63 @@ impl Grader<'_> {
             stop: &AtomicBool::new(false),
         };
         let summary = sweep(&*scenario, &plan, |summary, _| {
-            if goes_on(summary.ran) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            if should_continue(summary.ran) {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
         });
         let failed = |breaks: &str, seed, message| {
-            Verdict::Failed(Failure { scenario: name.into(), breaks: breaks.into(), seed, message })
+            ScenarioVerdict::Failed(SolutionFailure {
+                scenario: name.into(),
+                breaks: breaks.into(),
+                seed,
+                message,
+            })
         };
         if let Some(found) = summary.failures.values().find_map(|all| all.lowest.first()) {
             let violation = &found.violation;
             return Ok(failed(violation.property, Some(found.seed), violation.message.clone()));
         }
         if !summary.is_complete() {
-            return Ok(Verdict::Ended);
+            return Ok(ScenarioVerdict::Cancelled);
         }
         Ok(match FinalVerdict::of(&summary, None, false) {
             FinalVerdict { word: VerdictKind::Passed, .. } if plan.seeds != seeds => {
-                Verdict::PassedSome(summary.ran)
+                ScenarioVerdict::PassedSome(summary.ran)
             }
-            FinalVerdict { word: VerdictKind::Passed, .. } => Verdict::Passed(summary.ran),
+            FinalVerdict { word: VerdictKind::Passed, .. } => ScenarioVerdict::Passed(summary.ran),
             FinalVerdict { word, why, .. } => failed(word.name(), None, why.join("; ")),
         })
     }
 
-    /// Sweeps the course's scenarios in order, ignoring the seed limit for those selected by `all_seeds`. Returns how
-    /// many passed before the first failure, and that failure.
+    /// Runs an exercise's scenarios in order until one fails. Returns how many passed, and the failure if there was
+    /// one. Scenarios for which `all_seeds` returns true are exempt from the seed limit.
     pub(super) fn first_failure(
         &self,
         exercise: &Exercise,
         program: &Path,
         all_seeds: impl Fn(&str) -> bool,
-    ) -> anyhow::Result<(usize, Option<Failure>)> {
+    ) -> anyhow::Result<(usize, Option<SolutionFailure>)> {
         let mut passed = 0;
         for (name, source) in exercise.sources() {
-            let judge = if all_seeds(name) { Self { most: u64::MAX, ..*self } } else { *self };
-            match judge.sweep((name, source), program, |_| true)? {
-                Verdict::Passed(_) | Verdict::PassedSome(_) => passed += 1,
-                Verdict::Failed(failure) => return Ok((passed, Some(failure))),
-                Verdict::Ended => anyhow::bail!("the scenario {name} did not run all its seeds"),
+            let grader =
+                if all_seeds(name) { Self { max_seeds: u64::MAX, ..*self } } else { *self };
+            match grader.sweep((name, source), program, |_| true)? {
+                ScenarioVerdict::Passed(_) | ScenarioVerdict::PassedSome(_) => passed += 1,
+                ScenarioVerdict::Failed(failure) => return Ok((passed, Some(failure))),
+                ScenarioVerdict::Cancelled => {
+                    anyhow::bail!("the scenario {name} did not run all its seeds")
+                }
             }
         }
         Ok((passed, None))
     }
 }
 
-impl Failure {
+impl SolutionFailure {
     /// A short description, such as `seed 3 violates one_holder`.
-    pub(super) fn briefly(&self) -> String {
+    pub(super) fn headline(&self) -> String {
         self.seed.map_or_else(
             || self.breaks.clone(),
             |seed| format!("seed {seed} violates {}", self.breaks),

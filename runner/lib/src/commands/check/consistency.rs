@@ -11,16 +11,16 @@ use sim_histories::{
 /// The value of `--consistency`: either an ordering guarantee or eventual consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ConsistencyArg {
-    InOrder(Guarantee),
-    InTheEnd,
+    Ordering(Guarantee),
+    Eventual,
 }
 
 impl ValueEnum for ConsistencyArg {
     fn value_variants<'a>() -> &'a [Self] {
         static ALL: LazyLock<Vec<ConsistencyArg>> = LazyLock::new(|| {
             Guarantee::all()
-                .map(ConsistencyArg::InOrder)
-                .chain([ConsistencyArg::InTheEnd])
+                .map(ConsistencyArg::Ordering)
+                .chain([ConsistencyArg::Eventual])
                 .collect()
         });
         &ALL
@@ -28,12 +28,12 @@ impl ValueEnum for ConsistencyArg {
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
-            Self::InOrder(Guarantee::Consistency(consistency)) => consistency.to_possible_value(),
-            Self::InOrder(Guarantee::ReadUncommitted) => {
+            Self::Ordering(Guarantee::Consistency(consistency)) => consistency.to_possible_value(),
+            Self::Ordering(Guarantee::ReadUncommitted) => {
                 Some(PossibleValue::new("read-uncommitted").help("No dirty writes (G0)"))
             }
-            Self::InOrder(_) => None,
-            Self::InTheEnd => Some(PossibleValue::new("eventual").help(
+            Self::Ordering(_) => None,
+            Self::Eventual => Some(PossibleValue::new("eventual").help(
                 "Every acknowledged update is visible by the end of the test (sets, queues and counters)",
             )),
         }
@@ -41,20 +41,21 @@ impl ValueEnum for ConsistencyArg {
 }
 
 impl ConsistencyArg {
-    /// The settings that check this guarantee or, if there is none, the usual one for the model.
+    /// Returns the checker settings for the requested guarantee, or for the model's default guarantee if none was
+    /// requested.
     pub(super) fn settings(
-        promise: Option<Self>,
+        requested: Option<Self>,
         history: &RecordedHistory,
         model: Model,
     ) -> Result<Settings, HistoryError> {
-        let (name, checked) = match promise {
+        let (name, checked) = match requested {
             None => return Ok(CheckRequest::of(history, model).into()),
-            Some(Self::InTheEnd) => ("eventual".to_owned(), model.in_the_end()),
-            Some(Self::InOrder(guarantee)) => (guarantee.name(), model.in_order()),
+            Some(Self::Eventual) => ("eventual".to_owned(), model.in_the_end()),
+            Some(Self::Ordering(guarantee)) => (guarantee.name(), model.in_order()),
         };
         let checked = checked.ok_or_else(|| inapplicable(&name, model))?;
         let mut settings = Settings::from(CheckRequest::of(history, checked));
-        if let Some(Self::InOrder(guarantee)) = promise {
+        if let Some(Self::Ordering(guarantee)) = requested {
             settings.guarantee = guarantee;
         }
         Ok(settings)

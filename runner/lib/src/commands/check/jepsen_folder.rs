@@ -35,7 +35,8 @@ pub(super) fn history(path: &Path) -> Result<PathBuf, HistoryError> {
     Err(nothing_in(&folder, &[]))
 }
 
-/// The other files in the folder of a test that have the same history, in case this one omits results.
+/// Returns the other history files in the same Jepsen test folder. They serve as fallbacks if `history` omits the
+/// results of some operations.
 pub(super) fn alternatives(history: &Path) -> impl Iterator<Item = PathBuf> {
     let later = HISTORIES.iter().skip_while(|name| !history.ends_with(name)).skip(1);
     later.map(|name| history.with_file_name(name)).filter(|file| file.is_file())

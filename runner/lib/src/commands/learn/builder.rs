@@ -1,4 +1,4 @@
-//! The folder in which a solution is built, alongside its language's support library.
+//! Builds a solution together with its language's support library.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -31,15 +31,15 @@ impl SolutionBuilder {
         language: Language,
         python: PythonRuntime,
     ) -> anyhow::Result<Self> {
-        let workshop = Self { folder, language, python };
+        let builder = Self { folder, language, python };
         for (path, text) in exercise.library(language) {
-            workshop.supply(&path, &text)?;
+            builder.create_if_missing(&path, &text)?;
         }
-        Ok(workshop)
+        Ok(builder)
     }
 
     /// Creates a file if it does not exist, so that the learner's edits are preserved.
-    pub(super) fn supply(&self, path: &str, text: &str) -> anyhow::Result<()> {
+    pub(super) fn create_if_missing(&self, path: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(path);
         if file.exists() { Ok(()) } else { files::write_atomically(&file, text) }
     }
@@ -48,6 +48,8 @@ impl SolutionBuilder {
         self.folder.join(self.language.solution())
     }
 
+    /// Compiles the solution.
+    ///
     /// # Errors
     /// Fails if the language's toolchain cannot be started.
     pub(super) fn build(&self) -> anyhow::Result<BuildResult> {
@@ -65,7 +67,7 @@ impl SolutionBuilder {
     }
 }
 
-/// The chosen language, or else that of the solution in a folder, if it has one.
+/// Returns `chosen` if it is set. Otherwise, detects the language from the solution file in `folder`, if there is one.
 pub(super) fn language_in(
     folder: &Path,
     chosen: Option<Language>,
@@ -86,13 +88,13 @@ pub(super) fn language_in(
 pub(super) struct ScratchDirs {
     folder: TempDir,
     python: PythonRuntime,
-    workshops: BTreeMap<Language, SolutionBuilder>,
+    builders: BTreeMap<Language, SolutionBuilder>,
 }
 
 impl ScratchDirs {
     pub(super) fn new(python: PythonRuntime) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir().context("cannot create a temporary folder")?;
-        Ok(Self { folder, python, workshops: BTreeMap::new() })
+        Ok(Self { folder, python, builders: BTreeMap::new() })
     }
 
     /// Builds a solution, replacing the previous one in the same language.
@@ -105,29 +107,29 @@ impl ScratchDirs {
         language: Language,
         solution: &[u8],
     ) -> anyhow::Result<BuildResult> {
-        let build = |workshop: &SolutionBuilder, solution: &[u8]| {
-            fs::write(workshop.solution(), solution)?;
-            workshop.build()
+        let build = |builder: &SolutionBuilder, solution: &[u8]| {
+            fs::write(builder.solution(), solution)?;
+            builder.build()
         };
-        let workshop = match self.workshops.entry(language) {
+        let builder = match self.builders.entry(language) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let workshop = SolutionBuilder::open(
+                let builder = SolutionBuilder::open(
                     exercise,
                     self.folder.path().join(language.name()),
                     language,
                     self.python,
                 )?;
-                if let Err(errors) = build(&workshop, exercise.reference(language)?.as_bytes())? {
+                if let Err(errors) = build(&builder, exercise.reference(language)?.as_bytes())? {
                     let (name, needs) = (&exercise.name, language.needs(self.python));
                     bail!(
                         "the reference solution of {name} does not build; it needs \
                          {needs}:\n{errors}"
                     );
                 }
-                place.insert(workshop)
+                place.insert(builder)
             }
         };
-        build(workshop, solution)
+        build(builder, solution)
     }
 }
