@@ -1,4 +1,4 @@
-//! The loader, given whatever libFuzzer comes upon.
+//! A libFuzzer target that feeds arbitrary bytes to the scenario loader.
 
 #![no_main]
 
@@ -12,7 +12,7 @@ use sim_runner::Catalogue;
 use sim_runner::proving::survives;
 
 static CATALOGUE: LazyLock<Catalogue> =
-    LazyLock::new(|| Catalogue::standard().with::<register::Register>());
+    LazyLock::new(|| Catalogue::standard().with::<register::StubRegister>());
 
 fuzz_target!(|bytes: &[u8]| {
     if let Err(why) = survives(&CATALOGUE, bytes) {

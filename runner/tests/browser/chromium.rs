@@ -127,9 +127,11 @@ impl Chromium {
     #[expect(clippy::disallowed_methods, reason = "the browser runs in real time")]
     pub(super) fn wait_until(&mut self, expression: &str) {
         let since = Instant::now();
-        let ask = json!({ "expression": expression, "returnByValue": true });
-        // The call fails while the browser is between two pages.
-        while self.try_call("Runtime.evaluate", &ask).is_none_or(|it| it["result"]["value"] != true)
+        let parameters = json!({ "expression": expression, "returnByValue": true });
+        // Retry on errors too, because evaluation fails while the browser is navigating between pages.
+        while self
+            .try_call("Runtime.evaluate", &parameters)
+            .is_none_or(|it| it["result"]["value"] != true)
         {
             assert!(since.elapsed() < TIMEOUT, "still false: {expression}");
             sleep(Duration::from_millis(10));
@@ -151,8 +153,9 @@ impl Chromium {
 
     /// Evaluates a JavaScript expression on the page.
     pub(super) fn eval(&mut self, expression: &str) -> Value {
-        let ask = json!({ "expression": expression, "awaitPromise": true, "returnByValue": true });
-        let mut output = self.call("Runtime.evaluate", &ask);
+        let parameters =
+            json!({ "expression": expression, "awaitPromise": true, "returnByValue": true });
+        let mut output = self.call("Runtime.evaluate", &parameters);
         assert!(output.get("exceptionDetails").is_none(), "{expression}: {output}");
         output["result"]["value"].take()
     }
@@ -253,7 +256,7 @@ impl Chromium {
         self.settle();
     }
 
-    /// Taps with a finger.
+    /// Simulates a touchscreen tap at the given position.
     pub(super) fn tap(&mut self, x: f64, y: f64) {
         let points = json!([{ "x": x, "y": y }]);
         let down = json!({ "type": "touchStart", "touchPoints": points });

@@ -1,11 +1,11 @@
-//! The view of the cluster at one instant.
+//! Tests the timeline's cluster view, which shows the state of all nodes at one instant.
 
 use serde_json::json;
 
-use super::Page;
+use super::HtmlPage;
 use super::chromium::Chromium;
 
-fn at(page: &Page, millis: u64) -> Chromium {
+fn at(page: &HtmlPage, millis: u64) -> Chromium {
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.eval(&format!("page.open('cluster', {millis}e6)"));
     browser
@@ -14,8 +14,9 @@ fn at(page: &Page, millis: u64) -> Chromium {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
-    // C is cut off, and does not know that A leads a later term.
-    let page = Page::stale_read();
+    // At 323 ms, C is partitioned from the others. It still acts as leader, although A has been elected in a later
+    // term.
+    let page = HtmlPage::stale_read();
     let mut browser = at(&page, 323);
     assert_eq!(browser.texts(".node-card h4 span"), json!(["leader", "follower", "leader"]));
     assert_eq!(browser.texts(".fields div:first-child dd"), json!(["2", "2", "1"]), "the terms");
@@ -33,8 +34,9 @@ fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
     browser.click_on(".node-card:nth-child(3)");
     assert!(browser.text("document.getElementById('whole-state').innerText").contains("applied"));
 
-    // In Figure 8 of the Raft paper, two leaders write different entries at one index.
-    let page = Page::of(&["raft/flaws/commits_old_terms", "--seed", "0"]);
+    // This scenario reproduces Figure 8 of the Raft paper, in which two leaders write different entries at the same
+    // index.
+    let page = HtmlPage::of(&["raft/flaws/commits_old_terms", "--seed", "0"]);
     browser.go(&page.file);
     browser.key("2");
     assert!(
@@ -47,13 +49,13 @@ fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_plays_pauses_and_steps_in_both_directions() {
-    let page = Page::of(&["raft/playground", "--seed", "0"]);
+    let page = HtmlPage::of(&["raft/playground", "--seed", "0"]);
     let mut browser = at(&page, 0);
     let shown = "document.querySelector('.stage').innerText";
     browser.key("ArrowDown");
     assert!(browser.text("document.getElementById('cards').innerText").contains("candidate"));
     let (event, election) = (browser.number("page.event"), browser.text(shown));
-    // The candidate asks for votes once its own is on disk.
+    // Step forward, because the candidate only sends `RequestVote` once its vote for itself is on disk.
     browser.key("ArrowRight");
     assert!(browser.text("document.getElementById('flying').innerText").contains("RequestVote"));
     assert!(browser.number("document.querySelectorAll('#network .message').length") >= 4.0);
@@ -79,7 +81,7 @@ fn it_plays_pauses_and_steps_in_both_directions() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
-    let page = Page::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
+    let page = HtmlPage::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
     let mut browser = at(&page, 1_000);
     let fields = browser.texts(".node-card:nth-child(2) dt").to_string();
     assert!(fields.contains("promised") && fields.contains("chosen"), "{fields}");

@@ -15,22 +15,22 @@ use std::process::Command;
 use chromium::Chromium;
 
 /// A generated HTML file in a temporary folder.
-struct Page {
+struct HtmlPage {
     file: PathBuf,
     _folder: tempfile::TempDir,
 }
 
-impl Page {
+impl HtmlPage {
     fn of(arguments: &[&str]) -> Self {
         Self::by("replay", arguments)
     }
 
-    /// The report of a sweep.
+    /// Generates the HTML report of `sim run` with these arguments.
     fn of_sweep(arguments: &[&str]) -> Self {
         Self::by("run", arguments)
     }
 
-    /// A three-node Raft cluster that is unavailable while two faults overlap.
+    /// Generates the timeline of a three-node Raft cluster that is unavailable while two faults overlap.
     fn partition() -> Self {
         Self::of(&["partition", "--seed", "0"])
     }
@@ -56,14 +56,14 @@ impl Page {
         Self { file, _folder: folder }
     }
 
-    /// The explanation of a run in which each half of a four-node cluster elects a leader.
+    /// Generates the `sim explain` page for a run in which each half of a four-node cluster elects a leader.
     fn explained() -> Self {
         let flaw = ["--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
         let scenario = ["scenarios/raft/even_cluster.yaml", "--no-shrink"];
         Self::by("explain", &[&scenario[..], &flaw, &ONE_AT_A_TIME].concat())
     }
 
-    /// A run of about thirty events that ends in a stale read.
+    /// Generates the timeline of a run of about thirty events that ends in a stale read.
     fn stale_read() -> Self {
         Self::of(&["scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"])
     }
@@ -90,13 +90,14 @@ fn first(browser: &mut Chromium, is: &str) -> String {
     found.to_string()
 }
 
-/// Makes each client wait for its reply, so that no extra clients are created.
+/// Arguments that make each client wait for a reply before sending its next request. Otherwise, the simulator adds
+/// clients to keep up the request rate.
 const ONE_AT_A_TIME: [&str; 2] = ["--set", "clients.queue=true"];
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_page_opens_at_the_violation_without_errors() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.text("document.querySelector('.badge').textContent"), "violated");
     assert_eq!(browser.text("document.querySelector('.property').textContent"), "linearizable");
@@ -115,7 +116,7 @@ fn the_page_opens_at_the_violation_without_errors() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn arrow_keys_step_through_the_run_and_along_a_lane() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let chosen = browser.number("page.view.selected");
     browser.key("ArrowUp");
@@ -142,7 +143,7 @@ fn arrow_keys_step_through_the_run_and_along_a_lane() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn kinds_nodes_and_requests_are_filtered() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let all = browser.number("page.view.rows.length");
     let of_kind = "[...page.view.rows].filter(id => page.run.received(id) >= 0 \
@@ -178,7 +179,7 @@ fn kinds_nodes_and_requests_are_filtered() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn hovering_shows_the_message_and_the_state() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert!(browser.is("page.tip.hidden"));
     let append = first(
@@ -213,7 +214,7 @@ fn hovering_shows_the_message_and_the_state() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_click_highlights_the_causal_past_and_future() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let vote = first(
         &mut browser,
@@ -250,7 +251,7 @@ fn a_click_highlights_the_causal_past_and_future() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_zooms_where_the_pointer_is_and_scrolls() {
-    let page = Page::of(&["scenarios/raft/stale_leader_reads.yaml", "--seed", "0"]);
+    let page = HtmlPage::of(&["scenarios/raft/stale_leader_reads.yaml", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.key("3");
     let under = "page.view.rowAt(page.view.top + 300 - page.canvas.getBoundingClientRect().y)";
@@ -274,7 +275,7 @@ fn it_zooms_where_the_pointer_is_and_scrolls() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_history_marks_conflicting_operations() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.click_on("#tab-history");
     let blamed = browser
@@ -288,7 +289,7 @@ fn the_history_marks_conflicting_operations() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn an_explanation_links_to_events_of_the_run() {
-    let page = Page::explained();
+    let page = HtmlPage::explained();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let told = browser.text("document.getElementById('body').textContent");
     for part in [
@@ -299,8 +300,8 @@ fn an_explanation_links_to_events_of_the_run() {
     ] {
         assert!(told.contains(part), "{part}: {told}");
     }
-    // The failure rate is drawn between the time axis and the first lane. Count its red pixels before and after the
-    // decisive step.
+    // The page draws the probability of failure as a red strip next to the time axis. Count the strip's red pixels
+    // before and after the step that makes the failure likely.
     let red = "(() => { \
         page.view.center(page.run.lostBetween()[1]); page.drawNow(); \
         const [from, until] = page.run.lostBetween().map(id => Math.round(page.view.y(id) - page.view.top)); \
@@ -326,7 +327,7 @@ fn an_explanation_links_to_events_of_the_run() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_forged_message_is_marked_and_shows_the_original() {
-    let page = Page::of(&["scenarios/bracha/flaws/echo_by_majority.yaml", "--seed", "0"]);
+    let page = HtmlPage::of(&["scenarios/bracha/flaws/echo_by_majority.yaml", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let lies =
         "[...page.run.message.lies.keys()].map(it => page.words.place(page.run.message.to[it]))";
@@ -340,14 +341,14 @@ fn a_forged_message_is_marked_and_shows_the_original() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn dark_mode_is_supported() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let light = "getComputedStyle(document.body).backgroundColor.match(/\\d+/g).slice(0, 3).reduce((sum, it) => sum + +it, 0)";
     assert!(browser.number(light) > 600.0);
     browser.prefers("dark");
     assert!(browser.number(light) < 150.0);
     assert!(browser.is("page.painter.isDark"));
-    // The text on the canvas is light now.
+    // In dark mode, the canvas must draw its text in a light colour.
     assert!(browser.is("page.painter.colour.ink.toLowerCase() > '#c'"));
     assert_eq!(browser.errors(), [""; 0]);
 }
@@ -356,10 +357,10 @@ fn dark_mode_is_supported() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn on_a_phone_nothing_overflows_and_a_tap_selects() {
     for page in [
-        Page::stale_read(),
-        Page::explained(),
-        // Each client has a lane, so limit the clients to what fits on a phone.
-        Page::of(&[
+        HtmlPage::stale_read(),
+        HtmlPage::explained(),
+        // Each client gets its own column in the diagram, so limit their number to what fits on a phone.
+        HtmlPage::of(&[
             "scenarios/raft/seven_nodes_lossy.yaml",
             "--seed",
             "1",
@@ -392,7 +393,7 @@ fn on_a_phone_nothing_overflows_and_a_tap_selects() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_hundred_thousand_events_are_not_too_many() {
-    let page = Page::of(&[
+    let page = HtmlPage::of(&[
         "scenarios/raft/lossy.yaml",
         "--for",
         "150s",
@@ -434,7 +435,7 @@ fn a_hundred_thousand_events_are_not_too_many() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_printout_has_the_diagram_and_the_text() {
-    let page = Page::stale_read();
+    let page = HtmlPage::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.eval("addEventListener('beforeprint', () => { window.seen = { \
         width: document.querySelector('#print img').width, text: document.getElementById('print').textContent }; })");
@@ -458,7 +459,7 @@ fn markup_in_a_scenario_is_escaped() {
         protocol: raft\nnodes: [\"A\", \"B\", \"C\"]\nnetwork: { latency: 1ms }\nrun: { for: 1s, seeds: 0..1 }\n\
         expect: { always: [one_leader_per_term] }\n";
     std::fs::write(&scenario, attack).expect("the file is accessible");
-    let page = Page::of(&[scenario.to_str().expect("a name"), "--seed", "0"]);
+    let page = HtmlPage::of(&[scenario.to_str().expect("a name"), "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.key("2");
     browser.key("3");

@@ -1,8 +1,8 @@
-//! The overview of a run.
+//! Tests the timeline's overview, which shows the faults, outages and node roles of a whole run.
 
 use serde_json::json;
 
-use super::Page;
+use super::HtmlPage;
 use super::chromium::Chromium;
 
 /// Returns the window coordinates of a time on the overview's axis, for a run of 20 seconds.
@@ -17,7 +17,7 @@ fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_overview_explains_outages_and_links_to_them() {
-    let page = Page::partition();
+    let page = HtmlPage::partition();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.view(), "Overview");
     let outages = browser.text("document.querySelector('.outages').innerText");
@@ -25,7 +25,8 @@ fn the_overview_explains_outages_and_links_to_them() {
         assert!(outages.contains(part), "{part}: {outages}");
     }
     assert!(outages.contains("It began with crash B, during partition A,B | C."), "{outages}");
-    // The scripted write through C waits from 3.5s to 4.5s, but the majority answers meanwhile.
+    // A write to the partitioned node C waits from 3.5s to 4.5s. This must not count as an outage, because the other
+    // nodes keep answering requests.
     assert!(
         !browser.is(
             "page.views.overview.service.outages.some(it => it.start > 3e9 && it.start < 4.9e9)"
@@ -37,7 +38,7 @@ fn the_overview_explains_outages_and_links_to_them() {
         browser.is("document.querySelector('.segment.down').title === 'B: down from 5s to 8s'")
     );
     assert_eq!(browser.number("document.querySelectorAll('#tracks canvas').length"), 3.0);
-    // The charts and the tracks have the same time axis.
+    // The charts and the per-node bars must line up horizontally, because they share a time axis.
     assert!(browser.is(
         "[...document.querySelectorAll('.u-over, .track')].map(it => it.getBoundingClientRect()) \
          .every((it, _, [first]) => Math.abs(it.left - first.left) < 1 && Math.abs(it.right - first.right) < 1)"
@@ -73,7 +74,7 @@ fn the_overview_explains_outages_and_links_to_them() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // The clients of this scenario stop after five of its twelve seconds.
-    let page = Page::of(&["gossip/rumours", "--seed", "0"]);
+    let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.texts(".outages h2"), json!(["No outage"]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));

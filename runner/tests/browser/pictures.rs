@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::Path;
 
-use super::Page;
+use super::HtmlPage;
 use super::chromium::Chromium;
 
 /// Describes how to take one screenshot.
-struct Screenshot {
+struct ScreenshotSpec {
     name: &'static str,
     /// The arguments with which `sim` generates the page.
     page: &'static [&'static str],
@@ -19,64 +19,64 @@ struct Screenshot {
     verdict: &'static str,
 }
 
-const SCREENSHOTS: [Screenshot; 9] = [
-    Screenshot {
+const SCREENSHOTS: [ScreenshotSpec; 9] = [
+    ScreenshotSpec {
         name: "overview",
         page: &["replay", "partition", "--seed", "0"],
         height: 722,
         then: "",
         verdict: "passed",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "cluster",
         page: &["replay", "partition", "--seed", "4"],
         height: 570,
         then: "page.open('cluster', 3520e6)",
         verdict: "passed",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "report",
         page: &["run", "partition", "--seeds", "50"],
         height: 842,
         then: "",
         verdict: "passed",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "stale_read",
         page: &["replay", "scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"],
         height: 700,
         then: "",
         verdict: "violated",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "figure_8",
         page: &["replay", "scenarios/raft/flaws/commits_old_terms.yaml", "--seed", "0"],
         height: 1_000,
         then: "",
         verdict: "violated",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "two_liars",
         page: &["replay", "scenarios/bracha/two_liars.yaml", "--seed", "0"],
         height: 800,
         then: "",
         verdict: "violated",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "equivocation",
         page: &["replay", "scenarios/pbft/one_liar_too_many.yaml", "--seed", "0"],
         height: 940,
         then: "",
         verdict: "violated",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "double_spend",
         page: &["replay", "scenarios/double-spend.yaml", "--seed", "757"],
         height: 1_064,
         then: "",
         verdict: "violated",
     },
-    Screenshot {
+    ScreenshotSpec {
         name: "decisive_step",
         page: &[
             "explain",
@@ -104,8 +104,8 @@ const PIXELS: f64 = 1.4;
 fn screenshots_can_be_regenerated() {
     let is_kept = std::env::var_os("BLESS").is_some();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../.github/pages");
-    for Screenshot { name, page, height, then, verdict } in SCREENSHOTS {
-        let page = Page::by(page[0], &page[1..]);
+    for ScreenshotSpec { name, page, height, then, verdict } in SCREENSHOTS {
+        let page = HtmlPage::by(page[0], &page[1..]);
         let mut browser = Chromium::start();
         browser.screen((WIDTH, height), PIXELS, false);
         browser.hide_scrollbars();

@@ -11,7 +11,7 @@ use super::chromium::Chromium;
 const PLAYGROUND: &str = include_str!("../../../scenarios/raft/playground.yaml");
 
 /// A three-node Raft cluster without faults, which quickly elects a leader.
-const CALM: &str = "\
+const FAULT_FREE: &str = "\
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -68,7 +68,7 @@ impl Drop for PlayServer {
     }
 }
 
-/// Marks the button with this text, so that it can be clicked.
+/// Finds the button with this text, tags it with a CSS class, and returns a selector for clicking it.
 pub(super) fn button(browser: &mut Chromium, text: &str) -> &'static str {
     let mark = format!(
         "(() => {{ document.querySelector('.sought')?.classList.remove('sought'); \
@@ -91,14 +91,14 @@ pub(super) fn choose_leader(browser: &mut Chromium) -> String {
     browser.text("page.words.place(page.run.place[page.view.selected])")
 }
 
-/// The names of the nodes that become leaders, in order.
+/// A JavaScript expression that lists the nodes that become leader, in order.
 pub(super) const LEADERS: &str = "[...page.run.role.keys()].filter(id => page.words.turns(id).includes('leader'))\
                        .map(id => page.words.place(page.run.place[id])).join()";
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_leader_is_crashed_by_a_click_and_a_link_is_cut_instead() {
-    let play = PlayServer::of(CALM, &[]);
+    let play = PlayServer::of(FAULT_FREE, &[]);
     let mut browser = play.open();
     let leader = choose_leader(&mut browser);
     assert_eq!(browser.text(LEADERS), leader, "without a fault there is one leader");
@@ -134,7 +134,7 @@ fn a_leader_is_crashed_by_a_click_and_a_link_is_cut_instead() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_message_is_lost_by_a_click() {
-    let play = PlayServer::of(CALM, &[]);
+    let play = PlayServer::of(FAULT_FREE, &[]);
     let mut browser = play.open();
     let sends = "page.choose([...page.run.message.sent].find((_, it) => page.run.kindOf(it) === 'RequestVote'), true)";
     browser.eval(sends);
@@ -151,7 +151,7 @@ fn a_message_is_lost_by_a_click() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_change_that_cannot_be_made_says_why() {
-    let play = PlayServer::of(CALM, &[]);
+    let play = PlayServer::of(FAULT_FREE, &[]);
     let mut browser = play.open();
     browser.visit(&format!("{}?faults=crash%3A+Z%2C+at%3A+1s", play.address));
     let body = body(&mut browser);
@@ -162,13 +162,14 @@ fn a_change_that_cannot_be_made_says_why() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn three_clicks_make_a_flawed_raft_fail() {
-    // Clients that read one key often, some of them from a leader that is cut off.
+    // Enable a bug that lets an isolated leader serve stale reads, and make the clients access one key often enough to
+    // hit it.
     let flaw = ["--set", "config={ reads: read_index, flaw: no_read_index }"];
     let busy = ["--set", "clients={ count: 4, rate: 50/s, timeout: 1s, keys: 1 }"];
-    let play = PlayServer::of(CALM, &[&flaw[..], &busy, &["--seed", "1"]].concat());
+    let play = PlayServer::of(FAULT_FREE, &[&flaw[..], &busy, &["--seed", "1"]].concat());
     let mut browser = play.open();
     assert_eq!(browser.text("page.run.verdict"), "passed");
-    // The clicks: zoom out to the whole run, select an event at the leader, and isolate the leader.
+    // The three clicks zoom out to the whole run, select an event at the leader, and isolate the leader.
     browser.click_on("#show-sequence");
     browser.click_on("#whole");
     let moment = "page.run.role.findLastIndex((role, id) => \
@@ -188,7 +189,7 @@ fn three_clicks_make_a_flawed_raft_fail() {
 fn no_single_click_makes_correct_raft_fail() {
     let play = PlayServer::of(PLAYGROUND, &["--for", "4s"]);
     let mut browser = play.open();
-    // Selecting the election also offers actions on the messages that the leader sends.
+    // Select the event in which the leader is elected. It sends messages, so the page offers actions on those too.
     let leader = choose_leader(&mut browser);
     let changes = browser.texts("#body .act:not(.node, .side, :disabled)");
     let changes =
@@ -247,7 +248,8 @@ fn any_partition_can_be_made_and_a_timer_fires_now() {
         json!([[[[0, 3], [1, 2, 4]], 2_000_000_001_u64, 4_000_000_001_u64]])
     );
 
-    // This is later than the time by which the leader had to be stable after the partition.
+    // Fire the timer at 11s, after the deadline for having a stable leader has passed. The resulting election must not
+    // fail the run.
     browser.eval("page.open('cluster', 11e9)");
     browser.eval("page.panel.hold(page.instant.nodes.findIndex(it => it.role === 'follower'))");
     let fire = button(&mut browser, "fire Election now");

@@ -1,14 +1,14 @@
-//! The HTML report of a sweep.
+//! Tests the HTML report that `sim run` writes.
 
 use serde_json::json;
 
-use super::Page;
+use super::HtmlPage;
 use super::chromium::Chromium;
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
-    let page = Page::of_sweep(&["partition", "--seeds", "5", "--coverage"]);
+    let page = HtmlPage::of_sweep(&["partition", "--seeds", "5", "--coverage"]);
     let mut browser = Chromium::start();
     browser.size(390, 844, true);
     browser.go(&page.file);
@@ -28,7 +28,7 @@ fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
 fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
     let attack = "about='</script><img src=x onerror=alert(1)>'";
     let flaw = ["--set", "config.flaw=vote_not_durable", "--set", attack, "--seeds", "3"];
-    let page = Page::of_sweep(&[&["raft/playground", "raft/lost_vote"][..], &flaw].concat());
+    let page = HtmlPage::of_sweep(&[&["raft/playground", "raft/lost_vote"][..], &flaw].concat());
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.wait_until("document.querySelector('.cause') !== null");
     assert_eq!(

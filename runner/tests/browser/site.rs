@@ -14,12 +14,12 @@ use super::chromium::Chromium;
 use super::play::{LEADERS, body, button, choose_leader};
 
 /// A local web server for the static site, and a browser.
-struct Site {
+struct SiteFixture {
     host: Arc<Server>,
     browser: Chromium,
 }
 
-impl Site {
+impl SiteFixture {
     #[expect(
         clippy::disallowed_methods,
         reason = "the host answers while the test waits for the browser"
@@ -36,7 +36,7 @@ impl Site {
                 };
                 let file = fs::File::open(folder.join(file)).expect("the site has been built");
                 let kind = Header::from_bytes("Content-Type", kind).expect("the header is ASCII");
-                // The browser may have left the page.
+                // Ignore errors, because the browser may have left the page.
                 let _ = request.respond(Response::from_file(file).with_header(kind));
             }
         });
@@ -49,7 +49,8 @@ impl Site {
         self.browser.visit(&format!("http://{}/{query}", self.host.server_addr()));
     }
 
-    /// Waits for the engine; returns the fingerprint of the run, or the reason why there is none.
+    /// Waits for the simulation in the browser to finish. Returns the run's fingerprint, or the error that the page
+    /// shows.
     fn run(&mut self) -> Result<u64, String> {
         let is_refused = "document.getElementById('refused')?.hidden === false";
         self.browser.wait_until(&format!("typeof page === 'object' || {is_refused}"));
@@ -66,7 +67,7 @@ impl Site {
     }
 }
 
-impl Drop for Site {
+impl Drop for SiteFixture {
     fn drop(&mut self) {
         self.host.unblock();
     }
@@ -90,8 +91,8 @@ fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let catalogue = Catalogue::standard();
     let of_protocols =
         catalogue.entries().filter_map(|entry| Some(entry.flaws().first()?.scenario));
-    let mut site = Site::new();
-    // `raft/connections` limits the bandwidth, so its delays also depend on message sizes.
+    let mut site = SiteFixture::new();
+    // Also test `raft/connections`, which limits the bandwidth, so that its delays depend on message sizes.
     for name in of_protocols.chain(["raft/connections"]) {
         let here = native(&built_in(name), 1);
         assert_eq!(site.open(&format!("?scenario={name}&seed=1")), Ok(here), "{name}");
@@ -102,7 +103,7 @@ fn every_protocol_gives_the_fingerprints_of_a_sweep() {
 #[test]
 #[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 fn every_link_of_the_front_page_and_its_form_open_a_run() {
-    let mut site = Site::new();
+    let mut site = SiteFixture::new();
     site.visit("");
     let links = site.browser.text("[...document.links].map(link => link.search).join(' ')");
     site.browser.follow("form button");
@@ -124,7 +125,7 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
 #[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 #[expect(clippy::disallowed_methods, reason = "the browser runs in real time")]
 fn a_changed_run_is_a_link_and_can_be_saved() {
-    let mut site = Site::new();
+    let mut site = SiteFixture::new();
     let unchanged = site.open("?scenario=raft/lossy&set=run.for=5s&seed=3").expect("a run");
     let leader = choose_leader(&mut site.browser);
     let crash = button(&mut site.browser, &format!("crash {leader}"));
@@ -133,7 +134,7 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
     assert_ne!(changed, unchanged);
     assert!(site.browser.text(LEADERS).starts_with(&format!("{leader},")), "there is a new leader");
     let link = site.browser.text("location.search");
-    assert_eq!(Site::new().open(&link), Ok(changed), "another browser shows the same run");
+    assert_eq!(SiteFixture::new().open(&link), Ok(changed), "another browser shows the same run");
 
     let folder = tempfile::tempdir().expect("a temporary folder");
     site.browser.download_into(folder.path());
@@ -155,7 +156,7 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
 #[test]
 #[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 fn an_address_without_a_run_says_why() {
-    let mut site = Site::new();
+    let mut site = SiteFixture::new();
     let mut says = |query: &str, part: &str| {
         let output = site.open(query).expect_err("there is no such run");
         assert!(output.contains(part), "{query}: {output}");

@@ -5,7 +5,7 @@ use yaml_serde::Value as Yaml;
 
 use super::sandbox::{Sandbox, files};
 
-/// An empty folder.
+/// Creates a sandbox that contains no scenario files.
 fn empty() -> Sandbox {
     let sandbox = Sandbox::new();
     std::fs::remove_dir_all(sandbox.at("scenarios")).expect("the path can be removed");

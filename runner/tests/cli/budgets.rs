@@ -1,8 +1,9 @@
-//! `sim run --budget` stops seeds that are still running.
+//! Tests that `sim run --budget` stops the seeds that are still running when time runs out.
 
 use super::sandbox::{RAFT, Sandbox};
 
-/// A run that ends only if its one request is lost: seed 25 loses it, and seed 17 does not.
+/// A scenario that runs practically forever, unless its only request is lost and the run fails early. That happens with
+/// seed 25, but not with seed 17.
 const ENDLESS: &str = "\
 protocol: raft
 nodes: [A, B, C]
@@ -21,7 +22,7 @@ fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
     let words = output.words();
     assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{output:#?}");
     assert!(words.contains("stopped by --budget: seeds 17 and "), "{output:#?}");
-    // The second thread starts eight seeds later.
+    // The second thread starts eight seeds after the first one, at seed 25, and finds the violation there.
     assert!(words.contains("seed 25 violated script, but the budget was over"), "{output:#?}");
 }
 

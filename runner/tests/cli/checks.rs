@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::sandbox::{CommandOutput, Sandbox};
 
-/// Checks a file with this content.
+/// Runs `sim check` on a file that contains `text`.
 fn check(text: &str, arguments: &[&str]) -> CommandOutput {
     let sandbox = Sandbox::new();
     sandbox.write("history", text);
@@ -16,7 +16,7 @@ fn unwrapped(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Process 1 reads 3 although process 0 has replaced it by 4.
+/// A history with a stale read: process 1 reads 3 after process 0 has overwritten it with 4.
 const STALE: &str = "\
 {:process 0, :type :invoke, :f :write, :value 3, :time 1}
 {:process 0, :type :ok, :f :write, :value 3, :time 2}
@@ -110,7 +110,7 @@ fn an_error_has_a_position_and_a_reason() {
 
 #[test]
 fn anomalies_of_transactions_have_their_names() {
-    // Each transaction misses what the other one writes.
+    // This history has write skew: neither transaction sees the other's write.
     let skew = "\
 {:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}
 {:process 1, :type :invoke, :f :txn, :value [[:r :y nil] [:append :x 1]]}
@@ -213,7 +213,7 @@ fn a_page_shows_the_operations_and_the_cycle_and_runs_no_markup() {
     assert!(two.err.contains("pass only one file"), "{}", two.err);
 }
 
-/// Checks a Raft trace.
+/// Runs `sim check --trace raft` on an event log that contains `text`.
 fn trace(text: &str) -> CommandOutput {
     check(text, &["--trace", "raft"])
 }
@@ -252,7 +252,7 @@ fn a_run_passes_as_a_trace_and_a_flawed_one_breaks_its_invariant() {
 
 #[test]
 fn a_trace_of_another_implementation_is_checked_line_by_line() {
-    // Both nodes begin with a snapshot, and the second one knows more of the log.
+    // Both nodes start from a snapshot. Node b's is older, so b also has the individual entries 801 to 900.
     let begins = r#"{"node": "a", "event": "snapshot", "index": 900, "term": 4}
 {"node": "b", "event": "snapshot", "index": 800, "term": 3}
 "#;

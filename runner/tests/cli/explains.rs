@@ -4,9 +4,10 @@ use serde_json::Value;
 
 use super::sandbox::Sandbox;
 
-/// With the flaw `half_quorum_of_even`, two of four nodes count as a majority, so each half elects a leader.
+/// A four-node Raft cluster that is split in half. With the bug `half_quorum_of_even`, two nodes count as a majority,
+/// so each half elects a leader.
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
-/// Clients read from leaders that were cut off.
+/// A scenario in which clients read from leaders that are partitioned from the rest of the cluster.
 const STALE: &str = include_str!("../../../scenarios/raft/stale_leader_reads.yaml");
 /// Options that shorten `STALE` to its first partition, on a seed with a stale read.
 const SHORT: [&str; 10] = [
@@ -89,7 +90,8 @@ fn it_begins_with_the_evidence_on_one_screen() {
     assert!(output.contains("\"line\":\"protocols/crates/raft/src/"), "{output}");
 }
 
-/// Lost writes appear in no message, and a history violation points to no node, so they need special handling.
+/// The explanation must show the writes that a crash lost, even though they appear in no message and the violation does
+/// not name a node.
 #[test]
 fn a_violated_history_is_explained_with_the_writes_that_a_crash_lost() {
     let output =
@@ -108,7 +110,8 @@ fn two_records_of_one_version_are_both_evidence() {
     assert!(brief.contains(" sets "), "the state after the violating step: {brief}");
 }
 
-/// A liveness violation has no violating step, and a stopped timer leaves no message behind.
+/// The explanation must point out a timer that stopped firing. This is easy to miss, because no single step violates a
+/// liveness property, and a stopped timer produces no events.
 #[test]
 fn a_liveness_violation_is_explained_by_the_timer_that_stopped() {
     for (scenario, timer) in [
@@ -121,8 +124,8 @@ fn a_liveness_violation_is_explained_by_the_timer_that_stopped() {
     }
 }
 
-/// States take far longer to record than events. The run needs over a thousand events, because the budget is first
-/// checked then.
+/// Recording node states is slow, so it must stop when the time budget expires. The scenario has over a thousand
+/// events, because the budget is not checked before that point.
 #[test]
 fn states_are_not_recorded_beyond_the_budget() {
     let sandbox = sandbox();
@@ -196,7 +199,7 @@ fn a_stale_read_is_explained_by_the_read_and_what_it_missed() {
     assert!(failing[lost] - failing[lost - 1] >= 10, "{failing:?}");
 }
 
-/// A timeout has no causal history, so it is explained by the messages that did not arrive.
+/// No chain of messages leads to a timeout, so the explanation must show the messages that did not arrive instead.
 #[test]
 fn a_missing_answer_is_explained_by_what_did_not_arrive() {
     let sandbox = sandbox();
@@ -220,7 +223,8 @@ fn a_missing_answer_is_explained_by_what_did_not_arrive() {
     }
 }
 
-/// The counterfactual run is the same scenario with one extra schedule entry.
+/// `sim explain` suggests a change to one random decision that prevents the failure. Adding it to the scenario's
+/// `schedule` must make the run pass.
 #[test]
 fn the_counterfactual_passes_when_added_to_the_schedule() {
     let sandbox = sandbox();
@@ -258,7 +262,8 @@ fn a_run_is_shrunk_first_and_the_last_line_replays_the_shrunk_run() {
     assert!(blind["first_difference"].is_null(), "{blind}");
 }
 
-/// With fixed heartbeats and latencies, only the election timeouts can be different.
+/// With fixed heartbeats and latencies, the only random decisions are election timeouts. The suggested change must
+/// therefore be a timeout within the configured range.
 #[test]
 fn a_changed_decision_has_a_value_that_the_scenario_can_draw() {
     let sandbox = sandbox();
@@ -295,7 +300,7 @@ fn a_liveness_violation_is_explained_by_the_last_exchange_with_the_node_that_lag
     }
 }
 
-/// `tests/browser` checks the page in a browser.
+/// Checks the data embedded in the HTML file. The tests in `tests/browser` check how it is rendered.
 #[test]
 fn an_explanation_can_be_written_as_html() {
     let sandbox = sandbox();

@@ -1,4 +1,4 @@
-//! `sim explore`: searches all runs of a small scenario, and writes the one that fails.
+//! Tests `sim explore`, which searches all runs of a small scenario and saves a failing one.
 
 use super::sandbox::Sandbox;
 
@@ -52,8 +52,8 @@ fn a_violation_is_shown_and_written_as_a_scenario() {
     let _ = sandbox.sim(&["run", file, "--seeds", "50", "--set", "config.flaw=none"]);
     let replay: Vec<&str> =
         output.replay_line().split(' ').skip_while(|word| *word != "replay").collect();
-    let told = sandbox.sim(&replay).assert_code(1);
-    assert!(told.out.contains("VIOLATED: one_leader_per_term"), "{}", told.out);
+    let replayed = sandbox.sim(&replay).assert_code(1);
+    assert!(replayed.out.contains("VIOLATED: one_leader_per_term"), "{}", replayed.out);
     let lesson = ["--lesson", "--out", "lesson.yaml"];
     let _ = sandbox.sim(&[&EXPLORE[..], &FLAWED, &lesson].concat()).assert_code(1);
     let _ = sandbox.sim(&["run", "lesson.yaml"]).assert_code(0);

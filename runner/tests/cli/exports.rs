@@ -11,7 +11,7 @@ use todc_utils::specifications::Specification;
 
 use super::sandbox::Sandbox;
 
-/// Clients read from leaders that were cut off. With the flaw `no_read_index` seed 3 is not linearizable.
+/// A scenario in which clients read from partitioned leaders. With the bug `no_read_index`, seed 3 is not linearizable.
 const STALE: &str = include_str!("../../../scenarios/raft/stale_leader_reads.yaml");
 const FLAW: [&str; 2] = ["--set", "config.flaw=no_read_index"];
 const REPLAY: [&str; 4] = ["replay", "stale.yaml", "--seed", "3"];
@@ -27,31 +27,34 @@ fn exported(sandbox: &Sandbox, notation: &str, more: &[&str], code: i32) -> Stri
     sandbox.sim(&[&REPLAY[..], &["--export", notation], more].concat()).assert_code(code).out
 }
 
-/// The register model of Knossos (`knossos.model`), in which reading nil means that the result is unknown.
-struct Register;
+/// The register model of Jepsen's checker Knossos (`knossos.model`). It treats a read of nil as having an unknown
+/// result.
+struct RegisterModel;
 
 /// An operation with its result, or with only its arguments if the outcome is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Operation {
+enum RegisterOperation {
     Read(Edn<'static>),
     Write(Edn<'static>),
     Cas { expected: Edn<'static>, value: Edn<'static>, may_fail: bool },
 }
 
-impl Specification for Register {
+impl Specification for RegisterModel {
     type State = Edn<'static>;
-    type Operation = Operation;
+    type Operation = RegisterOperation;
 
     fn init() -> Self::State {
         Edn::Nil
     }
 
-    fn apply(operation: &Operation, state: &Self::State) -> (bool, Self::State) {
+    fn apply(operation: &RegisterOperation, state: &Self::State) -> (bool, Self::State) {
         match operation {
-            Operation::Read(value) => (*value == Edn::Nil || value == state, state.clone()),
-            Operation::Write(value) => (true, value.clone()),
-            Operation::Cas { expected, value, .. } if expected == state => (true, value.clone()),
-            Operation::Cas { may_fail, .. } => (*may_fail, state.clone()),
+            RegisterOperation::Read(value) => (*value == Edn::Nil || value == state, state.clone()),
+            RegisterOperation::Write(value) => (true, value.clone()),
+            RegisterOperation::Cas { expected, value, .. } if expected == state => {
+                (true, value.clone())
+            }
+            RegisterOperation::Cas { may_fail, .. } => (*may_fail, state.clone()),
         }
     }
 }
@@ -83,10 +86,10 @@ fn items(value: &Edn<'static>) -> Vec<Edn<'static>> {
     }
 }
 
-/// The objects whose operations an independent checker cannot linearize.
+/// Checks a Jepsen history with a third-party checker, and returns the keys whose operations are not linearizable.
 fn not_linearizable(text: &str) -> Vec<String> {
-    let mut objects: BTreeMap<String, Vec<(usize, Action<Operation>)>> = BTreeMap::new();
-    let mut open: BTreeMap<usize, (String, Operation)> = BTreeMap::new();
+    let mut objects: BTreeMap<String, Vec<(usize, Action<RegisterOperation>)>> = BTreeMap::new();
+    let mut open: BTreeMap<usize, (String, RegisterOperation)> = BTreeMap::new();
     let mut last = (-1, 0);
     for map in maps(text) {
         let (Edn::Int(index), Edn::Int(time)) = (field(&map, "index"), field(&map, "time")) else {
@@ -98,12 +101,14 @@ fn not_linearizable(text: &str) -> Vec<String> {
         let process = usize::try_from(process).expect("processes are numbered");
         let (object, value) = (field(&map, "key"), &field(&map, "value"));
         let operation = |may_fail| match word(&map, "f").as_str() {
-            "read" => Operation::Read(value.clone()),
-            "write" => Operation::Write(value.clone()),
+            "read" => RegisterOperation::Read(value.clone()),
+            "write" => RegisterOperation::Write(value.clone()),
             "cas" => match &items(value)[..] {
-                [expected, value] => {
-                    Operation::Cas { expected: expected.clone(), value: value.clone(), may_fail }
-                }
+                [expected, value] => RegisterOperation::Cas {
+                    expected: expected.clone(),
+                    value: value.clone(),
+                    may_fail,
+                },
                 other => panic!("{other:?}"),
             },
             other => panic!("{other} is not a register operation"),
@@ -134,7 +139,7 @@ fn not_linearizable(text: &str) -> Vec<String> {
     for (process, (object, operation)) in open {
         let actions = objects.entry(object).or_default();
         match operation {
-            Operation::Read(_) => {
+            RegisterOperation::Read(_) => {
                 let call = actions.iter().rposition(|(of, _)| *of == process);
                 actions.remove(call.expect("a completion follows its invocation"));
             }
@@ -142,7 +147,7 @@ fn not_linearizable(text: &str) -> Vec<String> {
         }
     }
     let broken = objects.into_iter().filter(|(_, actions)| {
-        !WGLChecker::<Register>::is_linearizable(History::from_actions(actions.clone()))
+        !WGLChecker::<RegisterModel>::is_linearizable(History::from_actions(actions.clone()))
     });
     broken.map(|(object, _)| object).collect()
 }
@@ -172,7 +177,8 @@ fn operations_without_effect_fail_and_unknown_outcomes_end_their_process() {
     assert_eq!(not_linearizable(&text), [""; 0]);
 }
 
-/// Knossos has no deletion, and accepts a read of nil at any time. So a deleted value is exported as `:absent`.
+/// Deleted values must be exported as `:absent` instead of nil. Jepsen's checker Knossos has no delete operation and
+/// always accepts a read of nil, so it would miss a lost value.
 #[test]
 fn knossos_would_see_that_a_value_is_gone() {
     let sandbox = sandbox();
@@ -231,7 +237,7 @@ fn a_history_that_a_checker_cannot_handle_is_rejected() {
 }
 
 /// A slice on a Perfetto track, which represents a step or an instant event.
-struct Slice {
+struct PerfettoSlice {
     begins: u64,
     ends: u64,
     step: Option<u64>,
@@ -246,7 +252,7 @@ fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
     let mut events: Vec<&Value> =
         trace["traceEvents"].as_array().expect("the value is an array").iter().collect();
     events.sort_by_key(|event| nanos(event, "ts"));
-    let mut lanes: BTreeMap<(u64, u64), Vec<Slice>> = BTreeMap::new();
+    let mut lanes: BTreeMap<(u64, u64), Vec<PerfettoSlice>> = BTreeMap::new();
     let mut arrows: BTreeMap<u64, Vec<Option<u64>>> = BTreeMap::new();
     for event in events {
         let number = |key: &str| event[key].as_u64().unwrap_or(u64::MAX);
@@ -255,7 +261,7 @@ fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
         match event["ph"].as_str().expect("a phase") {
             "i" if event["s"] != "t" => {}
             "X" | "i" => {
-                while let Some(&Slice { begins, ends, .. }) = lane.last()
+                while let Some(&PerfettoSlice { begins, ends, .. }) = lane.last()
                     && (ends < from || ends == from && (begins < ends || length > 0))
                 {
                     lane.pop();
@@ -263,7 +269,7 @@ fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
                 let fits = lane.iter().all(|around| from + length <= around.ends);
                 assert!(fits, "it would be dropped: {event}");
                 let step = event["args"]["event"].as_u64();
-                lane.push(Slice { begins: from, ends: from + length, step });
+                lane.push(PerfettoSlice { begins: from, ends: from + length, step });
             }
             "s" | "f" => {
                 let step = lane.last().expect("a step is open").step;
@@ -282,7 +288,7 @@ fn perfetto_draws_each_arrow_from_step_to_step() {
         let replay = ["replay", scenario, "--seed", "0"];
         let files = ["--export", "perfetto=trace.json", "--export", "events=events.jsonl"];
         let _ = sandbox.sim(&[&replay[..], &files].concat()).assert_code(0);
-        let (mut expected, mut in_vain) = (BTreeMap::<u64, Vec<Option<u64>>>::new(), 0);
+        let (mut expected, mut undelivered) = (BTreeMap::<u64, Vec<Option<u64>>>::new(), 0);
         let events = sandbox.read("events.jsonl");
         let lines = events.lines().map(|line| serde_json::from_str(line).expect("valid JSON"));
         let lines: Vec<Value> = lines.collect();
@@ -291,14 +297,14 @@ fn perfetto_draws_each_arrow_from_step_to_step() {
                 let id = message["id"].as_u64().expect("the value is a number");
                 expected.entry(id).or_default().push(message["sent"].as_u64());
             } else {
-                in_vain += 1;
+                undelivered += 1;
             }
         }
         for event in lines.iter().filter(|line| line["message"].is_u64()) {
             let id = event["message"].as_u64().expect("the value is a number");
             expected.entry(id).or_default().push(event["id"].as_u64());
         }
-        assert!(expected.len() > 100 && in_vain > 0, "{} {in_vain}", expected.len());
+        assert!(expected.len() > 100 && undelivered > 0, "{} {undelivered}", expected.len());
         assert_eq!(arrows(&sandbox.json("trace.json")), expected);
     }
 }

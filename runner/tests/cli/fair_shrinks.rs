@@ -1,4 +1,5 @@
-//! `sim shrink` writes scenarios that a correct implementation passes, with or without a control.
+//! Tests that a correct implementation passes the scenarios that `sim shrink` writes, whether or not the shrinker was
+//! given such an implementation to compare against.
 
 use super::sandbox::Sandbox;
 

@@ -1,5 +1,5 @@
-//! Tests that every command supports `isolate`, a kind of fault that is defined only by its row in the table of fault
-//! kinds.
+//! Tests that every command supports the `isolate` fault. It is implemented only by an entry in the table of fault
+//! kinds, so this shows that such an entry is enough.
 
 use super::sandbox::Sandbox;
 
@@ -53,7 +53,8 @@ fn isolate_is_written_in_the_scenario_of_a_run() {
 fn isolate_is_shrunk_to_the_node_that_matters() {
     let sandbox = sandbox("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
     sandbox.write("x.yaml", &sandbox.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));
-    // Without a control, a scenario that expects a result keeps all its nodes.
+    // Give the shrinker a passing variant to compare against. Without one, it does not remove nodes from a scenario
+    // whose script expects a particular reply.
     let control = "--control-set=faults=[]";
     let _ =
         sandbox.sim(&["shrink", "x.yaml", "--seed=0", control, "--out=small.yaml"]).assert_code(0);

@@ -1,4 +1,4 @@
-//! `sim replay --interactive` in a real terminal: the tests press keys, and read the screen.
+//! Tests `sim replay --interactive` by pressing keys in a pseudo-terminal and reading its screen.
 
 use std::io::{Read as _, Write as _};
 use std::num::NonZeroU16;
@@ -10,13 +10,14 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system}
 
 use super::sandbox::{SIM, Sandbox};
 
-/// With the flaw `half_quorum_of_even`, two of four nodes count as a majority, so each half elects a leader.
+/// A four-node Raft cluster that is split in half. With the bug `half_quorum_of_even`, two nodes count as a majority,
+/// so each half elects a leader.
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
 const REPLAY: [&str; 6] =
     ["replay", "even.yaml", "--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
 
 /// `sim` running in a pseudo-terminal.
-struct Terminal {
+struct TerminalSession {
     pty: Box<dyn MasterPty + Send>,
     keyboard: Box<dyn std::io::Write + Send>,
     output: Receiver<Vec<u8>>,
@@ -24,7 +25,7 @@ struct Terminal {
     child: Box<dyn Child + Send + Sync>,
 }
 
-/// The bytes that a key sends.
+/// The byte sequence that a terminal sends for the Enter key. Other special keys follow.
 const ENTER: &str = "\r";
 const RIGHT: &str = "\x1b[C";
 const DOWN: &str = "\x1b[B";
@@ -34,7 +35,7 @@ const CTRL_C: &str = "\x03";
 /// How long to wait for expected output before failing.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-impl Terminal {
+impl TerminalSession {
     #[expect(clippy::disallowed_methods, reason = "a terminal is read while keys are pressed")]
     fn new(sandbox: &Sandbox, (rows, cols): (u16, u16), more: &[&str]) -> Self {
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
@@ -68,7 +69,7 @@ impl Terminal {
 
     /// Waits until the screen contains `text`, and returns the screen's contents.
     #[track_caller]
-    fn shows(&mut self, text: &str) -> String {
+    fn wait_for(&mut self, text: &str) -> String {
         loop {
             let shown = self.screen.screen().contents();
             if shown.contains(text) {
@@ -88,7 +89,7 @@ impl Terminal {
     }
 
     /// Waits for the process to exit, and returns its exit code.
-    fn ends(&mut self) -> u32 {
+    fn wait_for_exit(&mut self) -> u32 {
         let code = self.child.wait().expect("the process exits").exit_code();
         while let Ok(bytes) = self.output.recv_timeout(Duration::from_millis(200)) {
             self.screen.process(&bytes);
@@ -111,67 +112,67 @@ fn sandbox() -> Sandbox {
 #[test]
 fn a_run_is_stepped_through_forward_and_backward() {
     let sandbox = sandbox();
-    let mut terminal = Terminal::new(&sandbox, (24, 80), &[]);
-    let shown = terminal.shows("position 1 of ");
+    let mut terminal = TerminalSession::new(&sandbox, (24, 80), &[]);
+    let shown = terminal.wait_for("position 1 of ");
     assert!(shown.contains("VIOLATED: one_leader_per_term"), "{shown}");
     assert!(shown.contains("pending"), "{shown}");
     terminal.press(RIGHT);
-    let shown = terminal.shows("position 2 of ");
+    let shown = terminal.wait_for("position 2 of ");
     assert!(shown.contains("A timer Election"), "{shown}");
     terminal.press(RIGHT);
-    terminal.shows("position 3 of ");
+    terminal.wait_for("position 3 of ");
     terminal.press(LEFT);
-    terminal.shows("position 2 of ");
+    terminal.wait_for("position 2 of ");
     // Jump to the violation, which shows the state of the node that detected it.
     terminal.press("v");
-    let shown = terminal.shows("188.194ms D    VIOLATED");
+    let shown = terminal.wait_for("188.194ms D    VIOLATED");
     assert!(shown.contains("D      leader") && shown.contains("B      leader"), "{shown}");
     // Search for a message type: first forwards, then backwards.
     terminal.press("/Vote");
-    terminal.shows("find (message type, property or any text): Vote");
+    terminal.wait_for("find (message type, property or any text): Vote");
     terminal.press(ENTER);
-    terminal.shows("no more events match `Vote`");
+    terminal.wait_for("no more events match `Vote`");
     terminal.press(",");
-    terminal.shows("<- C Vote(term 1, granted)");
+    terminal.wait_for("<- C Vote(term 1, granted)");
     terminal.press("s");
-    terminal.shows("state of A");
+    terminal.wait_for("state of A");
     terminal.press("q");
-    assert_eq!(terminal.ends(), 0);
+    assert_eq!(terminal.wait_for_exit(), 0);
 }
 
 #[test]
 fn a_decision_can_be_changed_saved_and_undone() {
     let sandbox = sandbox();
-    let mut terminal = Terminal::new(&sandbox, (30, 110), &[]);
-    terminal.shows("position 1 of ");
+    let mut terminal = TerminalSession::new(&sandbox, (30, 110), &[]);
+    terminal.wait_for("position 1 of ");
     terminal.press("/becomes candidate");
     terminal.press(ENTER);
-    terminal.shows("no more events match");
+    terminal.wait_for("no more events match");
     terminal.press("/candidate");
     terminal.press(ENTER);
-    terminal.shows("-> A RequestVote(term 1, last 0/0)");
+    terminal.wait_for("-> A RequestVote(term 1, last 0/0)");
     terminal.press("b");
-    terminal.shows("message: B -> A RequestVote#1");
-    // Skip the entry for the timer reset.
+    terminal.wait_for("message: B -> A RequestVote#1");
+    // The first menu entry is a timer reset, so move down to the message.
     terminal.press(DOWN);
     terminal.press(ENTER);
-    terminal.shows("new value (drop, or a delay such as 5ms):");
+    terminal.wait_for("new value (drop, or a delay such as 5ms):");
     terminal.press("soon");
     terminal.press(ENTER);
-    terminal.shows("enter drop, or a delay such as 5ms");
+    terminal.wait_for("enter drop, or a delay such as 5ms");
     terminal.press("\x7f\x7f\x7f\x7fdrop");
     terminal.press(ENTER);
-    terminal.shows("changed: message: B -> A RequestVote#1, drop: true");
-    terminal.shows("-> A RequestVote(term 1, last 0/0) (lost)");
+    terminal.wait_for("changed: message: B -> A RequestVote#1, drop: true");
+    terminal.wait_for("-> A RequestVote(term 1, last 0/0) (lost)");
     terminal.press("w");
-    terminal.shows("save the scenario as:");
+    terminal.wait_for("save the scenario as:");
     terminal.press("branch.yaml");
     terminal.press(ENTER);
-    terminal.shows("saved to branch.yaml");
+    terminal.wait_for("saved to branch.yaml");
     terminal.press("u");
-    terminal.shows("undone: message: B -> A RequestVote#1");
+    terminal.wait_for("undone: message: B -> A RequestVote#1");
     terminal.press(CTRL_C);
-    assert_eq!(terminal.ends(), 130);
+    assert_eq!(terminal.wait_for_exit(), 130);
     let kept = sandbox.read("branch.yaml");
     assert!(kept.contains("- message: B -> A RequestVote#1\n    drop: true"), "{kept}");
     let output = sandbox.sim(&["replay", "branch.yaml", "--seed", "0", "--all"]);
@@ -181,29 +182,29 @@ fn a_decision_can_be_changed_saved_and_undone() {
 #[test]
 fn a_node_is_crashed_and_a_request_is_sent() {
     let sandbox = sandbox();
-    let mut terminal = Terminal::new(&sandbox, (30, 110), &[]);
-    terminal.shows("position 1 of ");
+    let mut terminal = TerminalSession::new(&sandbox, (30, 110), &[]);
+    terminal.wait_for("position 1 of ");
     terminal.press("f");
-    terminal.shows("fault (for example `cut: A -> B`): crash: A");
+    terminal.wait_for("fault (for example `cut: A -> B`): crash: A");
     terminal.press("Z");
     terminal.press(ENTER);
-    terminal.shows("unknown node `AZ`");
+    terminal.wait_for("unknown node `AZ`");
     terminal.press("\x7f");
     terminal.press(ENTER);
-    terminal.shows("changed: crash: A, at: 1ns");
+    terminal.wait_for("changed: crash: A, at: 1ns");
     terminal.press("r");
-    terminal.shows("request (for example `do: get x`): through: A, do: ");
+    terminal.wait_for("request (for example `do: get x`): through: A, do: ");
     terminal.press("get x");
     terminal.press(ENTER);
-    terminal.shows("changed: through: A, do: get x, at: 1ns");
+    terminal.wait_for("changed: through: A, do: get x, at: 1ns");
     terminal.press("u");
-    terminal.shows("undone: through: A, do: get x, at: 1ns");
+    terminal.wait_for("undone: through: A, do: get x, at: 1ns");
     terminal.press("w");
     terminal.press("crashed.yaml");
     terminal.press(ENTER);
-    terminal.shows("saved to crashed.yaml");
+    terminal.wait_for("saved to crashed.yaml");
     terminal.press("q");
-    assert_eq!(terminal.ends(), 0);
+    assert_eq!(terminal.wait_for_exit(), 0);
     let kept = sandbox.read("crashed.yaml");
     assert!(kept.contains("crash: A") && !kept.contains("get x"), "{kept}");
 }
@@ -211,12 +212,12 @@ fn a_node_is_crashed_and_a_request_is_sent() {
 #[test]
 fn a_screen_that_is_too_small_says_so_and_one_that_grows_is_used() {
     let sandbox = sandbox();
-    let mut terminal = Terminal::new(&sandbox, (8, 40), &[]);
-    terminal.shows("too small");
+    let mut terminal = TerminalSession::new(&sandbox, (8, 40), &[]);
+    terminal.wait_for("too small");
     terminal.resize(24, 100);
-    terminal.shows("pending");
+    terminal.wait_for("pending");
     terminal.press("q");
-    assert_eq!(terminal.ends(), 0);
+    assert_eq!(terminal.wait_for_exit(), 0);
 }
 
 #[test]

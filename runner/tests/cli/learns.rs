@@ -1,4 +1,5 @@
-//! `sim learn`. The tests that build solutions need `rustup target add wasm32-wasip1`: `.ci/run learn` runs them.
+//! Tests `sim learn`. The tests that build solutions need `rustup target add wasm32-wasip1`, so they are ignored by
+//! default and run by `.ci/run learn`.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
@@ -14,14 +15,15 @@ fn shipped(path: &str) -> String {
     fs::read_to_string(exercises.join(path)).expect("a file of an exercise")
 }
 
-/// Runs `sim` on a machine without compilers.
+/// Runs `sim` with a `PATH` that contains no compilers.
 fn without_tools(sandbox: &Sandbox, arguments: &[&str]) -> CommandOutput {
     CommandOutput::run(
         sandbox.command(Path::new(SIM), arguments).env("PATH", sandbox.at("scenarios")),
     )
 }
 
-/// A course of one exercise, `mine`, which is a copy of `same-id` with a change in its `exercise.yaml`.
+/// Creates a course with one exercise, `mine`. It is a copy of the built-in exercise `same-id`, with `old` replaced by
+/// `new` in its manifest.
 fn own_course(sandbox: &Sandbox, old: &str, new: &str) {
     for file in ["README.md", "reference.rs", "scenarios/1-no-crash.yaml", "scenarios/2-crash.yaml"]
     {

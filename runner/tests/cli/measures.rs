@@ -2,7 +2,8 @@
 
 use super::sandbox::{Sandbox, files};
 
-/// Two miners, and blocks that take as long to spread as to find: a quarter of them become stale.
+/// A scenario with two miners, in which propagating a block takes as long as mining one. A quarter of the blocks
+/// therefore become stale.
 const FORKS: &str = "\
 protocol: nakamoto
 nodes: [A, B]
@@ -13,7 +14,7 @@ run: { for: 50h, seeds: 0..100 }
 expect: { always: [most_work] }
 ";
 
-/// Three nodes that need a round trip to agree.
+/// A three-node Raft scenario with a fixed latency, which measures the cost of each request.
 const ANSWERS: &str = "\
 protocol: raft
 nodes: [A, B, C]

@@ -1,12 +1,12 @@
-//! Saved failures of schema 3, whose runs depend on defaults that have changed since. The last build with that schema
-//! wrote the files in `tests/schema_3`, so they cannot be regenerated.
+//! Tests that failures saved in version 3 of the file format still replay, although some defaults have changed since.
+//! The files in `tests/schema_3` come from the last build that used that version, and cannot be regenerated.
 
 use std::fs;
 use std::path::Path;
 
 use super::sandbox::{CommandOutput, Sandbox};
 
-/// Replays a saved failure as if it had this schema.
+/// Replays a saved failure after changing its format version to `schema`.
 fn replay(name: &str, schema: u32) -> CommandOutput {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/schema_3").join(name);
     let saved = fs::read_to_string(file).expect("the saved failure exists");

@@ -1,8 +1,9 @@
-//! The output uses the scenario's names of nodes, whatever they look like.
+//! Tests that the output uses the scenario's node names, even if they look like internal node IDs.
 
 use super::sandbox::Sandbox;
 
-/// Protocols print node IDs as `n0`, `n1` and so on. Here the scenario uses the same names, shifted by one.
+/// A scenario whose nodes are named `n1` to `n4`, as in Jepsen. These names overlap with the internal node IDs, which
+/// are printed as `n0` to `n3`.
 const AS_JEPSEN: &str = "\
 protocol: raft
 nodes: [n1, n2, n3, n4]

@@ -21,8 +21,8 @@ fn the_lock_is_held_by_one_at_a_time_and_with_the_flaw_by_two() {
     assert!(correct.contains("one_holder  held in 200 runs"), "{correct}");
     let flawed = run(&[FLAWED]).assert_code(1).out;
     assert!(flawed.contains("one_holder  VIOLATED in "), "{flawed}");
-    let told = sandbox.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).assert_code(1).out;
-    assert!(told.contains(" both hold the lock"), "{told}");
+    let replayed = sandbox.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).assert_code(1).out;
+    assert!(replayed.contains(" both hold the lock"), "{replayed}");
 }
 
 /// The generated crates have the same code as two of our examples, so this runs those instead of building the crates.

@@ -63,7 +63,7 @@ fn a_page_that_cannot_be_written_is_an_error() {
     let _ = page("new/page.html").assert_code(0);
 }
 
-/// A file size limit simulates a full disk.
+/// Uses a file size limit to simulate a full disk.
 #[test]
 #[cfg(unix)]
 fn a_full_disk_leaves_the_previous_file_intact() {

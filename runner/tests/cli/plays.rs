@@ -8,9 +8,9 @@ use std::process::{Child, Stdio};
 use super::sandbox::{Sandbox, example};
 
 /// A `sim play` process, which is killed on drop.
-struct Server(Child);
+struct PlayServer(Child);
 
-impl Drop for Server {
+impl Drop for PlayServer {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -18,11 +18,11 @@ impl Drop for Server {
 }
 
 /// Starts the server, and returns it with its address and its secret URL path.
-fn start(sandbox: &Sandbox) -> (Server, String, String) {
+fn start(sandbox: &Sandbox) -> (PlayServer, String, String) {
     let arguments = ["play", "scenarios/ring.yaml", "--no-browser"];
     let mut command = sandbox.command(Path::new(&example("own_protocol")), &arguments);
     let command = command.env_remove("SSH_CONNECTION").stdout(Stdio::piped());
-    let mut server = Server(command.spawn().expect("the process starts"));
+    let mut server = PlayServer(command.spawn().expect("the process starts"));
     let output = BufReader::new(server.0.stdout.take().expect("the stream is piped"));
     let address =
         output.lines().next().expect("the server prints its address").expect("the output is UTF-8");

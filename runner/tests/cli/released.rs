@@ -1,6 +1,6 @@
-//! Files that release `f659712` wrote: saved failures, and the crates of `sim new`.
+//! Tests backward compatibility with the saved failures and starter crates that release `f659712` generated.
 //!
-//! They represent what users have stored, so they are never edited. See `tests/released/README.md`.
+//! These files stand in for what users have stored, so they must never be edited. See `tests/released/README.md`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -28,8 +28,8 @@ fn assert_replays(program: &Path, failure: &str) {
     let output = CommandOutput::run(&mut replay).assert_code(1).words();
     let property = saved["property"].as_str().expect("a saved failure names its property");
     assert!(output.contains(&format!("VIOLATED: {property}")), "{failure}: {output}");
-    // A violation detected at the end of the run names no event. Exit code 1 still shows that all events matched the
-    // saved ones.
+    // If the violation is only detected at the end of the run, the output has no event number to compare. Exit code 1
+    // still shows that all events matched the saved ones.
     let violation = &saved["violation"];
     let at_end = violation["node"].is_null() && output.contains("Detected at the end of the run.");
     assert!(at_end || output.contains(&format!("event {}", violation["event"])), "{output}");

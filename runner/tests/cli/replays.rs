@@ -1,4 +1,4 @@
-//! `sim replay`: replays one seed.
+//! Tests `sim replay`, which prints the trace of one seed.
 
 use std::path::Path;
 
@@ -140,7 +140,8 @@ fn conflicting_trace_options_are_rejected() {
     let _ = sandbox.ring(&[&replay[..], &["--node", "A", "--from", "1s"]].concat()).assert_code(0);
 }
 
-/// The names differ only in their last character, and are too long for their column.
+/// Node names that are too long for their column must stay distinguishable, even if they differ only in the last
+/// character.
 #[test]
 fn nodes_do_not_look_alike_in_a_narrow_column() {
     let sandbox = Sandbox::new();

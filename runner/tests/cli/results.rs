@@ -76,9 +76,9 @@ fn a_scenario_has_one_path_and_name_however_it_is_typed() {
     assert_eq!(inside["scenario"]["name"], "small/agree");
 }
 
-/// Checks that a sweep is rejected before it runs, so that no results are lost.
+/// Asserts that `sim run` rejects the output folder `out` before running any seed, with an error that contains `why`.
 #[track_caller]
-fn refused(sandbox: &Sandbox, out: &str, why: &str) {
+fn assert_rejected(sandbox: &Sandbox, out: &str, why: &str) {
     let output = sandbox.sim(&["run", AGREE, "--out", out]).assert_code(2);
     assert!(output.err.starts_with("error: cannot write results to "), "{}", output.err);
     assert!(output.err.contains(why), "{}", output.err);
@@ -91,12 +91,12 @@ const AGREE: &str = "scenarios/small/agree.yaml";
 fn without_a_place_for_results_nothing_runs() {
     let sandbox = Sandbox::new();
     sandbox.write("taken", "this is a file, not a folder");
-    refused(&sandbox, "taken", "taken is not a folder; choose another with --out DIR");
-    refused(&sandbox, "taken/below", "taken is not a folder");
+    assert_rejected(&sandbox, "taken", "taken is not a folder; choose another with --out DIR");
+    assert_rejected(&sandbox, "taken/below", "taken is not a folder");
     assert_eq!(sandbox.read("taken"), "this is a file, not a folder");
     fs::create_dir(sandbox.at("half")).expect("the folder is accessible");
     sandbox.write("half/small", "a file where the scenario's folder would be");
-    refused(&sandbox, "half", "half/small is not a folder");
+    assert_rejected(&sandbox, "half", "half/small is not a folder");
 }
 
 #[test]
@@ -105,17 +105,17 @@ fn an_unwritable_folder_is_detected_before_the_sweep() {
     use std::os::unix::fs::{PermissionsExt as _, symlink};
     let sandbox = Sandbox::new();
     symlink("nowhere", sandbox.at("broken")).expect("a link");
-    refused(&sandbox, "broken", "broken is not a folder");
-    // Not even root can create a folder here.
+    assert_rejected(&sandbox, "broken", "broken is not a folder");
+    // Not even root can create a folder in `/proc`.
     #[cfg(target_os = "linux")]
-    refused(&sandbox, "/proc/results", "cannot create a file in /proc");
+    assert_rejected(&sandbox, "/proc/results", "cannot create a file in /proc");
     let locked = sandbox.at("locked");
     fs::create_dir(&locked).expect("the folder is accessible");
     fs::set_permissions(&locked, fs::Permissions::from_mode(0o555))
         .expect("the permissions can be changed");
-    // Root may write everywhere.
+    // Permissions do not apply to root, so only expect an error if the folder really is unwritable.
     if fs::write(locked.join("x"), "").is_err() {
-        refused(&sandbox, "locked", "cannot create a file in locked: Permission denied");
+        assert_rejected(&sandbox, "locked", "cannot create a file in locked: Permission denied");
     } else {
         let _ = sandbox.sim(&["run", AGREE, "--out", "locked"]).assert_code(0);
     }

@@ -27,7 +27,7 @@ const ALL: [ExportResult; 3] = [Same; 3];
 const NOT_ELLE: [ExportResult; 3] = [Same, Same, Refused];
 const ONLY_DATA: [ExportResult; 3] = [Refused, Unchecked, Refused];
 
-/// Runs that pass: at least one for each protocol and each Maelstrom workload.
+/// Scenarios whose runs pass. There is at least one for each protocol and each Maelstrom workload.
 const CORRECT: &[ExportCase] = &[
     ("ben_or/deaf_node", ONLY_DATA),
     ("bracha/late", ONLY_DATA),
@@ -81,7 +81,7 @@ const CORRECT: &[ExportCase] = &[
     ("write_ahead_log/reopened", NOT_ELLE),
 ];
 
-/// Runs that violate a property of their history.
+/// Scenarios with a deliberate bug that is visible in the clients' history of requests and replies.
 const FLAWED: &[ExportCase] = &[
     ("cache/flaws/forgets_to_invalidate", ALL),
     ("lock_manager/flaws/no_fencing", ALL),
@@ -94,7 +94,8 @@ const FLAWED: &[ExportCase] = &[
     ("maelstrom/flaws/reads_an_old_state", ALL),
     ("maelstrom/flaws/reads_its_own_copy", NOT_ELLE),
     ("maelstrom/flaws/tells_once", NOT_ELLE),
-    // The evidence is a `cas` that failed, and Jepsen's checkers ignore failed operations.
+    // The Jepsen export is refused here. The violation only shows in a failed compare-and-set, and Jepsen's checkers
+    // ignore failed operations.
     ("multi_paxos/flaws/retry_applied_again", [Refused, Same, Refused]),
     ("percolator/flaws/reads_past_locks", ALL),
     ("raft/flaws/no_read_index", ALL),
@@ -131,7 +132,7 @@ fn round_trip((scenario, results): ExportCase, verdict: &str) {
         assert!(!sandbox.at(format).exists(), "{scenario} as {format}");
     }
     let formats: Vec<&str> = written.iter().map(|(format, _)| *format).collect();
-    // A flaw's scenario expects its violation, so it also exits with 0.
+    // The exit code is 0 even for the buggy scenarios, because they declare their violation as expected.
     let replayed = export(&formats).assert_code(0);
     assert_eq!(replayed.out.contains("VIOLATED"), verdict == "violated", "{replayed:#?}");
     let notes = unwrapped(&replayed.err);
@@ -150,7 +151,7 @@ fn round_trip((scenario, results): ExportCase, verdict: &str) {
 
 #[test]
 fn the_export_of_a_correct_run_passes_or_gets_no_verdict() {
-    // `linux` needs an installed server, so `.ci/run servers` checks its export.
+    // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` checks its export.
     for entry in sim_runner::Catalogue::standard().entries().filter(|it| it.name() != "linux") {
         let folder = format!("{}/", entry.name());
         let is_covered = CORRECT.iter().any(|(scenario, _)| scenario.starts_with(&folder));
@@ -164,7 +165,8 @@ fn the_export_of_a_flawed_run_fails_or_gets_no_verdict() {
     FLAWED.iter().for_each(|case| round_trip(*case, "violated"));
 }
 
-/// Writes a scenario with this script, and returns its export with the notes.
+/// Runs a scenario with the given scripted requests and exports it. Returns the export, and the notes printed on
+/// standard error.
 fn scripted(sandbox: &Sandbox, header: &str, script: &[&str], format: &str) -> (String, String) {
     let line =
         |(second, step): (u32, &&str)| format!("  - {{ at: {second}s, through: A, do: {step} }}\n");
@@ -209,7 +211,8 @@ fn an_operation_that_is_not_a_read_or_a_write_is_left_out_with_a_note() {
         assert_eq!(text.contains("transfer"), is_kept, "{text}");
         assert_eq!(checked.contains("marked `sim_skip` (1 in total)"), is_kept, "{checked}");
     }
-    // Without `sim_skip`, a missing `reading` field is an error.
+    // An operation that is not a read or write has no `reading` field in the export. `sim check` must reject it unless
+    // it is marked with `sim_skip`.
     let (text, _) = scripted(&sandbox, header, &["put x 1", "transfer B"], "history");
     sandbox.write("export", &text.replace(r#","sim_skip":true"#, ""));
     assert!(sandbox.sim(&["check", "export"]).assert_code(2).err.contains("has no `reading`"));

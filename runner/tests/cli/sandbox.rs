@@ -6,7 +6,8 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-/// A scenario for the token ring in `examples/own_protocol.rs`, which runs quickly and has every kind of flaw.
+/// A scenario for the token ring in `examples/own_protocol.rs`. That protocol runs quickly, and has optional bugs that
+/// cause a violation, a panic and nondeterminism.
 pub(super) const RING: &str = "\
 about: A token goes round a ring of three. Nothing else happens.
 protocol: token_ring
@@ -16,7 +17,7 @@ run: { for: 3s, seeds: 0..20 }
 expect: { always: [one_holder], sometimes: [went_round] }
 ";
 
-/// A scenario of a built-in protocol.
+/// A small scenario for the built-in Raft protocol, in which one node crashes.
 pub(super) const RAFT: &str = "\
 about: Three nodes agree while one crashes.
 protocol: raft
@@ -189,7 +190,7 @@ impl CommandOutput {
     }
 }
 
-/// Every file below a folder, with its content.
+/// Returns the relative path and contents of every file in a folder and its subfolders.
 pub(super) fn files(folder: &Path) -> Vec<(PathBuf, String)> {
     fn collect(root: &Path, folder: &Path, found: &mut Vec<(PathBuf, String)>) {
         for entry in fs::read_dir(folder).expect("the folder is accessible") {

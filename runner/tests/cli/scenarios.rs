@@ -2,9 +2,9 @@
 
 use super::sandbox::{RAFT, Sandbox};
 
-/// Checks the error of every command that reads a scenario.
+/// Asserts that both `sim run` and `sim replay` reject the scenario at `path`, with an error that contains `part`.
 #[track_caller]
-fn refused(sandbox: &Sandbox, path: &str, part: &str) {
+fn assert_rejected(sandbox: &Sandbox, path: &str, part: &str) {
     for arguments in [&["run", path][..], &["replay", path, "--seed", "0"]] {
         let output = sandbox.sim(arguments).assert_code(2);
         assert!(output.err.starts_with(&format!("{path}: ")), "{}", output.err);
@@ -20,21 +20,21 @@ fn a_path_that_is_not_a_scenario_is_explained() {
     let sandbox = Sandbox::new();
     let folder = sandbox.sim(&["replay", "scenarios", "--seed", "0"]).assert_code(2);
     assert!(folder.err.starts_with("scenarios: expected a scenario file, found a folder"));
-    refused(&sandbox, "scenarios/agre.yaml", "no such file");
-    refused(&sandbox, "scenario/ring.yaml", "the folder scenario does not exist");
+    assert_rejected(&sandbox, "scenarios/agre.yaml", "no such file");
+    assert_rejected(&sandbox, "scenario/ring.yaml", "the folder scenario does not exist");
     sandbox.write("empty.yaml", "");
-    refused(&sandbox, "empty.yaml", "this file is empty");
+    assert_rejected(&sandbox, "empty.yaml", "this file is empty");
 }
 
 #[test]
 fn a_scenario_as_large_as_a_disk_is_refused_without_being_read() {
     let sandbox = Sandbox::new();
     let large = std::fs::File::create(sandbox.at("large.yaml")).expect("the file is accessible");
-    // A sparse file takes no space.
+    // This creates a sparse file, so it does not really use a gigabyte of disk space.
     large.set_len(1 << 30).expect("the file can be extended");
-    refused(&sandbox, "large.yaml", "this file is too large");
+    assert_rejected(&sandbox, "large.yaml", "this file is too large");
     #[cfg(unix)]
-    refused(&sandbox, "/dev/zero", "this file is too large");
+    assert_rejected(&sandbox, "/dev/zero", "this file is too large");
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn a_pipe_without_a_writer_does_not_block() {
     let sandbox = Sandbox::new();
     let made = std::process::Command::new("mkfifo").arg(sandbox.at("pipe.yaml")).status();
     assert!(made.expect("mkfifo is installed").success());
-    refused(&sandbox, "pipe.yaml", "expected a file, found a named pipe");
+    assert_rejected(&sandbox, "pipe.yaml", "expected a file, found a named pipe");
     std::fs::rename(sandbox.at("pipe.yaml"), sandbox.at("scenarios/pipe.yaml"))
         .expect("the pipe can be renamed");
     let list = sandbox.sim(&["list", "scenarios"]).assert_code(0).out;
@@ -71,17 +71,17 @@ fn a_scenario_that_may_not_be_read_says_so() {
     let locked = sandbox.at("locked.yaml");
     std::fs::set_permissions(&locked, std::fs::Permissions::from_mode(0o000))
         .expect("the permissions can be changed");
-    // Root may read everything.
+    // Permissions do not apply to root, so only expect an error if the file really is unreadable.
     if std::fs::read(&locked).is_err() {
-        refused(&sandbox, "locked.yaml", "cannot read this file: permission denied");
+        assert_rejected(&sandbox, "locked.yaml", "cannot read this file: permission denied");
     } else {
         let _ = sandbox.sim(&["run", "locked.yaml", "--seeds", "1"]).assert_code(0);
     }
 }
 
-/// Checks the warnings about a scenario that is accepted.
+/// Asserts that a scenario passes and produces exactly the given warnings.
 #[track_caller]
-fn warned(scenario: &str, warnings: &[&str]) {
+fn assert_warns(scenario: &str, warnings: &[&str]) {
     let sandbox = Sandbox::new();
     sandbox.write("mine.yaml", scenario);
     let output = sandbox.sim(&["run", "mine.yaml", "--seeds", "1", "--quiet"]).assert_code(0);
@@ -101,31 +101,32 @@ fn ineffective_settings_cause_a_warning() {
         assert!(RAFT.contains(old));
         RAFT.replace(old, &format!("  - crash: it\n    {when}\n    lasting: 500ms\n"))
     };
-    warned(&until("2500ms"), &[]);
+    assert_warns(&until("2500ms"), &[]);
     let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` has elapsed";
-    warned(&until("2400ms"), &[short]);
+    assert_warns(&until("2400ms"), &[short]);
     let regardless = until("2600ms").replace("lasting:", "regardless: true\n    lasting:");
-    warned(&regardless, &["`regardless` has no effect together with `when`"]);
+    assert_warns(&regardless, &["`regardless` has no effect together with `when`"]);
 }
 
-/// Earlier releases accepted such names, so they only cause a warning.
+/// Naming a node after a role, such as `leader`, causes a warning instead of an error, because earlier releases allowed
+/// it.
 #[test]
 fn a_node_name_shadows_a_role_with_a_warning() {
     let names = |name: &str| RAFT.replace("[A, B, C]", &format!("[{name}, B, C]"));
     let crashes = |name: &str| names(name).replace("crash: A", &format!("crash: {name}"));
     let leader = "mine.yaml:8:12: warning: `leader` is interpreted as the name of a node, not as the node in this role";
-    warned(&crashes("leader"), &[leader]);
-    warned(&names("leader").replace("crash: A", "crash: B"), &[]);
-    warned(
+    assert_warns(&crashes("leader"), &[leader]);
+    assert_warns(&names("leader").replace("crash: A", "crash: B"), &[]);
+    assert_warns(
         &crashes("it"),
         &["`it` is interpreted as the name of a node, not as the node that triggers"],
     );
-    warned(&crashes("leaders"), &[]);
-    warned(&crashes("receiver"), &[]);
+    assert_warns(&crashes("leaders"), &[]);
+    assert_warns(&crashes("receiver"), &[]);
     let slow = names("all").replace("crash: A", "link: all\n    loss: 1%");
-    warned(&slow, &["`all` means every link here"]);
+    assert_warns(&slow, &["`all` means every link here"]);
     // No warning is needed, because the node named `follower` is also the only node in that role.
-    warned(
+    assert_warns(
         "protocol: raft\nnodes: [follower]\nfaults: [{ crash: follower, at: 1s }]\n\
          run: { for: 2s, seeds: 1 }\nexpect: { always: [no_panic] }\n",
         &[],
@@ -175,11 +176,11 @@ fn a_replaced_setting_causes_a_warning() {
         )
     };
     let store = |config| scenario("quorum_store", "5", config);
-    warned(&store("{ read: 1, write: 5 }"), &[]);
-    warned(&store("{ read: 7 }"), &["`read: 5` is used instead of the value given"]);
-    warned(&store("{ level: weak, write: 2 }"), &["`write` has no effect"]);
+    assert_warns(&store("{ read: 1, write: 5 }"), &[]);
+    assert_warns(&store("{ read: 7 }"), &["`read: 5` is used instead of the value given"]);
+    assert_warns(&store("{ level: weak, write: 2 }"), &["`write` has no effect"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
-    warned(&ring("{ places: 64 }"), &[]);
-    warned(&ring("{ places: 8 }"), &["`places: 8` is used instead of the value given"]);
+    assert_warns(&ring("{ places: 64 }"), &[]);
+    assert_warns(&ring("{ places: 8 }"), &["`places: 8` is used instead of the value given"]);
 }

@@ -1,4 +1,4 @@
-//! Schedules of fixed decisions, and runs that are written as scenarios.
+//! Tests a scenario's `schedule` section, which pins individual random decisions, and `sim replay --as-scenario`.
 
 use super::sandbox::Sandbox;
 
@@ -143,7 +143,8 @@ fn the_plan_of_a_saved_failure_is_a_scenario_too() {
     assert!(output.out.contains("one_holder violated on seed 7"), "{}", output.out);
 }
 
-/// Each half of four nodes elects a leader. Only messages and timers are random.
+/// A four-node Raft scenario with a bug that lets two nodes elect a leader. Its only random decisions concern messages
+/// and timers.
 const HALVES: &str = "\
 protocol: raft
 nodes: [A, B, C, D]

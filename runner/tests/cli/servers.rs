@@ -1,4 +1,4 @@
-//! The starters of `sim new --server`. No server needs to be installed.
+//! Tests the files that `sim new --server` generates. No server needs to be installed.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 

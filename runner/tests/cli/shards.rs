@@ -13,7 +13,7 @@ use super::sandbox::{Sandbox, files};
 const RING: &str = "scenarios/ring.yaml";
 const AGREE: &str = "scenarios/small/agree.yaml";
 
-/// Runs these shards of a sweep into a folder.
+/// Runs the command `sweep` once for each of the given shard numbers, writing the results to the folder `out`.
 fn run(sandbox: &Sandbox, sweep: &[&str], shards: &[u64], of: u64, out: &str) {
     for number in shards {
         let shard = format!("{number}/{of}");

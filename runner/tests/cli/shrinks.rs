@@ -1,10 +1,10 @@
-//! `sim shrink`: shrinks a failing seed to the smallest scenario that fails in the same way.
+//! Tests `sim shrink`, which reduces a failing seed to the smallest scenario that fails in the same way.
 
 use std::path::Path;
 
 use super::sandbox::{CommandOutput, Sandbox};
 
-/// Three nodes, of which one is cut off and another crashes; with the flaw, acknowledged writes are lost.
+/// A three-node Raft scenario with a partition, a crash, and a deliberate bug that loses acknowledged writes.
 const LOSES: &str = "\
 about: Acknowledged writes stay.
 protocol: raft
@@ -67,8 +67,8 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
     }
     assert_eq!(text, std::fs::read_to_string(&golden).unwrap_or_default().replace("\r\n", "\n"));
     let _ = sandbox.sim(&["run", FILE]).assert_code(1);
-    let told = sandbox.sim(&["replay", FILE, "--seed", "0"]).assert_code(1);
-    assert!(told.out.contains("VIOLATED: acknowledged_is_committed"), "{}", told.out);
+    let replayed = sandbox.sim(&["replay", FILE, "--seed", "0"]).assert_code(1);
+    assert!(replayed.out.contains("VIOLATED: acknowledged_is_committed"), "{}", replayed.out);
     // The failure does not depend on the seed.
     let many = sandbox.sim(&["run", FILE, "--seeds", "200"]).assert_code(1);
     assert!(many.out.contains("violated in 200 of 200 runs"), "{}", many.out);
@@ -196,14 +196,14 @@ fn a_liveness_violation_keeps_its_deadline() {
     let _ = sandbox.sim(&["run", "goal.yaml"]).assert_code(1);
 }
 
-/// The shrunk faults must still allow progress. A node that is isolated or permanently down has no leader, which says
-/// nothing about the protocol.
+/// Shrinking must not produce a scenario in which no protocol could make progress. For example, an isolated or
+/// permanently crashed node never has a leader, which is not a bug.
 #[test]
 fn a_shrunk_liveness_violation_still_needs_its_faults() {
     let sandbox = Sandbox::new();
     let shrink = ["shrink", "scenarios/small/agree.yaml", "--seed", "0", "--out", "goal.yaml"];
     let goal = ["--runs", "2000", "--set", "expect={ eventually: { stable_leader: 2s } }"];
-    // Nodes with equal election timeouts never elect a leader, with faults or without.
+    // Randomise the election timeouts. With equal timeouts, no leader would be elected even without faults.
     let drawn = ["--set", "config.election_timeout=150ms..300ms"];
     let faults = "faults=[{ crash: A, at: 1s }, { link: all, at: 1s, latency: 400ms }]";
     let _ = sandbox.sim(&[&shrink[..], &goal, &drawn, &["--set", faults]].concat()).assert_code(0);
@@ -212,7 +212,8 @@ fn a_shrunk_liveness_violation_still_needs_its_faults() {
     assert!(sandbox.read("goal.yaml").contains("link: all"), "{}", sandbox.read("goal.yaml"));
 }
 
-/// Without the flaw these runs have far more events, because the flaw ends a run early.
+/// A long scenario whose bug causes a violation almost immediately. With the bug switched off, its runs therefore have
+/// far more events.
 const EARLY: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
@@ -237,7 +238,8 @@ fn a_flaw_that_ends_a_long_run_early_is_shrunk_as_far() {
     }
 }
 
-/// Removing requests changes the step numbers that a scheduled crash refers to.
+/// A scheduled crash refers to a step by its number, so the shrinker must adjust that number when it removes earlier
+/// requests.
 #[test]
 fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
     let sandbox = Sandbox::new();
@@ -246,8 +248,8 @@ fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
     let flaw = ["--set", "config.flaw=no_checksum", "--seed", "4", "--out", "small.yaml"];
     let short = ["--set", "clients.until=1s", "--set", "run.for=1200ms"];
     let expected = ["--set", "expect={ always: [recovers_the_past] }"];
-    // This leaves about 700 runs after subtracting the coarse pass, which does not help here, and the reserve for
-    // rounding.
+    // The shrinker spends about 200 of these 900 runs on a coarse first pass and on rounding times. That leaves about
+    // 700 for removing requests.
     let shrink = ["shrink", scenario, "--runs", "900", "--budget", "10min"];
     let _ = sandbox.sim(&[&shrink[..], &flaw, &short, &expected].concat()).assert_code(0);
     let text = sandbox.read("small.yaml");
@@ -272,7 +274,8 @@ fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_reques
     assert!(text.contains(", got unknown"), "any run that is short enough has no result: {text}");
 }
 
-/// Without the partition, the request also fails its expectation, but it does get a reply.
+/// Shrinking must preserve the way in which the request fails, which is by getting no reply. Without the partition it
+/// would still fail, but with a wrong value.
 #[test]
 fn a_failing_request_keeps_its_wrong_result() {
     let sandbox = Sandbox::new();
@@ -307,7 +310,8 @@ fn a_failure_without_the_flaw_is_another_failure() {
     assert!(text.contains("clients:"), "nothing was removed: {text}");
 }
 
-/// One node mixes the shards of two versions, and the others return versions that no write quorum has.
+/// An erasure-coded store with two different bugs. Node A combines shards from two versions of a value, while B and C
+/// return values that have not reached a write quorum.
 const TWO_BUGS: &str = "\
 protocol: erasure_code
 nodes:
@@ -345,7 +349,8 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
     }
 }
 
-/// The clients wait until the partition ends: without it, they send more requests.
+/// Shrinking must not increase the number of requests. Removing the partition would do so here, because the clients are
+/// blocked while it lasts.
 #[test]
 fn an_unfinished_search_does_not_end_with_more_requests() {
     let sandbox = Sandbox::new();

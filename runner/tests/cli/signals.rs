@@ -1,4 +1,4 @@
-//! Signals that end a sweep or a search.
+//! Tests how the commands respond to signals such as SIGINT and SIGTERM.
 
 use std::fs;
 use std::process::{Child, Command, Stdio};
@@ -8,9 +8,9 @@ use super::sandbox::{CommandOutput, RAFT, SIM, Sandbox, example, files};
 const LONG: [&str; 6] =
     ["run", "scenarios/small/agree.yaml", "--seeds", "1_000_000_000", "--jobs", "2"];
 
-/// Starts a sweep that would run for days, and waits until its threads run.
-fn sweeping(sandbox: &Sandbox, arguments: &[&str]) -> Child {
-    // The signal handler is installed before the first thread of the sweep starts.
+/// Starts a `sim run` command that would take days, and waits until its worker threads have started.
+fn start_sweep(sandbox: &Sandbox, arguments: &[&str]) -> Child {
+    // Once the worker threads exist, the signal handler has been installed too.
     started(sandbox, arguments, |id| threads(id) >= 4)
 }
 
@@ -61,7 +61,7 @@ fn handles_signals(id: u32) -> bool {
 
 /// Whether a process has finished its initial run and started its search.
 #[cfg(target_os = "linux")]
-fn searches(id: u32) -> bool {
+fn is_searching(id: u32) -> bool {
     has_thread(id, "search")
 }
 
@@ -70,7 +70,7 @@ fn send(signal: &str, child: &Child) {
     assert!(kill.expect("kill is installed").success());
 }
 
-fn end_of(child: Child) -> CommandOutput {
+fn wait_for_output(child: Child) -> CommandOutput {
     CommandOutput::of(&child.wait_with_output().expect("the process exits"))
 }
 
@@ -86,9 +86,9 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
     let closed = receives_sighup().then_some(("-HUP", 129));
     for (signal, code) in [("-INT", 130), ("-TERM", 143)].into_iter().chain(closed) {
         let sandbox = Sandbox::new();
-        let child = sweeping(&sandbox, &LONG);
+        let child = start_sweep(&sandbox, &LONG);
         send(signal, &child);
-        let output = end_of(child).assert_code(code);
+        let output = wait_for_output(child).assert_code(code);
         assert_eq!(output.err, "");
         let last = output.out.lines().find(|line| line.starts_with("INTERRUPTED: after "));
         let last = last.unwrap_or_else(|| panic!("no INTERRUPTED line: {output:?}"));
@@ -106,17 +106,17 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
 #[test]
 fn the_second_interrupt_ends_it_at_once() {
     let sandbox = Sandbox::new();
-    // One seed that would last for hours: the first interrupt waits for it.
+    // Make each seed take hours, so that `sim` is still waiting for one after the first interrupt.
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000"];
     let interrupted = || {
-        let mut child = sweeping(&sandbox, &[&LONG[..], &hours].concat());
+        let mut child = start_sweep(&sandbox, &[&LONG[..], &hours].concat());
         // Two signals that arrive together count as one, so more than two may be needed.
         while child.try_wait().expect("the process status is available").is_none() {
             send("-INT", &child);
         }
-        end_of(child).assert_code(130)
+        wait_for_output(child).assert_code(130)
     };
-    // If the first signal arrives before the seed begins, there is nothing to wait for.
+    // Retry if the first signal arrived before any seed had started, because `sim` then exits without waiting.
     let waited = |output: &CommandOutput| !output.out.contains("INTERRUPTED: after 0 ");
     let output = (0..50).map(|_| interrupted()).find(waited).expect("a seed had begun in time");
     assert!(
@@ -128,18 +128,18 @@ fn the_second_interrupt_ends_it_at_once() {
     assert!(!sandbox.at("results").exists(), "nothing is half written");
 }
 
-/// When a job times out, CI runners send only one signal.
+/// A single signal must be enough to stop `sim`, because CI systems send only one when a job times out.
 #[test]
 fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
     let sandbox = Sandbox::new();
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000", "--seeds=9..20"];
     let arguments = ["run", "scenarios/small/agree.yaml", "--jobs", "2"];
     let interrupted = || {
-        let child = sweeping(&sandbox, &[&arguments[..], &hours].concat());
+        let child = start_sweep(&sandbox, &[&arguments[..], &hours].concat());
         send("-TERM", &child);
-        end_of(child).assert_code(143)
+        wait_for_output(child).assert_code(143)
     };
-    // If the signal arrives before both threads have a seed, there is less to wait for.
+    // Retry if the signal arrived before both threads had started a seed.
     let waited = |output: &CommandOutput| output.err.contains("(seeds 9 and 17, up to ");
     let output = (0..50).map(|_| interrupted()).find(waited).expect("the seeds had begun in time");
     assert!(output.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{output:?}");
@@ -158,7 +158,7 @@ fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
 #[cfg(target_os = "linux")]
 fn a_terminal_that_closes_twice_leaves_time_for_the_results() {
     let sandbox = Sandbox::new();
-    let mut child = sweeping(&sandbox, &LONG);
+    let mut child = start_sweep(&sandbox, &LONG);
     while receives_sighup() && child.try_wait().expect("the process status is available").is_none()
     {
         send("-HUP", &child);
@@ -166,7 +166,7 @@ fn a_terminal_that_closes_twice_leaves_time_for_the_results() {
     if !receives_sighup() {
         send("-TERM", &child);
     }
-    let output = end_of(child);
+    let output = wait_for_output(child);
     assert!(output.out.contains("INTERRUPTED: after "), "{output:?}");
 }
 
@@ -181,7 +181,7 @@ fn a_sweep_that_nohup_started_outlives_its_terminal() {
     send("-HUP", &child);
     send("-TERM", &child);
     // The exit code identifies the first signal that was handled, so SIGHUP was ignored.
-    let _ = end_of(child).assert_code(143);
+    let _ = wait_for_output(child).assert_code(143);
 }
 
 #[test]
@@ -191,12 +191,12 @@ fn a_killed_sweep_leaves_what_it_had_and_says_that_it_did_not_end() {
     let summary = || sandbox.json("results/small/agree/summary.json");
     assert_eq!(summary()["verdict"], "passed");
     let flaw = ["--set", "config.flaw=acknowledged_before_committed"];
-    let child = sweeping(&sandbox, &[&LONG[..], &flaw].concat());
+    let child = start_sweep(&sandbox, &[&LONG[..], &flaw].concat());
     while summary()["verdict"] == "passed" {
         std::thread::yield_now();
     }
     send("-KILL", &child);
-    assert_eq!(end_of(child).code, None, "it had no time for an exit code");
+    assert_eq!(wait_for_output(child).code, None, "it had no time for an exit code");
     assert_eq!(summary()["verdict"], "interrupted");
     assert_eq!(summary()["scenario"]["overrides"][0], flaw[1], "it is about the later sweep");
     let _ = sandbox.sim(&["run", "scenarios/small/agree.yaml", "--seeds", "11"]).assert_code(0);
@@ -212,11 +212,11 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
     let arguments = ["zoo", "lease", "--scenarios", examples, "--searches", "10000"];
     let interrupted = |looks: u32| {
         let mut command = sandbox.command(&example("lock"), &arguments);
-        let child = started_by(&mut command, searches);
+        let child = started_by(&mut command, is_searching);
         // Polling acts as a delay, which gives more searches time to finish.
-        (0..looks).for_each(|_| assert!(searches(child.id())));
+        (0..looks).for_each(|_| assert!(is_searching(child.id())));
         send("-TERM", &child);
-        end_of(child).assert_code(143)
+        wait_for_output(child).assert_code(143)
     };
     let has_results =
         |output: &CommandOutput| output.last_line().contains("these are partial results");
@@ -225,15 +225,16 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
     assert!(output.out.contains("violates `one_holder` in scenario lock"), "{output:?}");
 }
 
-/// The file is read once, before the first seed, so later changes have no effect.
+/// The scenario file is only read at startup, so deleting it must not affect a running command.
 #[test]
 fn a_scenario_that_vanishes_meanwhile_is_swept_to_the_end() {
     let sandbox = Sandbox::new();
     sandbox.write("brief.yaml", RAFT);
-    let child = sweeping(&sandbox, &["run", "brief.yaml", "--seeds", "1_000_000_000", "--quiet"]);
+    let child =
+        start_sweep(&sandbox, &["run", "brief.yaml", "--seeds", "1_000_000_000", "--quiet"]);
     fs::remove_file(sandbox.at("brief.yaml")).expect("the path can be removed");
     send("-TERM", &child);
-    let output = end_of(child).assert_code(143);
+    let output = wait_for_output(child).assert_code(143);
     assert!(output.out.starts_with("INTERRUPTED: after "), "{}", output.out);
     let output = sandbox.sim(&["run", "brief.yaml"]).assert_code(2);
     assert!(output.err.starts_with("brief.yaml: no such file"), "{}", output.err);
@@ -245,9 +246,9 @@ fn an_interrupted_search_writes_the_smallest_scenario_so_far() {
     let sandbox = Sandbox::new();
     let arguments = ["shrink", "scenarios/small/agree.yaml", "--seed", "0", "--out", "small.yaml"];
     let flaw = ["--set", "config.flaw=acknowledged_before_committed"];
-    let child = started(&sandbox, &[&arguments[..], &flaw].concat(), searches);
+    let child = started(&sandbox, &[&arguments[..], &flaw].concat(), is_searching);
     send("-INT", &child);
-    let output = end_of(child).assert_code(130);
+    let output = wait_for_output(child).assert_code(130);
     assert_eq!(
         output.last_line(),
         "INTERRUPTED: this is the smallest scenario found so far",
@@ -274,13 +275,14 @@ fn an_interrupted_explanation_prints_what_is_known_so_far() {
     let page = sandbox.at("page.html");
     let child = started(&sandbox, &[&arguments[..], &flaw].concat(), |_| page.exists());
     send("-INT", &child);
-    let output = end_of(child).assert_code(130);
+    let output = wait_for_output(child).assert_code(130);
     assert_eq!(output.last_line(), "INTERRUPTED: the results above are incomplete", "{output:?}");
     assert!(output.out.contains("VIOLATED: acknowledged_is_committed"), "{output:?}");
     assert!(sandbox.read("page.html").contains("\"is_complete\":false"));
 }
 
-/// A replay, the first run of a search and a check have no partial result, so one signal ends them.
+/// A replay has no partial result to report, and neither does the initial run of `shrink` or `explain`. A single signal
+/// must therefore stop them immediately.
 #[test]
 #[cfg(target_os = "linux")]
 fn a_signal_ends_work_without_partial_results_at_once_and_names_it() {
@@ -290,7 +292,7 @@ fn a_signal_ends_work_without_partial_results_at_once_and_names_it() {
         let arguments = [&[command, "scenarios/small/agree.yaml"][..], &hours].concat();
         let child = started(&sandbox, &arguments, handles_signals);
         send("-TERM", &child);
-        let output = end_of(child).assert_code(143);
+        let output = wait_for_output(child).assert_code(143);
         let line = "INTERRUPTED: no result; still running: seed 7, for ";
         assert!(output.err.starts_with(line), "{command}: {output:?}");
         assert_eq!(
@@ -306,23 +308,24 @@ fn a_signal_ends_work_without_partial_results_at_once_and_names_it() {
 #[cfg(target_os = "linux")]
 fn an_interrupted_check_names_its_file() {
     let sandbox = Sandbox::new();
-    // A pipe without a writer: reading it never ends.
+    // Use a named pipe without a writer, so that `sim check` blocks forever on it.
     let made = Command::new("mkfifo").arg(sandbox.at("history.json")).status();
     assert!(made.expect("mkfifo is installed").success());
     let child = started(&sandbox, &["check", "history.json"], handles_signals);
     send("-INT", &child);
-    let output = end_of(child).assert_code(130);
+    let output = wait_for_output(child).assert_code(130);
     let line = "INTERRUPTED: no result; still running: the check of history.json, for ";
     assert!(output.err.starts_with(line), "{output:?}");
 }
 
-/// A single run within a search can take hours. A few seconds after the signal, the search ends with its partial
-/// result.
+/// A single run can take hours, so the shrinker must not wait for it after a signal. It reports its best result so far
+/// within a few seconds.
 #[test]
 #[cfg(target_os = "linux")]
 fn a_search_does_not_wait_forever_for_a_long_run() {
     let sandbox = Sandbox::new();
-    // The script fails after a second, and each run without its fault lasts for hours.
+    // This scenario fails early because of its partition. When the shrinker tries removing the partition, the run takes
+    // hours.
     sandbox.write(
         "late.yaml",
         "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms..10ms }\n\
@@ -333,11 +336,11 @@ fn a_search_does_not_wait_forever_for_a_long_run() {
     );
     let arguments = ["shrink", "late.yaml", "--jobs", "1", "--out", "small.yaml"];
     let interrupted = || {
-        let child = started(&sandbox, &arguments, searches);
+        let child = started(&sandbox, &arguments, is_searching);
         send("-TERM", &child);
-        end_of(child).assert_code(143)
+        wait_for_output(child).assert_code(143)
     };
-    // If the signal arrives before such a run begins, there is nothing to wait for.
+    // Retry if the signal arrived before the shrinker had started one of the long runs.
     let waited = |output: &CommandOutput| output.err.contains("(seed 7, for ");
     let output = (0..50).map(|_| interrupted()).find(waited).expect("a run had begun in time");
     assert!(output.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{output:?}");

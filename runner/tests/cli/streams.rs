@@ -1,4 +1,4 @@
-//! Standard streams that are closed or full.
+//! Tests the behaviour when a standard stream is closed or cannot be written.
 
 use std::process::Stdio;
 

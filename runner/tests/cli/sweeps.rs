@@ -1,4 +1,4 @@
-//! `sim run`: the output of a sweep.
+//! Tests the output and exit codes of `sim run`.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! Errors in the command line, and colours.
+//! Tests usage errors, the help text, and coloured output.
 
 use super::sandbox::{CommandOutput, Sandbox, example};
 

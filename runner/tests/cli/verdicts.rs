@@ -1,4 +1,4 @@
-//! A verdict says what was not checked, and is never a pass if that could matter.
+//! Tests that verdicts list whatever was not checked, and never report a pass if the omission could hide a violation.
 
 use super::sandbox::{CommandOutput, Sandbox};
 
@@ -14,7 +14,7 @@ fn expect(output: CommandOutput, code: i32, words: &str) {
     assert!(output.words().contains(words), "{words}\n{}", output.out);
 }
 
-/// A write through one node, and a later read through another.
+/// Returns a scenario in which a client writes a key at node A, and another client then reads it at node B.
 fn write_then_read(nodes: &str, config: &str, key: &str, expect: &str) -> String {
     format!(
         "protocol: quorum_store\nnodes: {nodes}\nconfig: {config}\nnetwork: {{ latency: 50ms }}\n\
@@ -48,7 +48,8 @@ fn explore_checks_the_script_in_the_order_of_its_lines() {
              explore: {{}}\nrun: {{ for: 1s }}\n"
         )
     };
-    // The read could only see the write if the search started it later than the script does.
+    // The script reads before it writes. This only holds if the search keeps that order, since a later read could see
+    // the write.
     let early = scenario("get x, expect: value absent", "put x 1");
     expect(sim(&early, "explore", &[]), 0, "HELD");
     let late = scenario("put x 1", "get x, expect: value 1");

@@ -1,4 +1,4 @@
-//! `sim zoo`: searches for the known flaws.
+//! Tests `sim zoo`, which checks that each known bug is detected.
 
 use super::sandbox::{RING, Sandbox};
 
@@ -28,7 +28,7 @@ fn a_flaw_that_is_not_found_is_reported_and_exits_with_1() {
     assert!(hunt().assert_code(2).err.starts_with(why));
     sandbox.write("scenarios/my_ring.yaml", RING);
     let _ = hunt().assert_code(0);
-    // The flaw acts when the token is passed on for the twentieth time, and this run is shorter.
+    // The bug only occurs when a node passes the token for the twentieth time, so make the run too short for that.
     sandbox.write("scenarios/my_ring.yaml", &RING.replace("for: 3s", "for: 10ms"));
     let output = hunt().assert_code(1);
     let why = "keeps_a_copy was not found by my_ring in 10000 seeds starting at 0";

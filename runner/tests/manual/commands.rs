@@ -6,19 +6,19 @@ use std::process::{Command, Stdio};
 
 use crate::{blocks, files, root, tutorial};
 
-/// A command of the manual, with the lines that the manual shows below it.
-pub(super) struct Example {
+/// A command from the manual, and the sample output shown below it.
+pub(super) struct ConsoleExample {
     pub(super) command: String,
     pub(super) expected: Vec<String>,
 }
 
-/// The commands of a `console` block. A backslash continues a command on the next line.
-pub(super) fn examples(block: &str) -> Vec<Example> {
-    let mut examples: Vec<Example> = Vec::new();
+/// Parses a `console` block into commands and their expected output. A backslash continues a command on the next line.
+pub(super) fn examples(block: &str) -> Vec<ConsoleExample> {
+    let mut examples: Vec<ConsoleExample> = Vec::new();
     for line in block.replace("\\\n", " ").lines() {
         match (line.strip_prefix("$ "), examples.last_mut()) {
             (Some(command), _) => {
-                examples.push(Example { command: command.to_owned(), expected: Vec::new() });
+                examples.push(ConsoleExample { command: command.to_owned(), expected: Vec::new() });
             }
             (None, Some(example)) => example.expected.push(line.to_owned()),
             (None, None) => panic!("a console block must begin with a command:\n{block}"),
@@ -43,17 +43,18 @@ pub(super) fn first_missing(expected: &[String], output: &str) -> Option<String>
 }
 
 /// Runs a command in a shell in which `sim` is the program under test.
-fn check(example: &Example, sim: &Path, folder: &Path) -> Result<(), String> {
+fn check(example: &ConsoleExample, sim: &Path, folder: &Path) -> Result<(), String> {
     let script = format!("sim() {{ \"$SIM\" \"$@\"; }}\nexec 2>&1\n{}", example.command);
     let mut shell = Command::new("sh");
     shell.args(["-c", &script]).env("SIM", sim).current_dir(folder).stdin(Stdio::null());
-    // Under Cargo, `sim` would suggest `cargo run` in the commands that it prints.
+    // Unset `CARGO`, which would make `sim` print `cargo run` in the commands that it suggests.
     let ran = shell.env_remove("CARGO").env("NO_COLOR", "1").output().expect("a shell exists");
     let output = String::from_utf8_lossy(&ran.stdout);
     let shows = |words: &[&str]| {
         example.expected.iter().any(|line| words.iter().any(|word| line.starts_with(word)))
     };
-    // A violation is a normal result here. A refused or inconclusive command must be shown as one.
+    // Examples often demonstrate violations, so exit code 1 is fine. An error (2) or an inconclusive result (3) is only
+    // accepted if the sample output shows it.
     let is_accepted = match ran.status.code() {
         Some(0 | 1) => true,
         Some(2) => shows(&["error"]),
@@ -67,7 +68,7 @@ fn check(example: &Example, sim: &Path, folder: &Path) -> Result<(), String> {
     }
 }
 
-/// A new folder with a copy of the shipped scenarios, as a checkout has them.
+/// Creates a temporary folder that contains a copy of the repository's `scenarios` folder.
 fn scratch_folder() -> tempfile::TempDir {
     let folder = tempfile::tempdir().expect("a temporary folder");
     for file in files(&root().join("scenarios"), &["yaml"]) {
@@ -90,7 +91,7 @@ fn pages() -> Vec<(String, String)> {
     paths.map(page).collect()
 }
 
-/// `PAGE=TEXT` restricts the test to the pages whose paths contain that text.
+/// Set the environment variable `PAGE` to test only the pages whose paths contain its value.
 #[test]
 #[ignore = "has sweeps that need a release build: `.ci/run manual`"]
 fn every_command_runs_and_prints_what_the_manual_shows() {

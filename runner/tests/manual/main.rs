@@ -1,4 +1,4 @@
-//! Tests that keep the documentation true: its commands, quotations, tables, links and examples.
+//! Tests that the documentation's commands, quotations, tables, links and examples are up to date.
 
 #[cfg(unix)]
 mod commands;
@@ -17,7 +17,7 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// The text of a file, by its path in the repository.
+/// Reads a file, given its path relative to the repository root.
 fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
@@ -37,7 +37,8 @@ fn blocks(page: &str) -> Vec<(String, String)> {
     blocks
 }
 
-/// Every file below a folder that has one of these extensions, sorted, except for hidden and generated folders.
+/// Recursively lists the files that have one of these extensions, in sorted order. Hidden and generated folders are
+/// skipped.
 fn files(folder: &Path, endings: &[&str]) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("the folder exists");
     let mut entries: Vec<PathBuf> =

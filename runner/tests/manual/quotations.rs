@@ -1,11 +1,11 @@
-//! The files and output that the manual quotes are current.
+//! Tests that the files and command output quoted in the manual are up to date.
 
 use std::fs;
 use std::process::Command;
 
 use crate::{blocks, read, root};
 
-/// The code block of a page that has this language and begins with these words.
+/// Returns the first code block in `page` that has the given language and starts with `begins`.
 fn block(page: &str, language: &str, begins: &str) -> String {
     let is_wanted = |(of, content): &(String, String)| {
         of == language && content.trim_start().starts_with(begins)
@@ -79,7 +79,8 @@ fn the_two_commands_are_those_that_are_checked() {
     assert!(checks.contains("cargo test --workspace"), "CI calls what the README says");
 }
 
-/// Runs in a folder without scenarios, so the built-in ones are used. Shrinking takes too long for a test.
+/// Runs the README's commands in an empty folder, so that they use the built-in scenarios. `sim shrink` is skipped,
+/// because it takes too long.
 #[test]
 fn the_commands_print_the_lines_below_them() {
     let folder = tempfile::tempdir().expect("a temporary folder");

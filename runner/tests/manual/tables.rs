@@ -1,4 +1,5 @@
-//! The manual's tables agree with the catalogue, the stored measurements and the formulas.
+//! Tests that the manual's tables agree with the list of protocols, the stored measurements and the theoretical
+//! formulas.
 
 use sim_runner::Catalogue;
 

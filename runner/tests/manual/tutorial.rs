@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::commands::{Example, examples, first_missing};
+use crate::commands::{ConsoleExample, examples, first_missing};
 use crate::{blocks, read, root};
 
 pub(super) const PAGE: &str = "docs/tutorial.md";
@@ -52,12 +52,13 @@ fn apply(diff: &str, file: &Path) {
 /// The state of a shell session that follows the tutorial.
 struct TutorialSession {
     folder: PathBuf,
-    /// The failing seed that the last report offered to replay. The tutorial says to use it instead of the printed one.
+    /// The failing seed reported by the previous command. It replaces the example seed in the next command, as the
+    /// tutorial tells its readers to do.
     seed: Option<String>,
 }
 
 impl TutorialSession {
-    fn run(&mut self, example: &Example) {
+    fn run(&mut self, example: &ConsoleExample) {
         let mut words: Vec<&str> = example.command.split_whitespace().collect();
         if let Some(option) = words.iter().position(|word| *word == "--seed") {
             words[option + 1] = self.seed.as_deref().expect("an earlier sweep failed");
@@ -65,7 +66,7 @@ impl TutorialSession {
         let program = match words[..] {
             ["cd", name] => {
                 self.folder.push(name);
-                // With the versions of this repository, a new release of a dependency cannot fail the test.
+                // Reuse this repository's lock file, so that a new release of a dependency cannot break the test.
                 let lock_file = self.folder.join("Cargo.lock");
                 fs::copy(root().join("Cargo.lock"), lock_file).expect("a lock file");
                 return;

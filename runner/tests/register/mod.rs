@@ -14,7 +14,7 @@ use sim_core::subject::{
 use sim_core::time::{Duration, Time};
 
 #[derive(Debug)]
-pub(crate) struct Register;
+pub(crate) struct StubRegister;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -39,7 +39,7 @@ impl Default for RegisterConfig {
     }
 }
 
-impl Protocol for Register {
+impl Protocol for StubRegister {
     type Config = RegisterConfig;
     type Message = ();
     type Timer = Never;
@@ -57,14 +57,14 @@ impl Protocol for Register {
 #[derive(Clone, Hash)]
 struct StubChecker;
 
-impl Invariant<Register> for StubChecker {
-    fn observe(&mut self, _: &Step<'_, Register>) -> Result<(), String> {
+impl Invariant<StubRegister> for StubChecker {
+    fn observe(&mut self, _: &Step<'_, StubRegister>) -> Result<(), String> {
         Ok(())
     }
 }
 
-impl Goal<Register> for StubChecker {
-    fn observe(&mut self, _: &Step<'_, Register>) {}
+impl Goal<StubRegister> for StubChecker {
+    fn observe(&mut self, _: &Step<'_, StubRegister>) {}
 
     fn met_since(&self) -> Option<Time> {
         None
@@ -81,7 +81,7 @@ impl<O, R> Judge<O, R> for StubChecker {
     }
 }
 
-impl Subject for Register {
+impl Subject for StubRegister {
     type Protocol = Self;
     type Client = OneReply<Self>;
 

@@ -28,7 +28,7 @@ pub(super) fn check(source: &Source, seed: u64) -> String {
     assert_eq!(same.seeds(), seed..seed + 1);
     let (mut one, other) = (scenario.worker().run(seed), same.worker().run(seed));
     assert_eq!(one.fingerprint, other.fingerprint, "seed {seed}\n{text}");
-    // The scenario of a single run measures nothing.
+    // Ignore the measurements, because the generated scenario has no `measure` section.
     one.readings.clear();
     assert_eq!(format!("{one:?}"), format!("{other:?}"), "seed {seed}\n{text}");
     // Writing out the explicit scenario again does not change it.
@@ -109,10 +109,10 @@ fn a_schedule_and_overrides_stay_in_place() {
     assert_eq!(differs, 5, "a schedule changes something");
 }
 
-/// The register prints a generated request as `""`, which its parser rejects.
+/// Uses the stub register protocol, which prints its generated requests as `""` and cannot parse them back.
 #[test]
 fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again() {
-    let catalogue = Catalogue::empty().with::<crate::register::Register>();
+    let catalogue = Catalogue::empty().with::<crate::register::StubRegister>();
     let prepare = |requests: &str| {
         let text = format!(
             "protocol: register\nnodes: [A]\n{requests}\nrun: {{ for: 1s, seeds: 0..1 }}\n\

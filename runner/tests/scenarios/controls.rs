@@ -1,6 +1,7 @@
-//! Every example in the manual fails when its mechanism is removed, so a pass confirms the answer in the manual.
+//! Negative controls for the manual's worked examples. Each example must fail when the mechanism that it demonstrates
+//! is disabled, which shows that the example really tests that mechanism.
 //!
-//! `controls.txt` has the changes that remove the mechanisms, and describes its own format.
+//! `controls.txt` lists the overrides that disable each mechanism, and documents its own format.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,14 +11,14 @@ use std::process::{Command, Stdio};
 use crate::fingerprints::{prepare, scenarios};
 use crate::{index, root};
 
-/// A change to a command that must make the command fail.
+/// A set of overrides that must make an example command fail.
 #[derive(Default)]
-struct Control<'a> {
+struct NegativeControl<'a> {
     /// The command as the manual gives it, without `sim`.
     command: &'a str,
     removes: &'a str,
     overrides: Vec<&'a str>,
-    /// Empty for an exhaustive search, which has no seeds.
+    /// The seeds to run. This is empty for `sim explore`, which does not use seeds.
     seeds: &'a str,
     /// The property, coverage point or quantity that the failure must name.
     fails: &'a str,
@@ -27,11 +28,11 @@ fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-fn controls(table: &str) -> Vec<Control<'_>> {
+fn controls(table: &str) -> Vec<NegativeControl<'_>> {
     let mut controls = Vec::new();
     for line in table.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         if let Some(command) = line.strip_prefix("sim ") {
-            controls.push(Control { command, ..Control::default() });
+            controls.push(NegativeControl { command, ..NegativeControl::default() });
             continue;
         }
         let control = controls.last_mut().expect("the table begins with a command");
@@ -49,7 +50,8 @@ fn controls(table: &str) -> Vec<Control<'_>> {
     controls
 }
 
-/// The commands of the worked examples, and those that run the examples in the table of requirements.
+/// Returns the example commands from `worked-examples.md`, and a command for each scenario linked in the table of
+/// `choosing-a-protocol.md`.
 fn examples() -> BTreeSet<String> {
     let worked = read("docs/worked-examples.md");
     let choosing = read("docs/choosing-a-protocol.md");
@@ -62,14 +64,15 @@ fn examples() -> BTreeSet<String> {
     index::commands(&worked).iter().map(|words| words.join(" ")).chain(linked).collect()
 }
 
-/// Runs the command of a control with these overrides, and returns its exit code and output.
-fn run(sim: &Path, control: &Control<'_>, overrides: &[&str]) -> (Option<i32>, String) {
+/// Runs the example's command with the given overrides, and returns its exit code and output.
+fn run(sim: &Path, control: &NegativeControl<'_>, overrides: &[&str]) -> (Option<i32>, String) {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let mut command = Command::new(sim);
     command.args(control.command.split(' ')).arg("--quiet");
     command.arg("--out").arg(folder.path().join("out"));
     if !control.seeds.is_empty() {
-        // Unlike `--seeds`, this makes a short sweep enforce coverage points and measured values.
+        // Override `run.seeds` instead of passing `--seeds`. Coverage points and measured values are then enforced even
+        // with few seeds.
         command.args(["--fail-fast", "--set"]).arg(format!("run.seeds={}", control.seeds));
     }
     command.args(overrides.iter().flat_map(|&given| ["--set", given]));
@@ -79,9 +82,9 @@ fn run(sim: &Path, control: &Control<'_>, overrides: &[&str]) -> (Option<i32>, S
     (ran.status.code(), String::from_utf8_lossy(&output).into_owned())
 }
 
-/// Whether the output names this expectation in or after its first verdict. The tables before that verdict also name
-/// the expectations that were met.
-fn blames(output: &str, name: &str) -> bool {
+/// Whether the output reports that the expectation `name` failed. Only the text from the first failure verdict onwards
+/// is searched, because the tables before it also list the expectations that were met.
+fn reports_failure_of(output: &str, name: &str) -> bool {
     let verdicts = ["FAILED:", "UNMET:", "VIOLATED:"];
     let first = verdicts.into_iter().filter_map(|verdict| output.find(verdict)).min();
     let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
@@ -89,14 +92,14 @@ fn blames(output: &str, name: &str) -> bool {
 }
 
 /// Checks that the command passes as written, and fails for the stated reason with the control's overrides.
-fn check(sim: &Path, control: &Control<'_>) -> Result<(), String> {
+fn check(sim: &Path, control: &NegativeControl<'_>) -> Result<(), String> {
     let (code, output) = run(sim, control, &[]);
     if code != Some(0) {
         return Err(format!("does not pass as it is written:\n{output}"));
     }
     let (code, output) = run(sim, control, &control.overrides);
-    if code != Some(1) || !blames(&output, control.fails) {
-        let Control { fails, overrides, .. } = control;
+    if code != Some(1) || !reports_failure_of(&output, control.fails) {
+        let NegativeControl { fails, overrides, .. } = control;
         return Err(format!("does not fail `{fails}` with {overrides:?}:\n{output}"));
     }
     Ok(())
@@ -118,7 +121,7 @@ fn every_example_has_a_control_and_every_control_an_example() {
 fn every_control_is_complete_and_leaves_the_expectations_alone() {
     let table = read("runner/tests/controls.txt");
     let scenarios = scenarios();
-    for Control { command, removes, overrides, seeds, fails } in controls(&table) {
+    for NegativeControl { command, removes, overrides, seeds, fails } in controls(&table) {
         let is_complete = !removes.is_empty() && !overrides.is_empty() && !fails.is_empty();
         assert!(is_complete, "`{command}` needs `removes`, `set` and `fails`");
         let is_a_sweep = command.starts_with("run ");
@@ -152,7 +155,7 @@ fn a_control_that_changes_nothing_or_fails_for_another_reason_is_rejected() {
     let sim = Path::new(env!("CARGO_BIN_EXE_sim"));
     let checked = |given: &str, fails: &str| {
         let (command, overrides) = ("run mvcc/as_of", vec![given]);
-        check(sim, &Control { command, overrides, seeds: "0..3", fails, removes: "" })
+        check(sim, &NegativeControl { command, overrides, seeds: "0..3", fails, removes: "" })
     };
     assert_eq!(checked("config.retain=0", "script"), Ok(()));
     assert!(checked("config.retain=20", "script").is_err(), "the scenario still passes");

@@ -17,7 +17,7 @@ use sim_runner::scenario::Source;
 
 use crate::fingerprints::{prepare, scenarios};
 
-/// Scenarios, each with its overrides.
+/// The scenarios to search exhaustively, each with its `--set` overrides.
 const SEARCHED: &[(&str, &[&str])] = &[
     ("ben_or/both_outcomes", &[]),
     ("bracha/every_broadcast", &[]),
@@ -50,7 +50,7 @@ const SEARCHED: &[(&str, &[&str])] = &[
 /// Overrides that let one of the two proposers start a third ballot.
 const THIRD: [&str; 2] = ["config.last_round=2", "explore.timers.Retry=1"];
 
-/// Two duplicated messages among four nodes, and enough steps to elect two leaders.
+/// Search bounds for a four-node cluster: up to two duplicated messages, and enough steps to elect two leaders.
 const FOUR: &str = "explore={ timers: { Election: 2 }, copies: 2, depth: 12 }";
 
 fn search(name: &str, overrides: &[&str]) -> Found {
@@ -102,8 +102,9 @@ fn the_number_of_states_stays_the_same() {
     );
 }
 
-/// Compares sweeps with exhaustive searches, for every explorable scenario and every flaw of its protocol. A run is
-/// within the bounds of the search if no timer fires and it does not exceed the depth limit.
+/// If a random run within the bounds of the exhaustive search finds a violation, the search must find one too. This is
+/// checked for every explorable scenario and every known bug of its protocol. A run is within the bounds if no timer
+/// fires and it does not exceed the depth limit.
 #[test]
 fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
     let (catalogue, mut compared) = (Catalogue::standard(), 0);

@@ -63,7 +63,7 @@ fn files(folder: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The failure in which votes of an earlier term are counted.
+/// Returns the path of one saved failure, in which a Raft candidate counts votes from an earlier term.
 fn one_file() -> PathBuf {
     let name = "raft_slow_votes-stale_vote_reply.json";
     files("failures")
@@ -82,7 +82,8 @@ fn modified(file: &Path, change: impl FnOnce(&mut Value)) -> (tempfile::TempDir,
     (folder, path)
 }
 
-/// The events of a file, each as `since:label`.
+/// Returns the events recorded in a saved failure. Each has the form `since:label`: the time since the previous event,
+/// and an index into the table of labels.
 fn events(value: &Value) -> Vec<String> {
     let lines = value["recording"]["trail"]["events"].as_array().expect("the value is an array");
     let words =
@@ -160,7 +161,8 @@ fn every_saved_failure_still_fails() {
     }
 }
 
-/// Another seed changes every random choice of the network, disks, timers and clients.
+/// Changing the seed changes every random choice of the network, disks, timers and clients. The replay must still
+/// follow the recorded choices.
 #[test]
 fn a_saved_failure_stays_the_same_run_with_other_draws() {
     for file in files("failures") {
@@ -212,7 +214,7 @@ fn a_run_that_differs_from_the_saved_one_names_the_first_event() {
 #[test]
 fn a_changed_decision_leads_to_another_event() {
     let file = one_file();
-    // The first request of the first client is sent a nanosecond later.
+    // Delay the first client's first request by one nanosecond.
     let (_folder, path) = modified(&file, |value| {
         let gaps = &mut value["recording"]["decisions"]["client_gaps"]["c1"];
         let text = gaps.as_str().expect("the value is a string").to_owned();
@@ -242,7 +244,7 @@ fn a_run_with_another_violation_is_not_the_same() {
     assert_eq!(code, 3, "{output}");
     assert!(output.contains("but the saved run violated log_matching"), "{output}");
     assert!(output.contains("whereas this run violates one_leader_per_term: "), "{output}");
-    // Without the flaw, the protocol does something else.
+    // Switch the bug off in the saved scenario. The replay must then diverge from the recording.
     let (_folder, path) = modified(&file, |value| {
         let plan = value["plan"].as_array_mut().expect("the value is an array");
         for line in plan.iter_mut() {
@@ -273,7 +275,8 @@ fn a_damaged_file_is_refused_and_says_why() {
     assert!(output.contains("it has schema 99, but this build reads only 1 to 4"), "{output}");
 }
 
-/// Schema 1 has only a seed and a fingerprint: the replay is the same run, or reports that it differs.
+/// Files in format version 1 store only a seed and a fingerprint. Replaying one must either reproduce the run or report
+/// that it differs.
 #[test]
 fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
     let files = files("failures/schema_1");

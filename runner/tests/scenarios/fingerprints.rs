@@ -15,7 +15,7 @@ use sim_runner::sweep::{Plan, sweep};
 
 use crate::{files_below, root};
 
-/// Every scenario, by its name.
+/// Returns the path of every scenario in the repository, keyed by name.
 pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
     let files = files_below(&root().join("scenarios"), "yaml").into_iter();
     let found: BTreeMap<String, PathBuf> = files
@@ -47,7 +47,7 @@ pub(super) fn run(
 #[test]
 fn the_number_of_threads_changes_nothing() {
     let scenarios = scenarios();
-    // `linux` needs an installed server, so `.ci/run servers` compares its sweeps.
+    // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` tests it instead.
     for entry in Catalogue::standard().entries().filter(|it| it.name() != "linux") {
         let flaw = entry.flaws().first();
         let flaw = flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.name()));
@@ -68,8 +68,8 @@ fn the_number_of_threads_changes_nothing() {
     }
 }
 
-/// Returns the fingerprint of a scenario's first seeds, or an error if they violate a property. One seed is enough for
-/// a flaw's counterexample, which has almost no randomness.
+/// Runs the first seeds of a scenario, and returns their fingerprint, or an error if they violate a property. The
+/// shrunk scenarios in `flaws` folders have almost no randomness, so one seed is enough for them.
 fn fingerprint(name: &str, path: &Path) -> Result<String, String> {
     let seeds = if name.contains("/flaws/") { 0..1 } else { 0..2 };
     let summary = run(&*prepare(path, &[]), seeds, 1, false);
@@ -102,8 +102,8 @@ fn every_scenario_meets_its_expectations_with_the_recorded_fingerprints() {
     }
     let golden = fs::read_to_string(&path).unwrap_or_default();
     let golden: BTreeSet<String> = golden.split_inclusive('\n').map(String::from).collect();
-    // A new flaw's scenario needs no entry until the next `BLESS=1`. A changed scenario is still detected, because its
-    // old entry no longer matches.
+    // Ignore lines for `flaws` scenarios that are not in the golden file, so that adding one does not require
+    // `BLESS=1`. A change to an existing one is still detected, because its old line goes missing.
     let is_of_a_new_flaw = |line: &&String| line.contains("/flaws/") && !golden.contains(*line);
     let differ = now.symmetric_difference(&golden).filter(|line| !is_of_a_new_flaw(line));
     let differ: Vec<&String> = differ.collect();

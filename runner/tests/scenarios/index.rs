@@ -1,4 +1,5 @@
-//! Every command in the worked examples runs as it is written. `controls` checks that each one tests its answer.
+//! Tests that every command in `docs/worked-examples.md` runs as written. The `controls` module checks that each of
+//! them can also fail.
 
 use std::fs;
 
@@ -7,7 +8,7 @@ use sim_runner::summary::SweepVerdict;
 use crate::fingerprints::{prepare, run, scenarios};
 use crate::root;
 
-/// The commands of the page, without `sim`.
+/// Extracts the arguments of each `sim` command in the page's tables.
 pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
     let rows = page.lines().filter(|line| line.starts_with("| "));
     let commands = rows.filter_map(|row| row.rsplit("`sim ").next()?.strip_suffix("` |"));
@@ -25,19 +26,25 @@ fn every_command_of_the_index_gives_its_answer() {
     let commands = commands(&page);
     assert!(commands.len() > 100, "only {} commands", commands.len());
     for command in commands {
-        let told = command.join(" ");
+        let command_line = command.join(" ");
         let (verb, name) = (command[0], command[1]);
-        let path = scenarios.get(name).unwrap_or_else(|| panic!("`{told}`: no such scenario"));
+        let path =
+            scenarios.get(name).unwrap_or_else(|| panic!("`{command_line}`: no such scenario"));
         let overrides: Vec<&str> =
             command.windows(2).filter(|pair| pair[0] == "--set").map(|pair| pair[1]).collect();
         if verb == "explore" {
             let searched = [&[name][..], &overrides[..]].concat().join(" ") + "\n";
-            assert!(explored.contains(&searched), "`{told}` is not among the searches");
+            assert!(explored.contains(&searched), "`{command_line}` is not among the searches");
             continue;
         }
-        assert_eq!(verb, "run", "`{told}`");
+        assert_eq!(verb, "run", "`{command_line}`");
         // Use different seeds from the fingerprint test.
         let summary = run(&*prepare(path, &overrides), 2..4, 1, false);
-        assert_ne!(summary.verdict(), SweepVerdict::Failed, "`{told}`: {:?}", summary.failures);
+        assert_ne!(
+            summary.verdict(),
+            SweepVerdict::Failed,
+            "`{command_line}`: {:?}",
+            summary.failures
+        );
     }
 }

@@ -1,8 +1,8 @@
-//! Mutates every scenario, good or bad, and gives it to the loader. Nothing may panic, every error must have a
-//! position, and accepted scenarios must run.
+//! Fuzzes the scenario loader with random mutations of valid and invalid scenarios. The loader must not panic, every
+//! error must have a position, and accepted scenarios must run.
 //!
-//! By default a few thousand mutations are tried. `LOADER_SECONDS=60` goes on for that time, and another `LOADER_SEED`
-//! gives other mutations. `fuzz/` calls the same function with its own inputs.
+//! By default, a fixed number of mutations is tried. Set `LOADER_SECONDS` to run for a given time instead, and
+//! `LOADER_SEED` to get different mutations. The libFuzzer target in `fuzz/` performs the same checks.
 
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use sim_runner::Catalogue;
 use sim_runner::proving::{Fared, survives};
 
-use crate::register::Register;
+use crate::register::StubRegister;
 use crate::{scenarios_in, transcripts};
 
 /// The number of mutations to try if `LOADER_SECONDS` is not set.
@@ -21,7 +21,7 @@ const DEFAULT_MUTATIONS: u64 = 1_500;
 #[test]
 #[expect(clippy::print_stdout, reason = "a long run reports what it did")]
 fn the_loader_survives_every_mutated_scenario() {
-    let catalogue = Catalogue::standard().with::<Register>();
+    let catalogue = Catalogue::standard().with::<StubRegister>();
     let corpus = corpus();
     let runs = |bytes: &&Vec<u8>| check(&catalogue, bytes) == Fared::Ran;
     let good: Vec<&Vec<u8>> = corpus.iter().filter(runs).collect();

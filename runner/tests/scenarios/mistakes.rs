@@ -13,7 +13,7 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
 use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
 
-use crate::register::{Register, RegisterFlaw};
+use crate::register::{RegisterFlaw, StubRegister};
 use crate::scenarios_in;
 
 #[test]
@@ -28,7 +28,7 @@ fn every_wrong_file_is_explained() {
                 different.push(format!("{} is accepted\n", path.display()));
                 continue;
             }
-            // Paths look different on Windows.
+            // Normalise the path separators, so that the expected errors also match on Windows.
             Err(errors) => format!("{errors}\n").replace('\\', "/"),
         };
         for line in diagnostics.lines() {
@@ -59,7 +59,7 @@ fn overrides_change_what_is_loaded() {
     let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
     let overrides = ["network.loss=7%", "run.for=30s", "config.flaw=forgets"].map(str::to_owned);
     let source = source.with_overrides(&overrides).expect("the overrides are valid");
-    let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     assert_eq!(scenario.outline.world.network.link.loss.ppm(), 70_000);
     assert_eq!(scenario.outline.world.end, Time::ZERO + Duration::from_secs(30));
     assert_eq!(scenario.configs.of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
@@ -68,7 +68,7 @@ fn overrides_change_what_is_loaded() {
 #[test]
 fn a_node_config_overrides_individual_cluster_settings() {
     let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let own = scenario.configs.of(NodeId(3));
     assert_eq!((own.heartbeat, own.timeout), (ms(10), Delay::Fixed(ms(200))));
@@ -79,7 +79,7 @@ fn a_node_config_overrides_individual_cluster_settings() {
 #[test]
 fn keys_that_an_upgrade_does_not_set_keep_their_value() {
     let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let upgrades = scenario.configs.upgrades().iter();
     let upgrades: Vec<_> = upgrades.map(|config| (config.heartbeat, config.timeout)).collect();
@@ -88,8 +88,8 @@ fn keys_that_an_upgrade_does_not_set_keep_their_value() {
     assert_eq!(upgrades, [(ms(20), usual), (ms(20), usual), (ms(20), second)]);
 }
 
-/// Four nodes in three regions, with these settings of the network and these faults.
-fn distant(network: &str, faults: &str) -> Scenario<Register> {
+/// Loads a scenario with four nodes and three regions, using the given network settings and faults.
+fn distant(network: &str, faults: &str) -> Scenario<StubRegister> {
     let text = format!(
         "{{ protocol: register, network: {{ latency: 1ms, {network} }}, faults: [{faults}], nodes: [\
          {{ name: A, region: us }}, {{ name: B, region: eu }}, {{ name: C, region: asia }}, D], \
@@ -119,7 +119,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(Seat(seat)));
     let ms = |length| Delay::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
-    // If several faults change a link, the last one counts.
+    // Returns a link's settings at a given second. If several faults change the link, the latest one applies.
     let during = |at: u64, ends: (Endpoint, Endpoint)| -> LinkSettings {
         let at = Time::ZERO + Duration::from_secs(at);
         let links = world.faults.iter().rev().filter(|fault| fault.at <= at);
@@ -145,7 +145,7 @@ fn files_are_read_as_people_save_and_type_them() {
     let clean = fs::read_to_string("tests/good/everything.yaml").expect("the scenario is valid");
     let load = |path: &Path| {
         let source = Source::read(path).unwrap_or_else(|errors| panic!("{errors}"));
-        let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
         format!("{scenario:?}")
     };
     let expected = load(Path::new("tests/good/everything.yaml"));
@@ -178,7 +178,7 @@ fn files_are_read_as_people_save_and_type_them() {
     }
 }
 
-fn read(path: &Path) -> Result<Scenario<Register>, ScenarioErrors> {
+fn read(path: &Path) -> Result<Scenario<StubRegister>, ScenarioErrors> {
     let source = Source::read(path)?;
     protocol_of(&source, &["gossip", "raft", "register"])?;
     load(&source)

@@ -5,7 +5,7 @@ use std::path::Path;
 use sim_runner::proving::{corrected, messages};
 use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
 
-use crate::register::Register;
+use crate::register::StubRegister;
 use crate::transcripts::{self, SET, difference};
 
 #[test]
@@ -85,7 +85,7 @@ fn best<'t>(text: &str, error: &str, after: &'t [String]) -> Option<&'t String> 
     helpful.min_by_key(|after| read(after).err().map_or(0, |errors| errors.count()))
 }
 
-fn read(text: &str) -> Result<Scenario<Register>, ScenarioErrors> {
+fn read(text: &str) -> Result<Scenario<StubRegister>, ScenarioErrors> {
     let mut source = Source::new(Path::new("x.yaml"), text);
     if let Some(given) = text.lines().next().and_then(|first| first.strip_prefix(SET)) {
         let overrides: Vec<String> = given.split(" ; ").map(str::to_owned).collect();

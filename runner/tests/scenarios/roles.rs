@@ -1,5 +1,5 @@
-//! Tests roles that protocols assign by position: reports and errors name them, and a scenario can assign them
-//! explicitly.
+//! Tests initial roles, such as database or cache, which protocols assign by the order of the nodes. Reports and errors
+//! must name these roles, and a scenario can assign them explicitly.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
@@ -30,8 +30,8 @@ fn initial_roles_are_reported_if_they_differ() {
 #[test]
 fn a_node_gets_the_role_that_it_names() {
     let nodes = "[A, { name: B, role: manager }, C, { name: D, role: store }]";
-    let told = "B as manager; D as store; A and C as worker";
-    assert_eq!(roles("lock_manager", nodes), Ok(Some(told.into())));
+    let expected = "B as manager; D as store; A and C as worker";
+    assert_eq!(roles("lock_manager", nodes), Ok(Some(expected.into())));
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! `swarm: all`: what it draws from a protocol's fault model, and how a scenario narrows it.
+//! Tests `swarm: all`, which generates random faults from a protocol's fault model, and the ways in which a scenario
+//! can restrict those faults.
 
 use sim_core::fault::Family;
 use sim_runner::Catalogue;
@@ -19,7 +20,7 @@ fn sweep(source: &Source, seeds: u64) -> Summary {
     run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
-/// Writes each of the first seeds as an explicit scenario, without running it.
+/// Returns the explicit scenario that each of the first `seeds` seeds generates, without running it.
 fn written(source: &Source, seeds: u64) -> Vec<String> {
     let prepared = Catalogue::standard().prepare(source);
     let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
@@ -49,7 +50,8 @@ fn every_fault_model_names_what_its_protocol_has() {
         assert!(model.unanswered.iter().all(|it| facts.operations.contains(it)), "{name}");
         let is_property = |it: &&str| facts.properties.iter().any(|known| known.name == *it);
         assert!(model.unguaranteed.iter().all(|it| *it == "reply" || is_property(it)), "{name}");
-        // The settings are checked when the scenario is compiled. `maelstrom` needs a program.
+        // Run one seed, because the fault model's settings are only validated when a scenario is compiled. Skip
+        // `maelstrom`, which needs an external program.
         if name != "maelstrom" {
             assert!(!sweep(&source(name, &[]), 1).has_failed(), "{name}");
         }
@@ -201,12 +203,12 @@ mod unshared {
     use sim_workloads::counter::{self, Reply, Request, State};
     use sim_workloads::prelude::*;
 
-    /// A counter whose nodes never exchange their additions.
+    /// A deliberately broken replicated counter, whose nodes never tell each other about increments.
     #[derive(Debug, Subject)]
-    #[subject(workload = counter, guarantees = [converges])]
-    pub(super) struct Unshared(State, u64);
+    #[subject(name = "unshared", workload = counter, guarantees = [converges])]
+    pub(super) struct DivergentCounter(State, u64);
 
-    impl Protocol for Unshared {
+    impl Protocol for DivergentCounter {
         type Config = ();
         type Message = Never;
         type Timer = Never;
@@ -228,7 +230,7 @@ mod unshared {
         fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Never) {}
     }
 
-    impl Replica for Unshared {
+    impl Replica for DivergentCounter {
         type Value = u64;
 
         fn value(&self) -> u64 {
@@ -239,7 +241,7 @@ mod unshared {
 
 #[test]
 fn replicas_that_never_converge_are_found_before_the_run_ends() {
-    let catalogue = Catalogue::empty().with::<unshared::Unshared>();
+    let catalogue = Catalogue::empty().with::<unshared::DivergentCounter>();
     let prepared = catalogue.prepare(&source("unshared", &[]));
     let summary = run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..16, 1, true);
     assert!(summary.failures.contains_key("converges"), "{:?}", summary.verdict());

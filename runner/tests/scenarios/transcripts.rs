@@ -59,7 +59,7 @@ impl GoldenFile {
 const BEGINS: &str = "====\n";
 const DASHES: &str = "----\n";
 
-/// The top-level sections of a scenario, each with its lines.
+/// Splits a scenario's text into its top-level YAML sections.
 fn sections(text: &str) -> Vec<&str> {
     let mut sections = Vec::new();
     let mut start = 0;
@@ -109,7 +109,7 @@ fn changed(base: &str, change: &str) -> String {
     text
 }
 
-/// The sections in which a scenario differs from another one.
+/// Returns the sections of `to` that differ from `from`, and a `(no SECTION)` line for each section that was removed.
 pub(crate) fn difference(from: &str, to: &str) -> String {
     let (old, new) = (sections(from), sections(to));
     let changed = new.iter().filter(|section| !old.contains(section)).copied();
