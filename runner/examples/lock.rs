@@ -1,4 +1,4 @@
-//! A complete custom protocol: a state machine, a property, a flaw, and `main`.
+//! A complete custom protocol: a state machine, an invariant, a deliberate bug (a flaw), and `main`.
 //!
 //! ```text
 //! cargo run --release --example lock -- run runner/examples/lock.yaml
@@ -24,12 +24,12 @@ const SERVER: NodeId = NodeId(0);
 
 /// The state of a node.
 #[derive(Debug)]
-struct Lock {
+struct LockNode {
     config: Config,
-    /// On the server: the waiting nodes, and the holder of the lock.
+    /// The nodes that are waiting for the lock. Only the server uses this field and the next.
     queue: VecDeque<NodeId>,
     lent_to: Option<NodeId>,
-    /// On all other nodes: whether this node holds the lock.
+    /// Whether this node holds the lock. Always false on the server.
     holds: bool,
 }
 
@@ -47,7 +47,7 @@ enum Timer {
     Lease,
 }
 
-impl Protocol for Lock {
+impl Protocol for LockNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -103,7 +103,7 @@ impl Protocol for Lock {
     }
 }
 
-impl Lock {
+impl LockNode {
     fn lend(&mut self, cx: &mut Context<Self>) {
         if self.lent_to.is_none()
             && let Some(next) = self.queue.pop_front()
@@ -146,12 +146,12 @@ const fn ms(length: u64) -> Duration {
     Duration::from_millis(length)
 }
 
-/// At most one node holds the lock. The invariant sees every step, and remembers the holder.
+/// Checks that at most one node holds the lock. It observes every step, and remembers the current holder.
 #[derive(Clone, Default, Hash)]
-struct OneHolder(Option<NodeId>);
+struct MutualExclusion(Option<NodeId>);
 
-impl Invariant<Lock> for OneHolder {
-    fn observe(&mut self, step: &Step<'_, Lock>) -> Result<(), String> {
+impl Invariant<LockNode> for MutualExclusion {
+    fn observe(&mut self, step: &Step<'_, LockNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         match self.0 {
             Some(other) if state.holds && other != step.node => {
@@ -168,7 +168,7 @@ impl Invariant<Lock> for OneHolder {
 struct LockService;
 
 impl Subject for LockService {
-    type Protocol = Lock;
+    type Protocol = LockNode;
     type Client = NoClient;
 
     const NAME: &'static str = "lock";
@@ -177,7 +177,7 @@ impl Subject for LockService {
     const ROLES: &'static [&'static str] = &["node", "holder"];
     const POINTS: &'static [Point] = &[Point { name: "lent", about: "a node got the lock" }];
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::always::<OneHolder>("one_holder", "at most one node has the lock")];
+        &[Property::always::<MutualExclusion>("one_holder", "at most one node has the lock")];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 

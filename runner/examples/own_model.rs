@@ -12,12 +12,12 @@ use std::process::ExitCode;
 use sim_runner::{Catalogue, Specification, Value};
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with_model::<Counter>())
+    sim_runner::main(Catalogue::standard().with_model::<CounterModel>())
 }
 
-struct Counter;
+struct CounterModel;
 
-impl Specification for Counter {
+impl Specification for CounterModel {
     const NAME: &'static str = "counter";
     const FUNCTIONS: &'static [&'static str] = &["add", "read"];
     type State = u64;

@@ -43,7 +43,7 @@ struct Node {
 struct Config {
     /// How long a node keeps the token.
     work: Duration,
-    /// A flaw to switch on.
+    /// The deliberate bug to switch on, if any.
     flaw: Option<Flaw>,
 }
 
@@ -74,6 +74,7 @@ impl Default for Config {
 #[derive(Clone, Hash, Debug, Named)]
 struct Token;
 
+/// The timer that fires when a node has finished its work and should pass the token on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct WorkDone;
 
@@ -130,13 +131,13 @@ impl Node {
 
 static CALLS: AtomicU64 = AtomicU64::new(0);
 
-/// Tracks which node holds the token, if any.
+/// Checks that at most one node holds the token, by tracking the current holder.
 #[derive(Clone, Default, Hash)]
-struct OneHolder {
+struct MutualExclusion {
     holder: Option<NodeId>,
 }
 
-impl Invariant<Node> for OneHolder {
+impl Invariant<Node> for MutualExclusion {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         match (state.has_token, self.holder) {
@@ -172,7 +173,7 @@ impl Subject for TokenRing {
     const PROPERTIES: &'static [Property<Self>] = &[Property {
         name: "one_holder",
         about: "at most one node has the token",
-        check: Check::Invariant(|_| Box::<OneHolder>::default()),
+        check: Check::Invariant(|_| Box::<MutualExclusion>::default()),
     }];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }

@@ -37,19 +37,20 @@ pub(crate) enum Record {
     Settled(RequestId),
 }
 
+/// The reply that tells a client that the sending bank has accepted its payment.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Accepted;
 
 /// The payments that a bank has recorded, in order.
-pub(crate) type Books = Vec<RequestId>;
+pub(crate) type Ledger = Vec<RequestId>;
 
 pub(crate) struct BankProgram;
 
-/// A node. A crash drops its future, and after a restart it begins again at the top of `run`.
+/// A bank node, which runs [`BankProgram`]. A crash drops the running future, and a restart calls `run` again.
 pub(crate) type Bank = Process<BankProgram>;
 
-/// The payments that a bank has accepted or credited. The properties inspect this list.
-pub(crate) fn books(bank: &Bank) -> Ref<'_, Books> {
+/// Returns the payments that a bank has accepted or credited. The checkers in `properties.rs` inspect this list.
+pub(crate) fn ledger(bank: &Bank) -> Ref<'_, Ledger> {
     bank.state()
 }
 
@@ -59,7 +60,7 @@ impl Program for BankProgram {
     type Request = u64;
     type Reply = Accepted;
     type Record = Record;
-    type State = Books;
+    type State = Ledger;
 
     async fn run(node: Node<Self>) {
         if node.me() == SENDER { send_payments(node).await } else { receive_payments(node).await }
@@ -71,14 +72,14 @@ impl Program for BankProgram {
 }
 
 async fn send_payments(node: Node<BankProgram>) {
-    let deliver = |payment| node.spawn(repeat(node.clone(), payment));
+    let deliver = |payment| node.spawn(resend(node.clone(), payment));
     let mut outbox: BTreeMap<RequestId, Task<()>> = BTreeMap::new();
     let mut accepted = BTreeSet::new();
     for record in node.recover().records() {
         match record {
             Record::Entry(payment) => {
                 accepted.insert(payment.id);
-                node.update(|books| books.push(payment.id));
+                node.update(|ledger| ledger.push(payment.id));
                 outbox.insert(payment.id, deliver(payment));
             }
             Record::Settled(id) => outbox.remove(&id).into_iter().for_each(Task::cancel),
@@ -97,7 +98,7 @@ async fn send_payments(node: Node<BankProgram>) {
                 if accepted.insert(id) {
                     let payment = Payment { id, amount };
                     node.persist(Record::Entry(payment)).await;
-                    node.update(|books| books.push(id));
+                    node.update(|ledger| ledger.push(id));
                     outbox.insert(id, deliver(payment));
                 }
                 node.reply(id, Accepted);
@@ -107,7 +108,7 @@ async fn send_payments(node: Node<BankProgram>) {
 }
 
 /// Resends a payment until the task is cancelled.
-async fn repeat(node: Node<BankProgram>, payment: Payment) {
+async fn resend(node: Node<BankProgram>, payment: Payment) {
     loop {
         node.send(RECEIVER, Message::Pay(payment));
         node.sleep(node.config().retry).await;
@@ -120,7 +121,7 @@ async fn receive_payments(node: Node<BankProgram>) {
     for record in node.recover().records() {
         if let Record::Entry(payment) = record {
             known.borrow_mut().insert(payment.id);
-            node.update(|books| books.push(payment.id));
+            node.update(|ledger| ledger.push(payment.id));
         }
     }
     loop {
@@ -134,7 +135,8 @@ async fn receive_payments(node: Node<BankProgram>) {
     }
 }
 
-/// Credits a payment if it is new, and confirms it. Many of these tasks wait for the disk at the same time.
+/// Credits a payment if it is new, and confirms it. Each received message gets its own task, so several calls can be in
+/// progress at once.
 async fn credit(
     node: Node<BankProgram>,
     known: Rc<RefCell<BTreeSet<RequestId>>>,
@@ -151,15 +153,15 @@ async fn credit(
     }
     if is_new {
         node.persist(Record::Entry(payment)).await;
-        node.update(|books| books.push(id));
+        node.update(|ledger| ledger.push(id));
     } else if node.sync().await.is_err() {
-        // The first copy may not be durable yet.
+        // Do not confirm a duplicate if the sync failed, because the original payment may not be durable.
         return;
     }
     node.send(SENDER, Message::Confirm(id));
 }
 
-/// How long the flawed receiver takes to look up the account.
+/// The duration of the simulated account lookup that [`Flaw::AwaitAfterCheck`] adds.
 const LOOKUP: Duration = Duration::from_millis(2);
 
 /// The keys that a scenario can set under `config:`.
@@ -171,8 +173,8 @@ pub(crate) struct Config {
     flaw: Option<Flaw>,
 }
 
-/// A known bug that can be switched on with `--set config.flaw=early_ack`. `sim zoo` checks that
-/// sweeps find every flaw.
+/// A deliberate bug that can be switched on, for example with `--set config.flaw=early_ack`. The `zoo` command checks
+/// that the scenarios detect each of these bugs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "swarm")]

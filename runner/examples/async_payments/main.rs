@@ -9,8 +9,8 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 
-use crate::properties::Payments;
+use crate::properties::PaymentsSubject;
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<Payments>())
+    sim_runner::main(Catalogue::empty().with::<PaymentsSubject>())
 }

@@ -14,21 +14,21 @@ use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
 
-/// A node. A crash drops this state, and after a restart the node recovers from the records on its
-/// disk.
+/// The in-memory state of a bank node. A crash discards it, and after a restart the node rebuilds it from the records
+/// on its disk.
 #[derive(Debug)]
 pub(crate) struct Bank {
     config: Config,
     /// The payments that this bank has accepted from clients or credited, in order.
-    books: Vec<RequestId>,
+    ledger: Vec<RequestId>,
     known: BTreeSet<RequestId>,
     /// The payments that the receiver has not confirmed.
     outbox: BTreeMap<RequestId, Payment>,
 }
 
-/// The payments that a bank has accepted or credited. The properties inspect this list.
-pub(crate) fn books(bank: &Bank) -> &[RequestId] {
-    &bank.books
+/// Returns the payments that a bank has accepted or credited. The checkers in `properties.rs` inspect this list.
+pub(crate) fn ledger(bank: &Bank) -> &[RequestId] {
+    &bank.ledger
 }
 
 #[derive(Clone, Copy, Hash, Debug)]
@@ -48,6 +48,7 @@ pub(crate) enum Timer {
     Retry,
 }
 
+/// The reply that tells a client that the sending bank has accepted its payment.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Accepted;
 
@@ -72,7 +73,7 @@ impl Protocol for Bank {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = cluster.config(me).clone();
-        Self { config, books: Vec::new(), known: BTreeSet::new(), outbox: BTreeMap::new() }
+        Self { config, ledger: Vec::new(), known: BTreeSet::new(), outbox: BTreeMap::new() }
     }
 
     fn restore(&mut self, found: Recovered<Record>) {
@@ -80,7 +81,7 @@ impl Protocol for Bank {
             match record {
                 Record::Accepted(payment) => self.accept(payment),
                 Record::Settled(id) => drop(self.outbox.remove(&id)),
-                Record::Credited(id) => self.enter(id),
+                Record::Credited(id) => self.add_to_ledger(id),
             }
         }
     }
@@ -111,9 +112,9 @@ impl Protocol for Bank {
                     cx.send(from, Message::Confirm(id));
                 }
                 if self.is_new(id) {
-                    // The effects below wait until the record is durable.
+                    // `persist` holds back the confirmation below until the record is durable.
                     cx.persist(Record::Credited(id));
-                    self.enter(id);
+                    self.add_to_ledger(id);
                 }
                 cx.send(from, Message::Confirm(id));
             }
@@ -140,12 +141,12 @@ impl Protocol for Bank {
 
 impl Bank {
     fn accept(&mut self, payment: Payment) {
-        self.enter(payment.id);
+        self.add_to_ledger(payment.id);
         self.outbox.insert(payment.id, payment);
     }
 
-    fn enter(&mut self, id: RequestId) {
-        self.books.push(id);
+    fn add_to_ledger(&mut self, id: RequestId) {
+        self.ledger.push(id);
         self.known.insert(id);
     }
 
@@ -169,8 +170,8 @@ impl Default for Config {
     }
 }
 
-/// A known bug that can be switched on with `--set config.flaw=early_ack`. `sim zoo` checks that
-/// sweeps find every flaw.
+/// A deliberate bug that can be switched on, for example with `--set config.flaw=early_ack`. The `zoo` command checks
+/// that the scenarios detect each of these bugs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "swarm")]

@@ -15,7 +15,7 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 
-use crate::properties::Payments;
+use crate::properties::PaymentsSubject;
 
 fn main() -> ExitCode {
     sim_runner::main(catalogue())
@@ -23,7 +23,7 @@ fn main() -> ExitCode {
 
 /// The protocols that this program can run.
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<Payments>()
+    Catalogue::empty().with::<PaymentsSubject>()
 }
 
 #[cfg(test)]

@@ -7,12 +7,12 @@ use sim_core::client::OneReply;
 use sim_core::subject::{self, FaultModel, Operations, OperationsOf, Point, Property, Subject};
 use sim_core::{RequestId, Time};
 
-use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, books};
+use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, ledger};
 
 /// Describes the protocol to `sim`.
-pub(crate) struct Payments;
+pub(crate) struct PaymentsSubject;
 
-impl Subject for Payments {
+impl Subject for PaymentsSubject {
     type Protocol = Bank;
     type Client = OneReply<Bank>;
 
@@ -22,7 +22,7 @@ impl Subject for Payments {
     const OPERATIONS: OperationsOf<Self> = Operations {
         names: &["pay"],
         draw: |_, _, _, draw| 1 + draw.below(100),
-        // Also accept the printed form of a request, `7`, because that is what `sim shrink` writes.
+        // Accept a bare amount (`7`) as well as `pay 7`, because `sim shrink` writes requests in their `Debug` form.
         parse: |text, _| {
             let amount = text.strip_prefix("pay ").unwrap_or(text);
             amount.parse().map_err(|_| "write `pay 7`".into())
@@ -32,10 +32,13 @@ impl Subject for Payments {
     const POINTS: &'static [Point] =
         &[Point { name: "sent_again", about: "a payment was not confirmed in time" }];
     const PROPERTIES: &'static [Property<Self>] = &[
-        Property::always::<CreditedOnce>("credited_once", "no payment is credited twice"),
-        Property::eventually::<AllCredited>("all_credited", "every accepted payment is credited"),
+        Property::always::<NoDuplicateCredits>("credited_once", "no payment is credited twice"),
+        Property::eventually::<NoLostPayments>(
+            "all_credited",
+            "every accepted payment is credited",
+        ),
     ];
-    // `swarm: all` injects the faults that this model allows.
+    // The faults that the protocol must tolerate. A scenario with `swarm: all` injects them at random.
     const FAULT_MODEL: FaultModel =
         FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]).varies(&[("retry", &["20ms", "500ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -43,20 +46,20 @@ impl Subject for Payments {
 
 /// An invariant, checked after every step: the receiver never credits a payment twice.
 #[derive(Clone, Default, Hash)]
-struct CreditedOnce {
+struct NoDuplicateCredits {
     /// Identifies the receiver's current process. After a restart, it reloads its payments from disk, so `seen` starts
     /// over.
     incarnation: u32,
     seen: BTreeSet<RequestId>,
 }
 
-impl Invariant<Bank> for CreditedOnce {
+impl Invariant<Bank> for NoDuplicateCredits {
     fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
         let Some(bank) = step.state.filter(|_| step.node == RECEIVER) else { return Ok(()) };
         if self.incarnation != step.incarnation {
             *self = Self { incarnation: step.incarnation, seen: BTreeSet::new() };
         }
-        match books(bank)[self.seen.len()..].iter().find(|id| !self.seen.insert(**id)) {
+        match ledger(bank)[self.seen.len()..].iter().find(|id| !self.seen.insert(**id)) {
             Some(id) => Err(format!("{} credited {id} twice", step.node)),
             None => Ok(()),
         }
@@ -66,17 +69,17 @@ impl Invariant<Bank> for CreditedOnce {
 /// A liveness property, which must hold once the faults have ended: the receiver has credited every
 /// payment that the sender accepted.
 #[derive(Default)]
-struct AllCredited {
+struct NoLostPayments {
     accepted: usize,
     credited: usize,
     since: Option<Time>,
 }
 
-impl Goal<Bank> for AllCredited {
+impl Goal<Bank> for NoLostPayments {
     fn observe(&mut self, step: &Step<'_, Bank>) {
         let Some(bank) = step.state else { return };
         let count = if step.node == SENDER { &mut self.accepted } else { &mut self.credited };
-        *count = books(bank).len();
+        *count = ledger(bank).len();
         let is_met = self.accepted == self.credited;
         self.since = is_met.then(|| self.since.unwrap_or(step.time));
     }

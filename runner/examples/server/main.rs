@@ -12,10 +12,11 @@ const SERVER: NodeId = NodeId(0);
 /// One server executes every request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Subject)]
 #[subject(name = "server", workload = register, guarantees = [linearizable])]
-#[subject(messages = Message, points = Point, explore)]
+#[subject(messages = Message, points = CoveragePoint, explore)]
 struct Node {
     state: State,
-    /// Clients retry and the network duplicates, so a request may arrive more than once.
+    /// The reply to each executed request, for deduplication. Client retries and duplicated messages can deliver a
+    /// request more than once.
     replies: BTreeMap<RequestId, Reply>,
 }
 
@@ -25,9 +26,9 @@ enum Message {
     Executed(RequestId, Reply),
 }
 
-/// Coverage points. A sweep reports those that no run reached.
+/// Interesting situations that the tests should exercise. `sim run` reports those that never occurred.
 #[derive(Points)]
-enum Point {
+enum CoveragePoint {
     /// The server received a request that it had already executed.
     Duplicate,
 }
@@ -44,7 +45,7 @@ impl Protocol for Node {
         Self { state: State::default(), replies: BTreeMap::new() }
     }
 
-    /// A crash discards the node. After the restart, this gets the records on its disk.
+    /// Rebuilds the node's state after a crash, by replaying the requests stored on its disk.
     fn restore(&mut self, disk: Recovered<Self::Record>) {
         for (id, request) in disk.records() {
             self.replies.insert(id, self.state.apply(id, &request));
@@ -78,7 +79,7 @@ impl Protocol for Node {
 impl Node {
     fn execute(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) -> Reply {
         if self.replies.contains_key(&id) {
-            cx.reached(Point::Duplicate.name());
+            cx.reached(CoveragePoint::Duplicate.name());
         } else {
             self.replies.insert(id, self.state.apply(id, &request));
             // All later effects, such as the reply, wait until the record is durable.

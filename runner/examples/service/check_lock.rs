@@ -20,7 +20,7 @@ fn main() -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// `NAME@VERSION` of an entry in the lock file, if it wrongly depends on the real tokio.
+/// Returns `NAME@VERSION` for a lock file entry that wrongly depends on the real tokio, and `None` for any other entry.
 fn on_real_tokio(entry: &str) -> Option<String> {
     let value = |key| entry.lines().find_map(|line| line.strip_prefix(key)?.split('"').nth(1));
     let (name, version) = (value("name = ")?, value("version = ")?);

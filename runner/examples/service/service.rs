@@ -17,7 +17,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
-/// A known bug. Switch it on with `--set config.flaw=races` to see how a sweep finds it.
+/// A deliberate bug. Switch it on with `--set config.flaw=races` to see how the simulator finds it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Flaw {
@@ -94,7 +94,7 @@ impl Store {
     }
 }
 
-/// Replaces the file with a new one that is already durable.
+/// Saves the values atomically, by writing and syncing a new file and then renaming it over the old one.
 async fn save(values: &Values) -> io::Result<()> {
     let mut new = File::create("values.new").await?;
     new.write_all(&serde_json::to_vec(values)?).await?;

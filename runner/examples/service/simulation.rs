@@ -29,9 +29,9 @@ const HOSTS: [&str; 2] = ["service", "client"];
 const CLIENT: NodeId = NodeId(1);
 
 /// The program that every node runs.
-struct Simulated;
+struct SimulatedService;
 
-impl Program for Simulated {
+impl Program for SimulatedService {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -72,7 +72,7 @@ struct Config {
     flaw: Option<Flaw>,
 }
 
-impl Subject for Simulated {
+impl Subject for SimulatedService {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -89,7 +89,7 @@ impl Subject for Simulated {
 
 /// The services that this program can run.
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<Simulated>()
+    Catalogue::empty().with::<SimulatedService>()
 }
 
 fn main() -> ExitCode {

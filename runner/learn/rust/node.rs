@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-/// The nodes are numbered from 0.
+/// Identifies a node. Nodes are numbered from 0.
 pub type NodeId = usize;
 
 /// A state machine. A crash discards it and its timers; only [saved](Context::save) state survives.
@@ -69,7 +69,7 @@ impl Client {
 
 /// A node's interface to its environment. Effects happen immediately, so their order matters.
 pub struct Context {
-    /// This node.
+    /// The ID of this node.
     pub me: NodeId,
     /// The number of nodes.
     pub nodes: usize,
@@ -82,12 +82,12 @@ pub struct Context {
 const JOURNAL: &str = "journal";
 
 impl Context {
-    /// All other nodes.
+    /// Returns the IDs of all other nodes.
     pub fn peers(&self) -> Vec<NodeId> {
         (0..self.nodes).filter(|node| *node != self.me).collect()
     }
 
-    /// The smallest number of nodes that is more than half.
+    /// Returns the size of a majority: the smallest number that is more than half of the nodes.
     pub fn majority(&self) -> usize {
         self.nodes / 2 + 1
     }
@@ -112,7 +112,7 @@ impl Context {
         self.write(&format!("n{to}"), message);
     }
 
-    /// Replies with the fields of an object: `json!({ "value": 7 })`, or `json!({})`.
+    /// Sends a successful reply to a client. `fields` is a JSON object, such as `json!({ "value": 7 })` or `json!({})`.
     pub fn reply(&mut self, client: &Client, mut fields: Value) {
         let (_, kind) = client.0.split_once(' ').unwrap();
         fields["type"] = format!("{kind}_ok").into();
@@ -183,7 +183,7 @@ struct Envelope<'a> {
     body: &'a RawValue,
 }
 
-/// The fields that the library reads in a request, and in `init`.
+/// The fields of a client request or an `init` message that this library needs.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Head {
@@ -193,12 +193,13 @@ struct Head {
     node_ids: Vec<String>,
 }
 
-/// The lines of standard input.
+/// A buffered reader that splits standard input into lines.
 #[derive(Default)]
 struct Input(Vec<u8>);
 
 impl Input {
-    /// The next line; `None` if none arrives in time. WASI has no threads, so one call waits for both.
+    /// Returns the next line, or `None` if the timeout expires first. This uses `poll`, because WASI has no threads
+    /// that could wait for input and timers separately.
     fn line(&mut self, patience: Option<Duration>) -> Option<Vec<u8>> {
         loop {
             if let Some(end) = self.0.iter().position(|byte| *byte == b'\n') {
@@ -226,7 +227,7 @@ fn parse<T: DeserializeOwned>(body: &RawValue) -> T {
 }
 
 fn main() {
-    // One line, which `sim` quotes in its report.
+    // Print each panic on a single line, so that `sim` can quote it in its report.
     std::panic::set_hook(Box::new(|panic| {
         eprintln!("{}", panic.to_string().replace('\n', " "))
     }));
