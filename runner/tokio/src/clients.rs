@@ -98,7 +98,8 @@ pub fn answer<A, F>(
             let reply = Rc::default();
             let is_first = last.insert(id.client, (id.number, Rc::clone(&reply))).is_none();
             if is_first && node.has_crashed() {
-                // The node may already have sent this request before it crashed.
+                // Drop a client's first request after a restart. It may be a retry of one that this node already
+                // forwarded before the crash.
                 continue;
             }
             let (node, output) = (node.clone(), send(id, request));

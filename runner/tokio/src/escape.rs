@@ -1,5 +1,5 @@
-//! Detects calls that leave the simulation: writing real files, using real sockets, starting threads or processes, and
-//! blocking. Detection needs Linux with glibc.
+//! Detects *escapes*: calls that bypass the simulation by writing real files, using real sockets, starting threads or
+//! processes, or blocking. Detection needs Linux with glibc.
 //!
 //! With the feature `strict`, such a call fails and the run is inconclusive. Without it, the call goes ahead and the verdict
 //! has a warning. The run is then inconclusive only if the call could have changed its result.
@@ -31,7 +31,7 @@ use crate::kernel::with;
 /// them.
 ///
 /// # Panics
-/// If called outside a node.
+/// Panics if called outside a node.
 pub fn allow_path(path: impl AsRef<Path>) {
     let path = normalised(path.as_ref());
     // Writes to open files are reported with canonical paths, so allow that form too.
@@ -39,18 +39,19 @@ pub fn allow_path(path: impl AsRef<Path>) {
         Some(existing.canonicalize().ok()?.join(path.strip_prefix(existing).ok()?))
     });
     let paths = resolved.into_iter().chain([path]).filter(|path| path.is_absolute());
-    with(|kernel| kernel.guard.allowed.borrow_mut().extend(paths));
+    with(|kernel| kernel.escape_monitor.allowed.borrow_mut().extend(paths));
 }
 
 /// Overrides the feature `strict` for this node, until it restarts.
 ///
 /// # Panics
-/// If called outside a node.
+/// Panics if called outside a node.
 pub fn set_strict(is_strict: bool) {
-    with(|kernel| kernel.guard.is_strict.set(is_strict));
+    with(|kernel| kernel.escape_monitor.is_strict.set(is_strict));
 }
 
-/// Whether any node has started a real thread, for which a blocking call might be waiting. Threads outlive their runs.
+/// Whether any node has started a real thread. If so, a blocking call might be waiting for that thread instead of being
+/// deadlocked. The flag is global, because a thread can outlive the run that started it.
 static HAS_THREADS: AtomicBool = AtomicBool::new(false);
 
 /// A task that sleeps this many times without an `.await` is assumed to be in an infinite loop.
@@ -60,15 +61,15 @@ const MAX_SLEEPS: u32 = 10_000;
 const INCONCLUSIVE: i32 = 3;
 
 thread_local! {
-    static LATEST_RUN: RefCell<Option<Rc<RunEscapes>>> = const { RefCell::new(None) };
+    static LATEST_RUN: RefCell<Option<Rc<EscapeLog>>> = const { RefCell::new(None) };
 }
 
-/// The escapes recorded across all nodes of one run.
+/// Records the calls that bypassed the simulation, across all nodes of one run.
 #[derive(Default)]
-struct RunEscapes {
+struct EscapeLog {
     host: Option<Rc<Host>>,
-    /// A description of the first escape of each kind. Later ones are not described, because capturing a backtrace is
-    /// slow.
+    /// A description of the first offending call of each kind. Later calls are not described, because that requires a
+    /// backtrace, which is slow to capture.
     first: RefCell<BTreeMap<EscapeKind, String>>,
     /// The nodes that have written real files.
     writers: RefCell<BTreeSet<String>>,
@@ -77,7 +78,7 @@ struct RunEscapes {
     has_read_back: Cell<bool>,
 }
 
-impl RunEscapes {
+impl EscapeLog {
     fn current() -> Rc<Self> {
         let Some(host) = Host::current() else { return Rc::default() };
         LATEST_RUN.with_borrow_mut(|latest| {
@@ -101,26 +102,28 @@ const fn warning(text: String) -> Caveat {
 }
 
 /// The panic payload used to unwind a task whose node cannot continue.
-struct StopTask;
+struct TaskStopPayload;
 
-/// Detects and reports the escapes of one node's process.
+/// Detects and reports the calls with which one node bypasses the simulation, such as real file or network I/O.
 pub(crate) struct EscapeMonitor {
-    run: Rc<RunEscapes>,
+    run: Rc<EscapeLog>,
     node: String,
     is_strict: Cell<bool>,
     allowed: RefCell<Vec<PathBuf>>,
-    /// The reason to end the run. C functions cannot unwind, so the run only ends when the task next yields.
+    /// Why a call was refused, if one was. Intercepted C functions cannot unwind, so the reason is stored here and the
+    /// run ends when the task next yields.
     refusal: RefCell<Option<String>>,
-    /// Output that is not in the trace yet.
+    /// Text that the service has printed, and that has not been added to the trace yet.
     output: RefCell<Vec<u8>>,
     sleeps: Cell<u32>,
-    /// Whether the process has exited or crashed. Its destructors still run, which they would not on a real machine.
+    /// Whether the simulated process has exited or crashed. Unlike on a real machine, its destructors still run after
+    /// that, so their calls and output must not be reported.
     has_ended: Cell<bool>,
 }
 
 impl EscapeMonitor {
     pub(crate) fn new(node: String) -> Self {
-        let run = RunEscapes::current();
+        let run = EscapeLog::current();
         if !DETECTS_ESCAPES && run.host.is_some() {
             run.report(warning(message::UNDETECTED.into()));
         }
@@ -152,7 +155,7 @@ impl EscapeMonitor {
         }
     }
 
-    /// Reports a call, and returns whether it may go ahead.
+    /// Reports that the node called the libc function `function`, and returns whether the call may proceed.
     pub(crate) fn allows(&self, function: &str, escape: Escape<'_>) -> bool {
         let allows = |kind, target: &dyn fmt::Display| {
             self.allows_kind(kind, format_args!("`{function}`{target}"))
@@ -240,7 +243,8 @@ impl EscapeMonitor {
             let text = kind.describe(&self.node, call);
             self.note(format_args!("{text}"));
             self.run.first.borrow_mut().insert(kind, text.clone());
-            // Network faults do not reach a real port, and parallel runs compete for it.
+            // Listening on a real port can both hide and cause violations: simulated network faults do not affect the
+            // port, and parallel runs compete for it.
             let is_port = kind == EscapeKind::Listener;
             self.run.report(Caveat {
                 text,
@@ -274,7 +278,8 @@ impl EscapeMonitor {
         String::from_utf8_lossy(&output).lines().for_each(|line| self.note(format_args!("{line}")));
     }
 
-    /// Ends the node's process with `halt`, and unwinds its task. Returns if the task cannot be unwound.
+    /// Handles a call to `exit` by stopping the node with `halt` and unwinding the current task. This only returns if
+    /// the task cannot be unwound.
     pub(crate) fn exit(&self, code: i32, halt: impl FnOnce()) {
         if thread::panicking() || self.has_ended.replace(true) {
             return;
@@ -284,7 +289,7 @@ impl EscapeMonitor {
         self.note(format_args!("the process exits with code {code}"));
         self.run.report(warning(text));
         halt();
-        resume_unwind(Box::new(StopTask));
+        resume_unwind(Box::new(TaskStopPayload));
     }
 
     /// Runs the destructors of a task that was killed by a crash.
@@ -320,7 +325,8 @@ impl EscapeMonitor {
     }
 
     pub(crate) fn fail(&self, call: FatalCall) {
-        // The buffered output usually explains the failure, and includes messages from the standard library.
+        // Print the service's buffered output first. It usually explains the failure, and includes any message from the
+        // standard library.
         if let Ok(output) = self.output.try_borrow() {
             print_error(&String::from_utf8_lossy(&output));
         }
@@ -346,14 +352,14 @@ impl EscapeMonitor {
     }
 
     fn terminate(&self, why: &str) -> ! {
-        // An earlier refusal is the likely cause.
+        // If an earlier call was refused, report that instead, because it is probably the root cause.
         let refusal = self.refusal.borrow();
         let (seed, why) = (self.in_seed(), refusal.as_deref().unwrap_or(why));
         terminate(&format!("\nINCONCLUSIVE: sim had to stop{seed}, because {why}\n"), INCONCLUSIVE)
     }
 }
 
-/// Makes a path absolute and removes `..`, so that a prefix check tests containment.
+/// Makes a path absolute and resolves `..`, so that `starts_with` can tell whether it is inside a directory.
 fn normalised(path: &Path) -> PathBuf {
     let mut result = PathBuf::new();
     for component in std::path::absolute(path).as_deref().unwrap_or(path).components() {

@@ -32,8 +32,10 @@ pub use self::metadata::{
 pub use self::options::OpenOptions;
 use crate::kernel::with;
 
-/// Sets whether syncing a file also makes its name durable, as on ext4, until this node restarts. By default it does
-/// not: POSIX only guarantees that after a sync of the directory. The real tokio has no such function.
+/// Sets whether syncing a file also makes its directory entry durable, as on ext4. The setting lasts until this node
+/// restarts.
+///
+/// It is off by default, because POSIX requires a separate sync of the directory. The real tokio has no such function.
 pub fn set_sync_covers_names(covers: bool) {
     with(|kernel| kernel.files(|machine| machine.fs().set_sync_covers_names(covers)));
 }
@@ -41,7 +43,7 @@ pub fn set_sync_covers_names(covers: bool) {
 /// Reads the entire contents of a file.
 ///
 /// # Errors
-/// `NotFound`, or `IsADirectory`.
+/// Returns `NotFound` if the path does not exist, or `IsADirectory` if it is a directory.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
     at(path.as_ref(), |machine, path| {
@@ -53,7 +55,7 @@ pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
 /// Reads the entire contents of a file as a string.
 ///
 /// # Errors
-/// `NotFound`, or `InvalidData` if the contents are not UTF-8.
+/// Returns `NotFound` if the path does not exist, or `InvalidData` if the contents are not UTF-8.
 pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
     String::from_utf8(read(path).await?)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
@@ -62,7 +64,7 @@ pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
 /// Replaces the contents of a file, without syncing it.
 ///
 /// # Errors
-/// `NotFound` if the parent directory does not exist.
+/// Returns `NotFound` if the parent directory does not exist.
 pub async fn write(path: impl AsRef<Path>, contents: impl AsRef<[u8]>) -> io::Result<()> {
     use tokio::io::AsyncWriteExt;
     File::create(path).await?.write_all(contents.as_ref()).await
@@ -71,7 +73,7 @@ pub async fn write(path: impl AsRef<Path>, contents: impl AsRef<[u8]>) -> io::Re
 /// Copies a file, and returns the number of bytes copied.
 ///
 /// # Errors
-/// `NotFound`.
+/// Returns `NotFound` if the path does not exist.
 pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u64> {
     let contents = read(from).await?;
     write(to, &contents).await?;
@@ -81,7 +83,7 @@ pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u6
 /// Renames a file or directory, replacing the destination if it exists.
 ///
 /// # Errors
-/// `NotFound`, `IsADirectory`, `NotADirectory` or `DirectoryNotEmpty`, as on Linux.
+/// Returns `NotFound`, `IsADirectory`, `NotADirectory` or `DirectoryNotEmpty`, as on Linux.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
     let (from, to) = (text(from.as_ref())?, text(to.as_ref())?);
@@ -92,7 +94,7 @@ pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<
 /// Removes a file. Handles that are already open remain usable.
 ///
 /// # Errors
-/// `NotFound`, or `IsADirectory`.
+/// Returns `NotFound` if the path does not exist, or `IsADirectory` if it is a directory.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| machine.fs().remove_file(Ino::ROOT, path))
@@ -101,7 +103,7 @@ pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
 /// Returns the absolute form of a path, with `.` and `..` resolved.
 ///
 /// # Errors
-/// `NotFound`.
+/// Returns `NotFound` if the path does not exist.
 pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     metadata(path.as_ref()).await?;
     // Without symbolic links, the path can be simplified without looking at the files.
@@ -119,7 +121,8 @@ pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
 /// Creates a hard link.
 ///
 /// # Errors
-/// `NotFound`, `AlreadyExists`, or `PermissionDenied` for a directory.
+/// Returns `NotFound` if `original` does not exist, `PermissionDenied` if it is a directory, or `AlreadyExists` if
+/// `link` exists.
 pub async fn hard_link(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
     let ino = at(original.as_ref(), |machine, path| machine.fs().resolve(Ino::ROOT, path, false))?;
     at(link.as_ref(), |machine, path| machine.fs().link(ino, Ino::ROOT, path))
@@ -139,7 +142,7 @@ pub async fn symlink(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::
 /// Reads the target of a symbolic link.
 ///
 /// # Errors
-/// Always `NotFound` or `InvalidInput`, because a simulated disk has no symbolic links.
+/// Always returns `NotFound` or `InvalidInput`, because a simulated disk has no symbolic links.
 pub async fn read_link(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     at(path.as_ref(), |machine, path| {
         let ino = machine.fs().resolve(Ino::ROOT, path, false)?;

@@ -110,7 +110,7 @@ impl Builder {
     /// Sets the fraction of packets that are lost, from 0 to 1. TCP retransmits lost packets.
     ///
     /// # Panics
-    /// If the fraction is not between 0 and 1.
+    /// Panics if the fraction is not between 0 and 1.
     pub fn fail_rate(&mut self, share: f64) -> &mut Self {
         assert!(
             (0.0..=1.0).contains(&share),
@@ -147,7 +147,7 @@ pub struct Sim {
     settings: Builder,
     hosts: Vec<(String, HostFactory)>,
     faults: Vec<(Range<Duration>, PlannedFault)>,
-    progress: Rc<RefCell<Progress>>,
+    progress: Rc<RefCell<ClientProgress>>,
     fingerprint: u64,
 }
 
@@ -157,8 +157,9 @@ enum PlannedFault {
     Partition(String, String),
 }
 
+/// Tracks which clients are still running, and the first error that any host returned.
 #[derive(Default)]
-struct Progress {
+struct ClientProgress {
     /// The clients that have not finished.
     running: Vec<String>,
     error: Option<Box<dyn std::error::Error>>,
@@ -203,10 +204,11 @@ impl Sim {
     /// Runs until all clients have finished.
     ///
     /// # Errors
-    /// The first error that a host returns, a client that has not finished in time, or an [escape](crate::escape).
+    /// Fails if a host returns an error, a client does not finish in time, or a host [bypasses the
+    /// simulation](crate::escape).
     ///
     /// # Panics
-    /// If a host panics, or a fault names an unknown host.
+    /// Panics if a host panics, or a fault names an unknown host.
     pub fn run(&mut self) -> Result {
         let nodes = u32::try_from(self.hosts.len())?;
         let mut world = World::calm(nodes, at(self.settings.length));
@@ -217,7 +219,7 @@ impl Sim {
         world.faults =
             self.faults.iter().map(|(during, planned)| self.fault(during, planned)).collect();
         let names: Rc<[String]> = self.hosts.iter().map(|(name, _)| name.clone()).collect();
-        let config = |(_, software): &(String, HostFactory)| Config {
+        let config = |(_, software): &(String, HostFactory)| HostConfig {
             names: Rc::clone(&names),
             software: software.clone(),
             progress: Rc::clone(&self.progress),
@@ -310,24 +312,25 @@ fn at(since: Duration) -> Time {
 /// The program that every host runs.
 struct HostProgram;
 
+/// Creates a host's main future each time the host starts.
 #[derive(Clone)]
 struct HostFactory(Rc<dyn Fn() -> HostFuture>);
 
 #[derive(Clone)]
-struct Config {
+struct HostConfig {
     names: Rc<[String]>,
     software: HostFactory,
-    progress: Rc<RefCell<Progress>>,
+    progress: Rc<RefCell<ClientProgress>>,
 }
 
-impl fmt::Debug for Config {
+impl fmt::Debug for HostConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Config").finish_non_exhaustive()
     }
 }
 
 impl Program for HostProgram {
-    type Config = Config;
+    type Config = HostConfig;
     type Message = Packet;
     type Request = Never;
     type Reply = Never;

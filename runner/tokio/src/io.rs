@@ -46,7 +46,7 @@ macro_rules! outputs {
                     _: &mut Context<'_>,
                     bytes: &[u8],
                 ) -> Poll<std::io::Result<usize>> {
-                    let is_taken = crate::kernel::try_with(|kernel| kernel.guard.takes_output(bytes)) == Some(true);
+                    let is_taken = crate::kernel::try_with(|kernel| kernel.escape_monitor.takes_output(bytes)) == Some(true);
                     Poll::Ready(if is_taken { Ok(bytes.len()) } else { std::io::$name().write(bytes) })
                 }
 

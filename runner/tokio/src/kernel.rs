@@ -1,4 +1,5 @@
-//! The operating system of a node, as its service sees it: timers, and the sockets and files of [`sim_os`].
+//! The simulated kernel of a node, which owns its timers, sockets and files. [`sim_os`] implements the sockets and
+//! files.
 //!
 //! tokio's types are `Send`, but the node's handle is not. Sockets and sleeps therefore only hold an index, and every
 //! call finds the running node's kernel through a thread-local variable.
@@ -24,10 +25,10 @@ use sim_os::net::Network;
 use slab::Slab;
 
 use crate::escape::EscapeMonitor;
-use crate::net::{Driver, Packet, TcpStream, interrupts};
+use crate::net::{NetworkDriver, Packet, TcpStream, network_task};
 use crate::system::LibcState;
 use crate::task::Id;
-use crate::task::delay::{Delays, TaskDelay};
+use crate::task::delay::{DelayInjector, TaskDelayState};
 
 thread_local! {
     /// The kernel of the running node.
@@ -49,14 +50,14 @@ where
     F: Future,
 {
     let kernel = Kernel::boot(&node, hosts);
-    drop(node.spawn(interrupts(node.clone(), Rc::clone(&kernel))));
-    WithKernel::new(kernel, None, program).await
+    drop(node.spawn(network_task(node.clone(), Rc::clone(&kernel))));
+    KernelScopedFuture::new(kernel, None, program).await
 }
 
 /// The operations of a [`Node`] that the kernel needs, with the program's type erased.
 pub(crate) trait DynNode {
     fn me(&self) -> NodeId;
-    /// The monotonic clock and the wall clock.
+    /// Returns the current time on the node's monotonic clock and on its wall clock.
     fn clocks(&self) -> (Time, Time);
     fn send(&self, to: NodeId, packet: Packet);
     fn sleep_until(&self, end: Time) -> BoxedFuture<()>;
@@ -96,7 +97,7 @@ impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
         Self::flush(self);
     }
     fn halt(&self) {
-        // The first poll ends the process.
+        // Poll the future only once, because that is enough to stop the node.
         Self::halt(self).now_or_never();
     }
     fn task_delay(&self, drawn: Duration) -> Duration {
@@ -108,28 +109,30 @@ impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
 type LazyFiles =
     LazyCell<Box<RefCell<sim_os::Machine>>, Box<dyn FnOnce() -> Box<RefCell<sim_os::Machine>>>>;
 
+/// The timers, sockets, files and task counters of one node. A restart creates a new kernel.
 pub(crate) struct Kernel {
-    /// Unique among the kernels of this thread.
+    /// An ID that distinguishes this kernel from all others created on this thread.
     number: u64,
     pub(crate) machine: Box<dyn DynNode>,
     pub(crate) sleeps: RefCell<Slab<BoxedFuture<()>>>,
     pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), DiskFailed>>>>,
-    pub(crate) driver: Driver,
+    pub(crate) driver: NetworkDriver,
     /// Streams that have been exchanged for placeholder sockets; see `TcpStream::into_std`.
     #[cfg(unix)]
-    pub(crate) lent: RefCell<BTreeMap<RawFd, TcpStream>>,
-    /// The node's file system. Other features of the machine, such as pipes, are not used.
+    pub(crate) placeholder_streams: RefCell<BTreeMap<RawFd, TcpStream>>,
+    /// The node's file system. This is a whole `sim_os::Machine`, but its other features, such as pipes, are not used.
     pub(crate) files: LazyFiles,
     pub(crate) libc_state: LibcState,
-    pub(crate) guard: EscapeMonitor,
-    pub(crate) delays: Delays,
+    pub(crate) escape_monitor: EscapeMonitor,
+    pub(crate) delays: DelayInjector,
     /// The number of tasks spawned so far.
     pub(crate) spawned: Cell<u64>,
     /// The number of spawned tasks that have not finished.
     pub(crate) alive: Cell<usize>,
     /// The running task, or `None` for the main task.
     pub(crate) task: Cell<Option<Id>>,
-    /// The key for random choices that bypass the engine's generator.
+    /// The seed for the random choices that the kernel makes itself, without the engine's generator, such as the
+    /// polling order of `select!`.
     key: Key,
     drawn: Cell<u64>,
 }
@@ -146,20 +149,24 @@ impl Kernel {
         let disk: Vec<Call> = node.recover().records().collect();
         let libc_state = LibcState::new(content(&(salt, "answers")), (node.now(), node.wall()));
         let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
-        let guard =
+        let escape_monitor =
             EscapeMonitor::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
-        let has_delays = guard.host().is_some_and(|host| host.delays_tasks);
-        let date = libc_state.first_date();
+        let has_delays = escape_monitor.host().is_some_and(|host| host.delays_tasks);
+        let date = libc_state.start_date();
         Rc::new(Self {
-            guard,
-            delays: Delays::new(Key::new(content(&(salt, "delays"))), node.now(), has_delays),
+            escape_monitor,
+            delays: DelayInjector::new(
+                Key::new(content(&(salt, "delays"))),
+                node.now(),
+                has_delays,
+            ),
             number,
             machine: Box::new(node.clone()),
             sleeps: RefCell::default(),
             syncs: RefCell::default(),
-            driver: Driver::new(Network::new(node.me(), nodes, hosts, salt)),
+            driver: NetworkDriver::new(Network::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
-            lent: RefCell::default(),
+            placeholder_streams: RefCell::default(),
             files: LazyCell::new(Box::new(move || Box::new(crate::fs::mount(&disk, date).into()))),
             libc_state,
             spawned: Cell::new(0),
@@ -197,7 +204,8 @@ pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
 /// Like [`with`], but returns `None` outside a node.
 #[inline]
 pub(crate) fn try_with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> Option<T> {
-    // Thread-local destructors may read the clock after `CURRENT` has been destroyed.
+    // Use the fallible `try_with`, because another thread-local's destructor may read the clock after `CURRENT` has
+    // been destroyed.
     CURRENT.try_with(|current| current.borrow().as_ref().map(act)).ok().flatten()
 }
 
@@ -207,12 +215,12 @@ pub(crate) fn is_in_node() -> bool {
 
 /// A `Send` reference to a resource that a kernel owns.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(crate) struct Handle {
+pub(crate) struct ResourceHandle {
     kernel: u64,
     pub(crate) slot: usize,
 }
 
-impl Handle {
+impl ResourceHandle {
     pub(crate) fn new(kernel: &Kernel, slot: usize) -> Self {
         Self { kernel: kernel.number, slot }
     }
@@ -251,30 +259,30 @@ pub fn first_branch(branches: usize) -> usize {
 
 pin_project! {
     /// Wraps a future so that its kernel is current whenever it is polled or dropped.
-    pub(crate) struct WithKernel<F> {
+    pub(crate) struct KernelScopedFuture<F> {
         kernel: Rc<Kernel>,
         task: Option<Id>,
-        suspension: TaskDelay,
+        suspension: TaskDelayState,
         #[pin]
         future: Option<F>,
     }
 
-    impl<F> PinnedDrop for WithKernel<F> {
+    impl<F> PinnedDrop for KernelScopedFuture<F> {
         fn drop(this: Pin<&mut Self>) {
             let mut this = this.project();
             let _entered = KernelGuard::new(this.kernel);
-            this.kernel.guard.clean_up(|| this.future.set(None));
+            this.kernel.escape_monitor.clean_up(|| this.future.set(None));
         }
     }
 }
 
-impl<F> WithKernel<F> {
+impl<F> KernelScopedFuture<F> {
     pub(crate) fn new(kernel: Rc<Kernel>, task: Option<Id>, future: F) -> Self {
-        Self { kernel, task, suspension: TaskDelay::default(), future: Some(future) }
+        Self { kernel, task, suspension: TaskDelayState::default(), future: Some(future) }
     }
 }
 
-impl<F: Future> Future for WithKernel<F> {
+impl<F: Future> Future for KernelScopedFuture<F> {
     type Output = F::Output;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
@@ -294,11 +302,11 @@ impl<F: Future> Future for WithKernel<F> {
         kernel.task.set(None);
         match polled {
             Ok(polled) => {
-                kernel.guard.after_poll();
+                kernel.escape_monitor.after_poll();
                 polled
             }
             Err(panic) => {
-                kernel.guard.after_panic(panic);
+                kernel.escape_monitor.after_panic(panic);
                 Poll::Pending
             }
         }

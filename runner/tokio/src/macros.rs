@@ -102,7 +102,7 @@ macro_rules! select {
     (@handler $start:ident [$($branches:tt)*] { $($head:tt)+ } $handler:expr) => {
         $crate::select!(@read $start [$($branches)* { $($head)+ => $handler }])
     };
-    // The branch that is tried first.
+    // These two rules choose which branch is polled first.
     (@biased $count:expr) => { 0 };
     (@random $count:expr) => { $crate::private::first_branch($count) };
     (biased; $($branches:tt)+) => { $crate::select!(@read biased [] $($branches)+) };
@@ -122,7 +122,7 @@ macro_rules! join {
     ($(biased;)? $($future:expr),+ $(,)?) => { $crate::private::join!($($future),+) };
 }
 
-/// Waits for several futures, and returns their outputs or the first error. As in tokio.
+/// Waits for several futures, and returns their outputs or the first error, like tokio's macro of the same name.
 ///
 /// ```
 /// # futures_util::FutureExt::now_or_never(async {

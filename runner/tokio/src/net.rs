@@ -45,7 +45,7 @@ pub use sim_os::net::Packet;
 #[doc(inline)]
 pub use sim_os::net::address;
 
-pub(crate) use self::driver::{Driver, interrupts};
+pub(crate) use self::driver::{NetworkDriver, network_task};
 pub use self::resolve::{ToSocketAddrs, lookup_host};
 pub use self::socket::{TcpListener, TcpSocket};
 pub use self::stream::TcpStream;

@@ -19,7 +19,7 @@ pub struct Command {
 fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
     let program = command.get_program();
     let call = format_args!("`Command::spawn` for {program:?}");
-    try_with(|kernel| kernel.guard.allows_kind(EscapeKind::Process, call));
+    try_with(|kernel| kernel.escape_monitor.allows_kind(EscapeKind::Process, call));
     let text = format!(
         "a simulated node cannot start {:?}: child processes are not supported",
         command.get_program()
@@ -246,9 +246,9 @@ impl Child {
     }
 }
 
-/// The standard input of a program.
+/// A placeholder for the standard input of a child process.
 pub type ChildStdin = tokio::io::Empty;
-/// The standard output of a program.
+/// A placeholder for the standard output of a child process.
 pub type ChildStdout = tokio::io::Empty;
-/// The standard error of a program.
+/// A placeholder for the standard error of a child process.
 pub type ChildStderr = tokio::io::Empty;

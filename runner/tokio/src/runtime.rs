@@ -1,4 +1,5 @@
-//! Runtimes. Each node has exactly one, and all types in this module refer to it.
+//! The simulated version of `tokio::runtime`. Each node has exactly one runtime, and all types in this module refer to
+//! it.
 
 use std::fmt;
 use std::future::Future;
@@ -16,7 +17,7 @@ impl Handle {
     /// Returns a handle to the running node's runtime.
     ///
     /// # Panics
-    /// If called outside a node.
+    /// Panics if called outside a node.
     #[must_use]
     pub fn current() -> Self {
         Self::try_current().unwrap_or_else(|error| panic!("{error}"))
@@ -25,7 +26,7 @@ impl Handle {
     /// Returns a handle to the running node's runtime.
     ///
     /// # Errors
-    /// If called outside a node.
+    /// Fails if called outside a node.
     pub fn try_current() -> Result<Self, TryCurrentError> {
         try_with(|_| Self(())).ok_or(TryCurrentError(()))
     }
@@ -55,7 +56,7 @@ impl Handle {
         RuntimeFlavor::MultiThread
     }
 
-    /// Identifies the node's runtime.
+    /// Returns the ID of the node's runtime.
     #[must_use]
     pub fn id(&self) -> Id {
         Id(with(|kernel| kernel.machine.me().0 + 1))
@@ -79,10 +80,11 @@ impl Handle {
         EnterGuard(std::marker::PhantomData)
     }
 
-    /// Runs a future that is ready immediately. If the future has to wait, the run is inconclusive.
+    /// Returns the output of a future that is ready immediately. Blocking cannot be simulated, so if the future has to
+    /// wait, the run ends as inconclusive.
     ///
     /// # Panics
-    /// If called outside a node.
+    /// Panics if called outside a node.
     pub fn block_on<F: Future>(&self, future: F) -> F::Output {
         block_on(future)
     }
@@ -114,13 +116,13 @@ impl fmt::Display for TryCurrentError {
 impl std::error::Error for TryCurrentError {}
 
 impl TryCurrentError {
-    /// Whether no runtime was entered, which is the only cause in a simulation.
+    /// Always returns `true`, because in a simulation this error only occurs outside a runtime.
     #[must_use]
     pub const fn is_missing_context(&self) -> bool {
         true
     }
 
-    /// The opposite of [`is_missing_context`](Self::is_missing_context).
+    /// Always returns `false`, because in a simulation this error only occurs outside a runtime.
     #[must_use]
     pub const fn is_thread_local_destroyed(&self) -> bool {
         false
@@ -149,7 +151,7 @@ impl fmt::Display for Id {
     }
 }
 
-/// The metrics of a node's runtime, which has one worker and no thread.
+/// The metrics of a node's runtime. The runtime reports a single worker, which has no thread of its own.
 #[derive(Clone, Debug)]
 pub struct RuntimeMetrics(());
 
@@ -160,31 +162,31 @@ impl RuntimeMetrics {
         with(|kernel| kernel.alive.get())
     }
 
-    /// Always returns 1.
+    /// Returns the number of workers, which is always 1.
     #[must_use]
     pub const fn num_workers(&self) -> usize {
         1
     }
 
-    /// Zero, because all tasks are in the worker's own queue.
+    /// Always returns zero, because the simulated runtime has no global task queue.
     #[must_use]
     pub const fn global_queue_depth(&self) -> usize {
         0
     }
 
-    /// Zero, because there is no thread to park.
+    /// Always returns zero, because the simulated worker has no thread to park.
     #[must_use]
     pub const fn worker_park_count(&self, _: usize) -> u64 {
         0
     }
 
-    /// Zero, because there is no thread to park.
+    /// Always returns zero, because the simulated worker has no thread to park.
     #[must_use]
     pub const fn worker_park_unpark_count(&self, _: usize) -> u64 {
         0
     }
 
-    /// Zero, because computing takes no simulated time.
+    /// Always returns zero, because computation takes no simulated time.
     #[must_use]
     pub const fn worker_total_busy_duration(&self, _: usize) -> Duration {
         Duration::ZERO
@@ -236,18 +238,19 @@ macro_rules! runtimes {
                     self.0.enter()
                 }
 
-                /// Runs a future that is ready immediately. If the future has to wait, the run is inconclusive.
+                /// Returns the output of a future that is ready immediately. Blocking cannot be simulated, so if the
+                /// future has to wait, the run ends as inconclusive.
                 ///
                 /// # Panics
-                /// If called outside a node.
+                /// Panics if called outside a node.
                 pub fn block_on<F: Future>(&self, future: F) -> F::Output {
                     block_on(future)
                 }
 
-                /// Does nothing.
+                /// Does nothing, because a node's runtime cannot be shut down.
                 pub fn shutdown_timeout(self, _: Duration) {}
 
-                /// Does nothing.
+                /// Does nothing, because a node's runtime cannot be shut down.
                 pub fn shutdown_background(self) {}
             }
         )+
@@ -281,7 +284,7 @@ impl LocalRuntime {
 #[non_exhaustive]
 pub struct LocalOptions {}
 
-/// The kind of a runtime.
+/// The scheduling strategy of a runtime.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum RuntimeFlavor {
@@ -296,13 +299,13 @@ pub enum RuntimeFlavor {
 pub struct Builder(());
 
 impl Builder {
-    /// Creates a builder. The flavour is ignored.
+    /// Creates a builder. In a simulation, single-threaded and multi-threaded runtimes behave the same.
     #[must_use]
     pub const fn new_current_thread() -> Self {
         Self(())
     }
 
-    /// Creates a builder. The flavour is ignored.
+    /// Creates a builder. In a simulation, single-threaded and multi-threaded runtimes behave the same.
     #[must_use]
     pub const fn new_multi_thread() -> Self {
         Self(())
@@ -326,18 +329,18 @@ impl Builder {
         LocalRuntime::new()
     }
 
-    /// Has no effect.
+    /// Has no effect, because a simulated runtime has no name.
     pub fn name(&mut self, name: impl Into<String>) -> &mut Self {
         self.thread_name(name)
     }
 
-    /// Has no effect.
+    /// Has no effect, because a simulated runtime starts no threads.
     pub fn thread_name(&mut self, name: impl Into<String>) -> &mut Self {
         drop(name.into());
         self
     }
 
-    /// Has no effect.
+    /// Has no effect, because a simulated runtime starts no threads.
     pub fn thread_name_fn(
         &mut self,
         name: impl Fn() -> String + Send + Sync + 'static,
@@ -351,7 +354,7 @@ macro_rules! settings {
     ($($name:ident($($type:ty)?)),+ $(,)?) => {
         impl Builder {
             $(
-                /// Has no effect.
+                /// Exists for compatibility with tokio. The simulated runtime ignores this setting.
                 pub const fn $name(&mut self $(, _: $type)?) -> &mut Self {
                     self
                 }
@@ -378,7 +381,7 @@ macro_rules! hooks {
     ($($name:ident),+) => {
         impl Builder {
             $(
-                /// Has no effect: a node has no threads.
+                /// Ignores the callback, because a simulated runtime starts no threads.
                 pub fn $name(&mut self, act: impl Fn() + Send + Sync + 'static) -> &mut Self {
                     drop(act);
                     self

@@ -1,6 +1,6 @@
 //! Signals, which never arrive in a simulation. A crash ends a process without signalling it.
 
-/// Waits for Ctrl-C, and so never completes.
+/// Waits for Ctrl-C. This never completes, because simulated nodes receive no signals.
 #[expect(clippy::missing_errors_doc, reason = "this function never fails")]
 pub async fn ctrl_c() -> std::io::Result<()> {
     std::future::pending().await
@@ -78,7 +78,7 @@ pub mod unix {
     }
 
     impl Signal {
-        /// Waits for the next signal, and so never completes.
+        /// Waits for the next signal. This never completes, because simulated nodes receive no signals.
         pub async fn recv(&mut self) -> Option<()> {
             std::future::pending().await
         }

@@ -1,7 +1,7 @@
 //! tokio's locks and channels.
 //!
 //! These need no runtime, so the real implementations are used. Locks, semaphores and `mpsc` channels are wrapped so
-//! that the seed can [delay](crate::task::set_delays) a task even when the operation is uncontended.
+//! that the simulator can randomly [delay](crate::task::set_delays) a task even when the operation is uncontended.
 
 /// Defines methods that delegate to the wrapped value.
 macro_rules! forward {

@@ -15,8 +15,8 @@ use crate::kernel::{is_in_node, try_with};
 
 /// The wall clock at the beginning of every run: 1 January 2026, 0:00 UTC.
 const DATE: Duration = Duration::from_secs(1_767_225_600);
-/// The monotonic clock at the start of every run. It is several days, because libraries subtract durations from the
-/// current instant.
+/// The value of the monotonic clock at the start of every run. It is several days instead of zero, so that libraries
+/// can subtract a duration from the current instant without underflow.
 const UPTIME: Duration = Duration::from_secs(1_000_000);
 
 /// A program that reads the clock this many times in one step is assumed to be busy-waiting.
@@ -25,38 +25,38 @@ const BUSY_WAIT_READS: u32 = 100_000;
 const STEP: Duration = Duration::from_micros(1);
 
 thread_local! {
-    /// Makes clock reads return the start of the run; see [`beginning`].
-    static IS_BEGINNING: Cell<bool> = const { Cell::new(false) };
+    /// While this is set, reading the clock returns the time at which every run starts; see [`beginning`].
+    static READS_START_TIME: Cell<bool> = const { Cell::new(false) };
 }
 
 /// The clocks and the random number source that a node's program sees through `libc`.
 #[derive(Default)]
 pub(crate) struct LibcState {
-    /// Gives each process different random bytes.
+    /// A seed that gives each simulated process different random bytes.
     salt: u64,
-    /// The wall clock at the beginning of the process.
-    began: Time,
-    /// The monotonic clock and the wall clock.
+    /// The wall-clock time at which the process started.
+    start: Time,
+    /// The current time on the monotonic clock and on the wall clock.
     now: Cell<(Time, Time)>,
-    /// The number of 8-byte words drawn at the current time.
+    /// The number of random 8-byte words generated since the simulated time last advanced.
     drawn: Cell<u64>,
-    readings: Cell<u32>,
+    clock_reads: Cell<u32>,
     /// The extra time added by busy-waiting and by skipped sleeps.
     waited: Cell<Duration>,
 }
 
 impl LibcState {
     pub(crate) fn new(salt: u64, now: (Time, Time)) -> Self {
-        answer_with(&Interceptor);
+        answer_with(&LibcInterceptor);
         give_threads(on_new_thread);
-        Self { salt, began: now.1, now: Cell::new(now), ..Self::default() }
+        Self { salt, start: now.1, now: Cell::new(now), ..Self::default() }
     }
 
     /// Sets the monotonic clock and the wall clock for this step.
     pub(crate) fn set_clocks(&self, now: (Time, Time)) {
         if self.now.replace(now) != now {
             self.drawn.set(0);
-            self.readings.set(0);
+            self.clock_reads.set(0);
         }
     }
 
@@ -66,8 +66,8 @@ impl LibcState {
     }
 
     /// Returns the wall-clock time at which the process started.
-    pub(crate) fn first_date(&self) -> SystemTime {
-        SystemTime::UNIX_EPOCH + DATE + Duration::from_nanos(self.began.as_nanos())
+    pub(crate) fn start_date(&self) -> SystemTime {
+        SystemTime::UNIX_EPOCH + DATE + Duration::from_nanos(self.start.as_nanos())
     }
 
     pub(crate) fn now(&self) -> Time {
@@ -75,9 +75,9 @@ impl LibcState {
     }
 
     fn clock(&self, clock: Clock) -> Duration {
-        let readings = self.readings.get().saturating_add(1);
-        self.readings.set(readings);
-        if readings > BUSY_WAIT_READS {
+        let clock_reads = self.clock_reads.get().saturating_add(1);
+        self.clock_reads.set(clock_reads);
+        if clock_reads > BUSY_WAIT_READS {
             self.waited.set(self.waited.get() + STEP);
         }
         self.time(clock)
@@ -85,15 +85,15 @@ impl LibcState {
 
     fn time(&self, clock: Clock) -> Duration {
         let (monotonic, wall) = self.now.get();
-        let (began, since) = match clock {
+        let (start, since) = match clock {
             Clock::Monotonic => (UPTIME, monotonic),
             Clock::Wall => (DATE, wall),
         };
-        began + Duration::from_nanos(since.as_nanos()) + self.waited.get()
+        start + Duration::from_nanos(since.as_nanos()) + self.waited.get()
     }
 
-    /// Returns random bytes. They do not depend on draws at earlier times, so shrinking a run leaves later values
-    /// unchanged.
+    /// Returns eight random bytes. They are derived from the current time instead of a sequential generator, so
+    /// removing earlier events while shrinking a run does not change them.
     fn random(&self) -> [u8; 8] {
         let drawn = self.drawn.get();
         self.drawn.set(drawn + 1);
@@ -103,11 +103,11 @@ impl LibcState {
 }
 
 /// Routes intercepted calls to the node running on the calling thread. Outside a node, calls go to the real system.
-struct Interceptor;
+struct LibcInterceptor;
 
-impl System for Interceptor {
+impl System for LibcInterceptor {
     fn clock(&self, clock: Clock) -> Option<Duration> {
-        if IS_BEGINNING.get() {
+        if READS_START_TIME.get() {
             return Some(UPTIME);
         }
         try_with(|kernel| kernel.libc_state.clock(clock))
@@ -135,7 +135,7 @@ impl System for Interceptor {
     }
 
     fn allows(&self, function: &'static str, escape: Escape<'_>) -> bool {
-        try_with(|kernel| kernel.guard.allows(function, escape)).unwrap_or(true)
+        try_with(|kernel| kernel.escape_monitor.allows(function, escape)).unwrap_or(true)
     }
 
     fn skip(&self, time: Duration) {
@@ -143,24 +143,24 @@ impl System for Interceptor {
     }
 
     fn takes_output(&self, bytes: &[u8]) -> bool {
-        try_with(|kernel| kernel.guard.takes_output(bytes)).unwrap_or(false)
+        try_with(|kernel| kernel.escape_monitor.takes_output(bytes)).unwrap_or(false)
     }
 
     fn exit(&self, code: i32) {
-        try_with(|kernel| kernel.guard.exit(code, || kernel.machine.halt()));
+        try_with(|kernel| kernel.escape_monitor.exit(code, || kernel.machine.halt()));
     }
 
     fn fail(&self, call: FatalCall) {
-        try_with(|kernel| kernel.guard.fail(call));
+        try_with(|kernel| kernel.escape_monitor.fail(call));
     }
 }
 
 /// Returns the `std` instant at which every run starts.
 #[expect(clippy::disallowed_methods, reason = "the simulation intercepts this call")]
 pub(crate) fn beginning() -> std::time::Instant {
-    answer_with(&Interceptor);
-    IS_BEGINNING.set(true);
+    answer_with(&LibcInterceptor);
+    READS_START_TIME.set(true);
     let beginning = std::time::Instant::now();
-    IS_BEGINNING.set(false);
+    READS_START_TIME.set(false);
     beginning
 }

@@ -1,4 +1,5 @@
-//! Tasks. A node runs them one at a time in wake-up order, unless the seed [delays](set_delays) one.
+//! Simulated tasks. A node polls its tasks one at a time in the order in which they were woken, apart from [random
+//! delays](set_delays).
 
 pub(crate) mod delay;
 mod join_set;
@@ -21,7 +22,7 @@ pub use self::join_set::JoinSet;
 pub use self::local::{AccessError, LocalKey};
 pub use self::local_set::{LocalEnterGuard, LocalSet};
 use self::output::{Slot, SlotReader};
-use crate::kernel::{WithKernel, try_with, with};
+use crate::kernel::{KernelScopedFuture, try_with, with};
 
 /// A task ID, unique within the node's process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -36,7 +37,7 @@ impl fmt::Display for Id {
 /// Returns the ID of the running task.
 ///
 /// # Panics
-/// If called outside a spawned task.
+/// Panics if called outside a spawned task.
 #[must_use]
 pub fn id() -> Id {
     try_id().expect("a task ID is only available inside a spawned task")
@@ -109,7 +110,7 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
             result: SlotReader::new(Arc::clone(&result)),
         };
         let job = SpawnedTask { control, result, has_stored_waker: false, future: Some(future) };
-        let task = WithKernel::new(Rc::clone(kernel), Some(id), job);
+        let task = KernelScopedFuture::new(Rc::clone(kernel), Some(id), job);
         kernel.machine.spawn(Box::pin(task));
         handle
     })
@@ -120,18 +121,18 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
 struct TaskControl {
     id: Id,
     is_aborted: AtomicBool,
-    state: Mutex<State>,
+    state: Mutex<TaskState>,
 }
 
 #[derive(Default, Debug)]
-struct State {
+struct TaskState {
     is_finished: bool,
     task: Option<Waker>,
-    joins: Option<Waker>,
+    join_waker: Option<Waker>,
 }
 
 impl TaskControl {
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, TaskState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -174,9 +175,9 @@ impl<F: Future> Future for SpawnedTask<F> {
         *this.result.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
         let mut state = this.control.state();
         state.is_finished = true;
-        let joins = state.joins.take();
+        let join_waker = state.join_waker.take();
         drop(state);
-        joins.into_iter().for_each(Waker::wake);
+        join_waker.into_iter().for_each(Waker::wake);
         Poll::Ready(())
     }
 }
@@ -221,7 +222,7 @@ impl<T> Future for JoinHandle<T> {
         }
         let mut state = self.control.state();
         assert!(!state.is_finished, "JoinHandle polled after completion");
-        state.joins = Some(cx.waker().clone());
+        state.join_waker = Some(cx.waker().clone());
         Poll::Pending
     }
 }
@@ -320,25 +321,26 @@ pub mod futures {
 }
 
 pub mod coop {
-    //! Cooperative scheduling. Simulated tasks have no budget, and run until they wait.
+    //! Stubs for tokio's cooperative scheduling API. Simulated tasks have no scheduling budget, and run until they have
+    //! to wait.
 
     use super::{Context, Future, Poll};
 
-    /// Always returns `true`.
+    /// Always returns `true`, because simulated tasks have no scheduling budget.
     #[must_use]
     pub const fn has_budget_remaining() -> bool {
         true
     }
 
-    /// Does nothing.
+    /// Does nothing, because simulated tasks have no scheduling budget.
     pub async fn consume_budget() {}
 
-    /// Returns the future unchanged.
+    /// Returns the future unchanged, because simulated tasks have no scheduling budget.
     pub const fn unconstrained<F: Future>(future: F) -> F {
         future
     }
 
-    /// Returns the future unchanged.
+    /// Returns the future unchanged, because simulated tasks have no scheduling budget.
     pub const fn cooperative<F: Future>(future: F) -> F {
         future
     }
@@ -354,11 +356,11 @@ pub mod coop {
     pub struct RestoreOnPending(());
 
     impl RestoreOnPending {
-        /// Does nothing.
+        /// Does nothing, because simulated tasks have no scheduling budget.
         pub const fn made_progress(&self) {}
     }
 
-    /// Always ready.
+    /// Always returns `Poll::Ready`, because simulated tasks have no scheduling budget.
     pub const fn poll_proceed(_: &mut Context<'_>) -> Poll<RestoreOnPending> {
         Poll::Ready(RestoreOnPending(()))
     }

@@ -1,4 +1,4 @@
-//! Simulated time: the node's own clock, which may run fast or slow.
+//! Timers and instants on the node's simulated clock, which may run faster or slower than the clocks of other nodes.
 
 use std::fmt;
 use std::future::{Future, IntoFuture, poll_fn};
@@ -12,7 +12,7 @@ use sim_core::Time;
 
 pub use std::time::Duration;
 
-use crate::kernel::{Handle, try_with, with};
+use crate::kernel::{ResourceHandle, try_with, with};
 use crate::system::beginning;
 use crate::task::delay::is_delayed;
 
@@ -151,7 +151,7 @@ impl SubAssign<Duration> for Instant {
 pub struct Sleep {
     deadline: Instant,
     /// The kernel's timer, which is registered on the first poll.
-    timer: Option<Handle>,
+    timer: Option<ResourceHandle>,
 }
 
 /// Waits until `duration` has elapsed.
@@ -201,7 +201,7 @@ impl Future for Sleep {
             None if this.is_elapsed() => return Poll::Ready(()),
             None => with(|kernel| {
                 let sleep = kernel.machine.sleep_until(this.deadline.tick());
-                Handle::new(kernel, kernel.sleeps.borrow_mut().insert(sleep))
+                ResourceHandle::new(kernel, kernel.sleeps.borrow_mut().insert(sleep))
             }),
         };
         this.timer = Some(timer);
@@ -294,7 +294,7 @@ pub struct Interval {
 /// Creates an interval that ticks immediately, and then every `period`.
 ///
 /// # Panics
-/// If the period is zero.
+/// Panics if the period is zero.
 #[must_use]
 pub fn interval(period: Duration) -> Interval {
     interval_at(Instant::now(), period)
@@ -303,7 +303,7 @@ pub fn interval(period: Duration) -> Interval {
 /// Creates an interval that ticks at `start`, and then every `period`.
 ///
 /// # Panics
-/// If the period is zero.
+/// Panics if the period is zero.
 #[must_use]
 pub fn interval_at(start: Instant, period: Duration) -> Interval {
     assert!(!period.is_zero(), "`period` must be non-zero.");
@@ -375,10 +375,11 @@ impl Interval {
     }
 }
 
-/// Does nothing: time is always simulated, and passes when every task waits.
+/// Does nothing, because simulated time already behaves like tokio's paused clock: it only advances when all tasks are
+/// waiting.
 pub const fn pause() {}
 
-/// Does nothing: see [`pause`].
+/// Does nothing, because a simulation never uses the real clock. See [`pause`].
 pub const fn resume() {}
 
 /// Sleeps for `duration`.

@@ -1,4 +1,4 @@
-//! Each kind of call that leaves the simulation is refused before it has an effect.
+//! Tests that each kind of call that would bypass the simulation is refused before it has any effect.
 
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 #![expect(clippy::disallowed_methods, reason = "the simulation must detect them")]

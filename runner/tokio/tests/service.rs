@@ -104,14 +104,14 @@ fn idle(_: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async {})
 }
 
-/// Byte `at` of the stream that the tests send.
+/// Returns the byte at offset `at` of the test data.
 fn pattern(at: usize) -> u8 {
     (at * at / 7 + at) as u8
 }
 
 const LENGTH: usize = 300_000;
 
-/// Reads and verifies the pattern, and logs how much arrived.
+/// Runs a server that reads the test data from each connection, verifies it, and logs how many bytes arrived.
 fn reads_the_pattern(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
         let listener = TcpListener::bind("0.0.0.0:80").await.expect("the port is free");
@@ -441,7 +441,7 @@ fn a_crash_keeps_the_files_that_were_synced() {
     assert_recorded("files/crash", [run.fingerprint()]);
 }
 
-/// Logs the contents of the file `a`, and appends to it. Only a write to the empty file uses `O_SYNC`.
+/// Logs the contents of the file `a`, and then appends a byte. The file is opened with `O_SYNC` only if it was empty.
 fn writes_with_o_sync(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
         let found = fs::read_to_string("a").await.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Files and directories.
+//! Conformance programs for files and directories.
 
 use std::fmt::Debug;
 use std::io::{self, SeekFrom};
@@ -138,13 +138,14 @@ pub(crate) async fn wrong_paths(notes: OutputLog) {
     notes.add(whole.ends_with("wrong/file") && whole.is_absolute());
 }
 
-/// Cases in which a file system without inodes differs from Linux.
+/// Tests renames, hard links and open handles. A simulated file system that identified files by path instead of by
+/// inode would get these wrong.
 pub(crate) async fn names(notes: OutputLog) {
     let root = empty("names").await;
     let at = |name: &str| root.join(name);
     fs::write(at("log"), "old").await.expect("the path can be created");
     let mut reads = File::open(at("log")).await.expect("the path exists");
-    // tokio reports the error of a write at the next flush.
+    // Flush as well, because tokio only reports a failed write at the next flush.
     notes.add(describe(reads.write_all(b"x").await.and(reads.flush().await)));
     notes.add(describe(reads.set_len(0).await));
     let mut appends =

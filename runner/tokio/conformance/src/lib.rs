@@ -17,12 +17,12 @@ use std::future::Future;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 
-/// The observations of a program, line by line.
+/// Collects the lines of output that a conformance program produces.
 #[derive(Clone, Default)]
 pub struct OutputLog(Arc<Mutex<Vec<String>>>);
 
 impl OutputLog {
-    /// Adds a line.
+    /// Appends a line to the output.
     pub fn add(&self, line: impl Display) {
         self.0.lock().expect("the lock is not poisoned").push(line.to_string());
     }
@@ -42,7 +42,7 @@ type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
 /// A named test program. Programs that do not use the network run on tokio with a paused clock, so their timing is
 /// exact.
-pub struct Program {
+pub struct ConformanceProgram {
     pub name: &'static str,
     pub run: fn(OutputLog) -> BoxedFuture,
 }
@@ -50,7 +50,7 @@ pub struct Program {
 macro_rules! programs {
     ($($module:ident: $($name:ident),+;)+) => {
         /// All conformance programs.
-        pub const PROGRAMS: &[Program] = &[$($(Program {
+        pub const PROGRAMS: &[ConformanceProgram] = &[$($(ConformanceProgram {
             name: concat!(stringify!($module), "/", stringify!($name)),
             run: |notes| Box::pin($module::$name(notes)),
         }),+),+];

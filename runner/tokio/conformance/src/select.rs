@@ -1,4 +1,4 @@
-//! `select!`, `join!` and `try_join!`.
+//! Conformance programs for `select!`, `join!` and `try_join!`.
 
 use std::future::{pending, ready};
 use std::time::Duration;
@@ -45,7 +45,7 @@ pub(crate) async fn conditions_and_else(notes: OutputLog) {
     notes.add(sum);
 }
 
-/// A branch that is not taken keeps its message for the next round.
+/// Checks that `select!` does not consume a message from the branch that it did not choose.
 pub(crate) async fn loses_nothing(notes: OutputLog) {
     let (left, mut lefts) = mpsc::unbounded_channel();
     let (right, mut rights) = mpsc::unbounded_channel();

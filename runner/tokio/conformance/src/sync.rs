@@ -1,4 +1,4 @@
-//! Locks and channels.
+//! Conformance programs for locks and channels.
 
 use std::sync::Arc;
 use std::time::Duration;

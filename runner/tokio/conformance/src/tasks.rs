@@ -1,4 +1,4 @@
-//! Tasks and task sets.
+//! Conformance programs for tasks and task sets.
 
 use std::time::Duration;
 
@@ -53,7 +53,7 @@ pub(crate) async fn local_sets(notes: OutputLog) {
 }
 
 pub(crate) async fn live_tasks(notes: OutputLog) {
-    /// This only compiles if the handle is covariant.
+    /// This only compiles if `JoinHandle<T>` is covariant in `T`, as it is in tokio.
     fn shorten<'a>(task: task::JoinHandle<&'static str>) -> task::JoinHandle<&'a str> {
         task
     }

@@ -1,4 +1,4 @@
-//! TCP within one machine.
+//! Conformance programs for TCP over the loopback interface.
 
 use std::io::ErrorKind;
 use std::time::Duration;
@@ -82,7 +82,7 @@ pub(crate) async fn errors_of_broken_connections(notes: OutputLog) {
     notes.add(kind(client.read(&mut [0; 9]).await));
     notes.add(kind(client.write(b"one").await));
 
-    // As above, but the first operation after the reset is a write.
+    // The peer again closes its socket with unread data, but this time the first operation after the reset is a write.
     let (mut client, server) = connected().await;
     client.write_all(b"unread").await.expect("the handle is open");
     wait_for_delivery().await;
@@ -134,7 +134,7 @@ pub(crate) async fn reads_without_waiting(notes: OutputLog) {
     let mut text = Vec::new();
     while text.len() < 5 {
         reads.readable().await.expect("the handle is open");
-        // The wake-up may have been spurious.
+        // Ignore `WouldBlock`, because `readable` may return spuriously.
         let _ = reads.try_read_buf(&mut text);
     }
     notes.add(String::from_utf8_lossy(&text));

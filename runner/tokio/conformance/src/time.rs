@@ -1,4 +1,4 @@
-//! Sleeps, timeouts and intervals.
+//! Conformance programs for sleeps, timeouts and intervals.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! UDP within one machine.
+//! Conformance programs for UDP over the loopback interface.
 
 use std::time::Duration;
 

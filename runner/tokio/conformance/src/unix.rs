@@ -1,4 +1,4 @@
-//! Unix sockets.
+//! Conformance programs for Unix sockets.
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;

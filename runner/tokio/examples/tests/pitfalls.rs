@@ -9,10 +9,10 @@ use tempfile::TempDir;
 
 const CRASH: &str = "--set faults=[{\"crash\":store,\"at\":500ms,\"until\":600ms}]";
 
-/// A working directory with the scenario as `s.yaml`.
-struct Folder(TempDir);
+/// A temporary working directory that contains the test scenario, named `s.yaml`.
+struct Sandbox(TempDir);
 
-impl Folder {
+impl Sandbox {
     fn new() -> Self {
         let folder = TempDir::new().unwrap();
         fs::write(folder.path().join("s.yaml"), include_str!("../scenarios/pitfalls.yaml"))
@@ -20,7 +20,8 @@ impl Folder {
         Self(folder)
     }
 
-    /// Runs a command, checks its exit code and a part of its output, and returns the output in one line.
+    /// Runs a command, and asserts that it exits with `code` and prints `expected`. Returns the output with its
+    /// whitespace collapsed.
     #[track_caller]
     fn sim(&self, arguments: &str, code: i32, expected: &str) -> String {
         let mut command = Command::new(env!("CARGO_BIN_EXE_pitfalls"));
@@ -52,7 +53,7 @@ impl Folder {
 
 #[test]
 fn a_real_file_is_refused_even_if_the_error_is_ignored_unless_it_is_allowed() {
-    let folder = Folder::new();
+    let folder = Sandbox::new();
     let why = "the crate `pitfalls` writes to the real disk: node `store` called `open64` for \"store.log\"";
     folder.sweep("log", "", 3, why);
     assert!(!folder.has("store.log"));
@@ -63,7 +64,7 @@ fn a_real_file_is_refused_even_if_the_error_is_ignored_unless_it_is_allowed() {
 #[test]
 fn without_strict_an_escape_is_a_warning_that_survives_sharding() {
     let (folder, warning) =
-        (Folder::new(), "warning: the crate `pitfalls` writes to the real disk");
+        (Sandbox::new(), "warning: the crate `pitfalls` writes to the real disk");
     let output = folder.sweep("log", "--set config.lenient=true", 0, warning);
     assert_eq!(output.matches(warning).count(), 1, "{output}");
     for shard in 1..=2 {
@@ -80,22 +81,22 @@ fn without_strict_an_escape_is_a_warning_that_survives_sharding() {
 #[test]
 fn without_strict_real_files_cause_neither_a_false_pass_nor_a_false_violation() {
     let crash = format!("--set config.lenient=true --jobs 1 {CRASH}");
-    Folder::new().sweep("std_fs", &crash, 3, "INCONCLUSIVE");
+    Sandbox::new().sweep("std_fs", &crash, 3, "INCONCLUSIVE");
     let reads_only = format!("--set config.lenient=true {CRASH} --set clients.mix={{\"get\":1}}");
-    Folder::new().sweep("log", &reads_only, 3, "a crash could not affect a node's files");
-    Folder::new().sweep("std_fs", "--set config.lenient=true --jobs 1", 3, "other runs write too");
+    Sandbox::new().sweep("log", &reads_only, 3, "a crash could not affect a node's files");
+    Sandbox::new().sweep("std_fs", "--set config.lenient=true --jobs 1", 3, "other runs write too");
 }
 
 #[test]
 fn a_thread_that_only_the_warm_up_starts_is_reported() {
-    Folder::new().sweep("global_thread", "", 3, "starts a thread");
-    Folder::new().sweep("global_thread", "--set config.lenient=true", 0, "starts a thread");
+    Sandbox::new().sweep("global_thread", "", 3, "starts a thread");
+    Sandbox::new().sweep("global_thread", "--set config.lenient=true", 0, "starts a thread");
 }
 
 #[test]
 fn an_endless_loop_of_sleeps_does_not_hang() {
     for more in ["", "--set config.lenient=true"] {
-        Folder::new().sweep(
+        Sandbox::new().sweep(
             "sleeping_worker",
             more,
             3,
@@ -107,7 +108,7 @@ fn an_endless_loop_of_sleeps_does_not_hang() {
 #[test]
 #[ignore = "waits for ten seconds: `.ci/run nightly tokio`"]
 fn a_deadlock_does_not_hang() {
-    Folder::new().sweep(
+    Sandbox::new().sweep(
         "deadlock",
         "",
         3,
@@ -118,7 +119,7 @@ fn a_deadlock_does_not_hang() {
 #[test]
 #[cfg(target_arch = "x86_64")]
 fn exit_ends_only_the_node_and_output_goes_into_the_trace() {
-    let folder = Folder::new();
+    let folder = Sandbox::new();
     let output = folder.sweep("exit", "--jobs 2", 0, "exits: node `store` called `exit(0)`");
     assert!(!output.contains("shutting down"), "{output}");
     let trace =
@@ -128,7 +129,7 @@ fn exit_ends_only_the_node_and_output_goes_into_the_trace() {
 
 #[test]
 fn a_race_is_found_only_with_delays() {
-    let (folder, race) = (Folder::new(), "run s.yaml --set config.pitfall=check_then_act");
+    let (folder, race) = (Sandbox::new(), "run s.yaml --set config.pitfall=check_then_act");
     folder.sim("run s.yaml", 0, "PASSED");
     folder.sim(&format!("{race} --set config.no_delays=true"), 0, "PASSED");
     folder.sim(race, 1, "linearizable was violated");
@@ -142,7 +143,7 @@ fn a_race_shrinks_to_one_delay() {
             { at: 600ms, by: c1, do: cas x 1 2 },
             { at: 600ms, by: c2, do: cas x 1 3 } ],
         run: { for: 1s, seeds: 0..20 }, expect: { always: [linearizable] } }";
-    let folder = Folder::new();
+    let folder = Sandbox::new();
     fs::write(folder.0.path().join("s.yaml"), scenario).unwrap();
     folder.sim("run s.yaml", 1, "linearizable was violated");
     let failures = fs::read_dir(folder.0.path().join("results/s/failures")).unwrap();

@@ -19,7 +19,7 @@ use sim_tokio::Packet;
 
 /// A key-value store built on a published crate.
 pub trait Store: Sized + 'static {
-    /// A deliberate misuse of the crate, which a sweep must detect.
+    /// The deliberate misuses of the crate that can be switched on, and that the simulation must detect.
     type Flaw: Copy + Debug + DeserializeOwned + Send + Sync;
 
     const NAME: &'static str;

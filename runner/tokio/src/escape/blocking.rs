@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::task::{Context, Poll, Wake, Waker};
 use std::thread::{self, Thread};
 
-use super::{EscapeKind, StopTask};
+use super::{EscapeKind, TaskStopPayload};
 use crate::kernel::try_with;
 
-/// Blocks on a future on behalf of `function`. Inside a node, no other task can run while this blocks, so the future
-/// must be ready immediately.
+/// Blocks until a future completes. `function` is the name of the calling tokio function, for error messages. Inside a
+/// node, no other task can run while this blocks, so the future must be ready immediately.
 pub(crate) fn block_on<F: Future>(function: &str, future: F) -> F::Output {
     let mut future = pin!(future);
     let waker = Waker::from(Arc::new(ThreadWaker(thread::current())));
@@ -19,12 +19,13 @@ pub(crate) fn block_on<F: Future>(function: &str, future: F) -> F::Output {
             return output;
         }
         try_with(|kernel| {
-            let guard = &kernel.guard;
-            if !guard.may_wait_for_thread() {
-                guard.refuse(|| {
-                    EscapeKind::Blocking.describe(&guard.node, format_args!("`{function}`"))
+            let escape_monitor = &kernel.escape_monitor;
+            if !escape_monitor.may_wait_for_thread() {
+                escape_monitor.refuse(|| {
+                    EscapeKind::Blocking
+                        .describe(&escape_monitor.node, format_args!("`{function}`"))
                 });
-                resume_unwind(Box::new(StopTask));
+                resume_unwind(Box::new(TaskStopPayload));
             }
         });
         thread::park();

@@ -1,11 +1,11 @@
-//! Finds the crate that is making a call.
+//! Uses a backtrace to identify the crate that made a call that bypasses the simulation.
 
 use std::backtrace::Backtrace;
 
 use sim_tokio_system::unobserved;
 
 /// Crates that only forward calls, and so are never reported as the caller.
-const PLUMBING: [&str; 7] =
+const IGNORED_CRATES: [&str; 7] =
     ["std", "core", "alloc", "__rustc", "tokio", "sim_tokio", "sim_tokio_system"];
 
 /// Names the innermost crates on this thread's stack, in a phrase that can start an error message.
@@ -25,11 +25,11 @@ fn crates(backtrace: &str) -> Vec<&str> {
         number.parse::<u32>().is_ok().then_some(function)
     });
     let names = functions
-        .take_while(|function| !function.starts_with("<sim_tokio::kernel::WithKernel"))
+        .take_while(|function| !function.starts_with("<sim_tokio::kernel::KernelScopedFuture"))
         .filter_map(|function| function.split_once("::")?.0.rsplit(['<', '&', ' ', '(']).next());
     let mut crates = Vec::new();
     for name in names.take_while(|name| *name != "sim_core") {
-        if !PLUMBING.contains(&name) && !crates.contains(&name) {
+        if !IGNORED_CRATES.contains(&name) && !crates.contains(&name) {
             crates.push(name);
         }
     }
@@ -48,7 +48,7 @@ mod tests {
             2: <&mut store::Log as std::io::Write>::write
             3: store::put
             4: <F as shop::Handler>::call::{{closure}}
-            5: <sim_tokio::kernel::WithKernel<F> as core::future::future::Future>::poll
+            5: <sim_tokio::kernel::KernelScopedFuture<F> as core::future::future::Future>::poll
             6: simulation::main";
         assert_eq!(crates(backtrace), ["store", "shop"]);
         assert!(crates("0: <unknown>").is_empty());

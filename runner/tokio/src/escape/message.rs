@@ -1,4 +1,4 @@
-//! The descriptions of escapes, each with a suggested fix.
+//! The error messages for calls that bypass the simulation, each with a suggested fix.
 
 use std::fmt;
 
@@ -11,7 +11,7 @@ pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `Uni
      which are not simulated, or Cargo has linked a crate to the wrong tokio. Run `cargo update -p NAME` \
      for each crate other than sim-tokio that `cargo tree --depth 1 -i tokio@1.54.2` lists";
 
-/// A way of leaving the simulation.
+/// The kinds of calls with which a service can bypass the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum EscapeKind {
     File,
@@ -25,7 +25,7 @@ pub(crate) enum EscapeKind {
 }
 
 impl EscapeKind {
-    /// Describes the call that this thread is making.
+    /// Formats a message that names the calling crate, the node and the offending call, and suggests a fix.
     pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> String {
         let (action, fix) = match self {
             Self::File => (

@@ -18,7 +18,8 @@ impl BlockingFile {
     /// Opens a file. If it does not exist, creates it and makes its directory entry durable.
     ///
     /// # Errors
-    /// `NotFound` if the parent directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not UTF-8.
+    /// Returns `NotFound` if the parent directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not
+    /// UTF-8.
     pub fn open(path: impl AsRef<Path>) -> io::Result<Self> {
         let flags = Flags { read: true, write: true, ..Flags::default() };
         let open = |create| {
@@ -50,7 +51,7 @@ impl BlockingFile {
     /// Fills `into` with the bytes at offset `at`.
     ///
     /// # Errors
-    /// `UnexpectedEof` if the file ends first.
+    /// Returns `UnexpectedEof` if the file ends first.
     pub fn read_exact_at(&self, into: &mut [u8], at: u64) -> io::Result<()> {
         self.0
             .call(|machine, file| machine.read_at(file, at, into.len()))?
@@ -61,7 +62,7 @@ impl BlockingFile {
     /// Writes bytes at an offset.
     ///
     /// # Panics
-    /// If the file would be longer than 16 TiB.
+    /// Panics if the file would be longer than 16 TiB.
     pub fn write_all_at(&self, bytes: &[u8], at: u64) {
         self.0.call(|machine, file| machine.write_at(file, at, bytes)).expect(TOO_LONG);
     }
@@ -69,7 +70,7 @@ impl BlockingFile {
     /// Truncates the file, or extends it with zeros.
     ///
     /// # Panics
-    /// If the file would be longer than 16 TiB.
+    /// Panics if the file would be longer than 16 TiB.
     pub fn set_len(&self, length: u64) {
         self.0.call(|machine, file| machine.truncate(file, length)).expect(TOO_LONG);
     }

@@ -1,4 +1,4 @@
-//! Directories.
+//! Creates, lists and removes directories on the simulated disk.
 
 use std::collections::VecDeque;
 use std::io;
@@ -13,7 +13,7 @@ use super::{FileType, Metadata, metadata};
 /// Creates a directory. The new entry becomes durable at the next directory sync.
 ///
 /// # Errors
-/// `AlreadyExists`, or `NotFound` if the parent does not exist.
+/// Returns `AlreadyExists` if the path exists, or `NotFound` if its parent directory does not.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| machine.fs().create_directory(Ino::ROOT, path, 0o755))
 }
@@ -21,7 +21,7 @@ pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
 /// Creates a directory and all of its missing parents.
 ///
 /// # Errors
-/// `AlreadyExists` if the path is a file, or `NotADirectory` if a parent is a file.
+/// Returns `AlreadyExists` if the path is a file, or `NotADirectory` if a parent is a file.
 pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| {
         let fs = machine.fs();
@@ -40,7 +40,8 @@ pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
 /// Removes an empty directory.
 ///
 /// # Errors
-/// `NotFound`, `NotADirectory` or `DirectoryNotEmpty`.
+/// Returns `NotFound` if the path does not exist, `NotADirectory` if it is a file, or `DirectoryNotEmpty` if it has
+/// entries.
 pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| machine.fs().remove_directory(Ino::ROOT, path))
 }
@@ -48,7 +49,7 @@ pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
 /// Removes a directory with everything in it.
 ///
 /// # Errors
-/// `NotFound` or `NotADirectory`.
+/// Returns `NotFound` if the path does not exist, or `NotADirectory` if it is a file.
 pub async fn remove_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| remove_tree(machine.fs(), Ino::ROOT, path))
 }
@@ -88,7 +89,7 @@ impl DirBuilder {
         self
     }
 
-    /// Has no effect: there are no permissions.
+    /// Has no effect, because file permissions are not simulated.
     #[cfg(unix)]
     pub const fn mode(&mut self, _: u32) -> &mut Self {
         self
@@ -106,7 +107,7 @@ impl DirBuilder {
 /// Lists the entries of a directory, sorted by name.
 ///
 /// # Errors
-/// `NotFound` or `NotADirectory`.
+/// Returns `NotFound` if the path does not exist, or `NotADirectory` if it is a file.
 pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
     let found = at(path.as_ref(), |machine, path| {
         let directory = machine.fs().resolve(Ino::ROOT, path, true)?;
@@ -181,7 +182,7 @@ impl DirEntry {
     /// Returns the entry's metadata.
     ///
     /// # Errors
-    /// `NotFound` if it was removed.
+    /// Returns `NotFound` if the entry has been removed.
     pub async fn metadata(&self) -> io::Result<Metadata> {
         metadata(&self.path).await
     }

@@ -11,9 +11,10 @@ use sim_core::files::Call;
 use sim_os::{Builtin, Effect, EmptyImage, Errno, FileSystem, Ino, Machine, OpenOptions, Settings};
 
 use crate::error::io_error;
-use crate::kernel::{Handle, Kernel, with};
+use crate::kernel::{Kernel, ResourceHandle, with};
 
-/// Mounts the recovered files, and sets their modification time to `date`.
+/// Rebuilds a node's file system from the operations stored on its disk. All files get `date` as their modification
+/// time.
 pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
     let settings =
         Settings { sync_covers_names: false, stores_directories: true, is_limited: false };
@@ -21,7 +22,7 @@ pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
     fs.set_date(nanos(date));
     let mounted = fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk));
     mounted.expect("only a limit can make mounting fail");
-    // A service has no random device, so these bytes are never read.
+    // A fixed seed is fine. The generator only backs the random device, which this file system does not have.
     Machine::new(fs, ChaCha8Rng::seed_from_u64(0))
 }
 
@@ -52,7 +53,7 @@ pub(super) fn text(path: &Path) -> io::Result<&str> {
     path.to_str().ok_or_else(|| io::ErrorKind::InvalidInput.into())
 }
 
-/// Applies an operation to a path.
+/// Runs a file system operation on `path`, and includes the path in any error message.
 pub(super) fn at<T>(
     path: &Path,
     operation: impl FnOnce(&mut Machine, &str) -> sim_os::Result<T>,
@@ -75,14 +76,14 @@ pub(super) fn on_disk<T>(
 /// A reference to an open file or directory.
 #[derive(Debug)]
 pub(super) struct OpenFile {
-    pub(super) owner: Handle,
+    pub(super) owner: ResourceHandle,
     file: sim_os::Handle,
     ino: Ino,
 }
 
 impl OpenFile {
     pub(super) fn new(path: &Path, options: OpenOptions) -> io::Result<Self> {
-        let owner = with(|kernel| Handle::new(kernel, 0));
+        let owner = with(|kernel| ResourceHandle::new(kernel, 0));
         at(path, |machine, path| {
             let file = machine.open(Ino::ROOT, path, options)?;
             Ok(Self { owner, file, ino: machine.ino(file).ok_or(Errno::Inval)? })

@@ -1,4 +1,4 @@
-//! An open file.
+//! The simulated version of `tokio::fs::File`.
 
 use std::io;
 use std::path::Path;
@@ -13,9 +13,9 @@ use super::disk::{OpenFile, nanos};
 use super::metadata::convert;
 use super::{Metadata, OpenOptions, set_permissions};
 use crate::error::io_error;
-use crate::kernel::Handle;
+use crate::kernel::ResourceHandle;
 
-/// An open file.
+/// An open file on the node's simulated disk.
 #[derive(Debug)]
 pub struct File {
     open: OpenFile,
@@ -31,7 +31,7 @@ impl File {
     /// Opens a file for reading. A directory can also be opened, in order to sync it.
     ///
     /// # Errors
-    /// `NotFound`.
+    /// Returns `NotFound` if the path does not exist.
     pub async fn open(path: impl AsRef<Path>) -> io::Result<Self> {
         OpenOptions::new().read(true).open(path).await
     }
@@ -39,7 +39,7 @@ impl File {
     /// Opens a file for writing, creating or truncating it.
     ///
     /// # Errors
-    /// `NotFound` if the parent directory does not exist.
+    /// Returns `NotFound` if the parent directory does not exist.
     pub async fn create(path: impl AsRef<Path>) -> io::Result<Self> {
         OpenOptions::new().write(true).create(true).truncate(true).open(path).await
     }
@@ -47,7 +47,7 @@ impl File {
     /// Creates a new file for reading and writing.
     ///
     /// # Errors
-    /// `AlreadyExists`, or `NotFound` if the parent directory does not exist.
+    /// Returns `AlreadyExists` if the path exists, or `NotFound` if its parent directory does not.
     pub async fn create_new(path: impl AsRef<Path>) -> io::Result<Self> {
         OpenOptions::new().read(true).write(true).create_new(true).open(path).await
     }
@@ -63,19 +63,19 @@ impl File {
         // The future is not `Send`, so it is stored in the kernel and accessed through a handle.
         Ok(self.open.owner.with(|kernel, _| {
             let done = kernel.machine.sync();
-            PendingSync(Handle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
+            PendingSync(ResourceHandle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
         }))
     }
 
     /// Makes the file's contents durable. For a directory, makes all file names durable.
     ///
     /// # Errors
-    /// If the disk fails. Earlier writes may then be lost, even if a second call succeeds.
+    /// Fails if the disk fails. Earlier writes may then be lost, even if a second call succeeds.
     pub async fn sync_all(&self) -> io::Result<()> {
         self.start_sync()?.await
     }
 
-    /// See [`sync_all`](Self::sync_all).
+    /// Makes the file's contents durable. In a simulation, this is the same as [`sync_all`](Self::sync_all).
     ///
     /// # Errors
     /// See [`sync_all`](Self::sync_all).
@@ -86,7 +86,7 @@ impl File {
     /// Truncates the file, or extends it with zeros.
     ///
     /// # Errors
-    /// `InvalidInput` if it is not open for writing, or `FileTooLarge` beyond 16 TiB.
+    /// Returns `InvalidInput` if the file is not open for writing, or `FileTooLarge` if the length exceeds 16 TiB.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn set_len(&self, length: u64) -> io::Result<()> {
         self.open.call(|machine, file| machine.truncate(file, length))
@@ -139,7 +139,7 @@ impl File {
         Err(self)
     }
 
-    /// Has no effect: there are no permissions.
+    /// Has no effect, because file permissions are not simulated.
     ///
     /// # Errors
     /// Never fails.
@@ -171,7 +171,7 @@ impl File {
         usize::MAX
     }
 
-    /// Has no effect.
+    /// Has no effect, because simulated files are not buffered.
     pub const fn set_max_buf_size(&mut self, _: usize) {}
 }
 
@@ -181,7 +181,7 @@ impl From<std::fs::File> for File {
     }
 }
 
-/// The times for [`File::set_times`].
+/// The timestamps to set with [`File::set_times`].
 #[derive(Clone, Default, Debug)]
 pub struct FileTimes {
     modified: Option<SystemTime>,
@@ -194,7 +194,7 @@ impl FileTimes {
         Self::default()
     }
 
-    /// Has no effect: a simulated disk does not record reads.
+    /// Has no effect, because access times are not simulated.
     #[must_use]
     pub const fn set_accessed(self, _: SystemTime) -> Self {
         self
@@ -207,8 +207,9 @@ impl FileTimes {
     }
 }
 
+/// A future that completes when the simulated disk has finished a sync.
 #[derive(Debug)]
-struct PendingSync(Handle);
+struct PendingSync(ResourceHandle);
 
 impl Future for PendingSync {
     type Output = io::Result<()>;
@@ -269,7 +270,7 @@ impl AsyncWrite for File {
 impl AsyncSeek for File {
     fn start_seek(self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
         let (from, distance) = match to {
-            // An offset that does not fit becomes negative, which is invalid too.
+            // An offset above `i64::MAX` wraps to a negative number, which `seek` correctly rejects.
             SeekFrom::Start(offset) => (Seek::Start, offset.cast_signed()),
             SeekFrom::Current(distance) => (Seek::Current, distance),
             SeekFrom::End(distance) => (Seek::End, distance),

@@ -35,7 +35,7 @@ pub(super) fn file_type(kind: Kind) -> io::Result<FileType> {
 /// Returns the metadata of a file or directory.
 ///
 /// # Errors
-/// `NotFound`.
+/// Returns `NotFound` if the path does not exist.
 pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     at(path.as_ref(), |machine, path| {
         let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
@@ -47,7 +47,7 @@ pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
 /// Same as [`metadata`], because there are no symbolic links.
 ///
 /// # Errors
-/// `NotFound`.
+/// Returns `NotFound` if the path does not exist.
 pub async fn symlink_metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     metadata(path).await
 }
@@ -55,7 +55,7 @@ pub async fn symlink_metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
 /// Returns whether a file or directory exists at this path.
 ///
 /// # Errors
-/// `InvalidInput` if the path is not UTF-8.
+/// Returns `InvalidInput` if the path is not UTF-8.
 pub async fn try_exists(path: impl AsRef<Path>) -> io::Result<bool> {
     match metadata(path).await {
         Ok(_) => Ok(true),
@@ -64,10 +64,10 @@ pub async fn try_exists(path: impl AsRef<Path>) -> io::Result<bool> {
     }
 }
 
-/// Has no effect: there are no permissions.
+/// Only checks that the path exists, because file permissions are not simulated.
 ///
 /// # Errors
-/// `NotFound`.
+/// Returns `NotFound` if the path does not exist.
 pub async fn set_permissions(
     path: impl AsRef<Path>,
     permissions: std::fs::Permissions,

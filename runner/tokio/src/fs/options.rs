@@ -39,8 +39,8 @@ impl OpenOptions {
     /// Opens the file.
     ///
     /// # Errors
-    /// `NotFound`, `AlreadyExists`, `IsADirectory` if a directory is opened for writing, or `InvalidInput` if the path is
-    /// not UTF-8 or the options contradict each other.
+    /// Returns `NotFound`, `AlreadyExists`, `IsADirectory` if a directory is opened for writing, or `InvalidInput` if
+    /// the path is not UTF-8 or the options contradict each other.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
         let creates = self.create || self.create_new;
@@ -63,13 +63,14 @@ impl OpenOptions {
         OpenFile::new(path.as_ref(), options).map(File::new)
     }
 
-    /// Has no effect: there are no permissions.
+    /// Has no effect, because file permissions are not simulated.
     #[cfg(unix)]
     pub const fn mode(&mut self, _: u32) -> &mut Self {
         self
     }
 
-    /// With `O_SYNC` or `O_DSYNC`, a write is durable once it has been flushed. Other flags have no effect.
+    /// Sets additional flags for `open`. With `O_SYNC` or `O_DSYNC`, a write is durable once it has been flushed. Other
+    /// flags have no effect.
     #[cfg(unix)]
     pub const fn custom_flags(&mut self, flags: i32) -> &mut Self {
         self.synchronous = flags & (libc::O_SYNC | libc::O_DSYNC) != 0;

@@ -17,27 +17,28 @@ use crate::error::io_error;
 use crate::kernel::{BoxedFuture, Kernel};
 
 /// A node's network stack, and the tasks that are waiting on its sockets.
-pub(crate) struct Driver {
+pub(crate) struct NetworkDriver {
     pub(crate) network: RefCell<Network>,
-    /// The tasks that wait for each socket, by [`Direction`], sorted by socket.
+    /// For each socket, the wakers of the tasks that are waiting to read and to write, indexed by [`IoDirection`]. The
+    /// list is sorted by socket.
     waiting: RefCell<Vec<(Socket, [Vec<Waker>; 2])>>,
-    /// The task that runs [`interrupts`], and the timer that it has set.
-    interrupts: RefCell<Option<(Waker, Option<Time>)>>,
+    /// The waker of the background task that runs [`network_task`], and the deadline of that task's current timer.
+    network_task: RefCell<Option<(Waker, Option<Time>)>>,
 }
 
 /// The kind of readiness that a task is waiting for.
 #[derive(Clone, Copy)]
-pub(super) enum Direction {
+pub(super) enum IoDirection {
     Read,
     Write,
 }
 
-impl Driver {
+impl NetworkDriver {
     pub(crate) fn new(network: Network) -> Self {
         Self {
             network: network.into(),
             waiting: RefCell::default(),
-            interrupts: RefCell::default(),
+            network_task: RefCell::default(),
         }
     }
 
@@ -46,7 +47,7 @@ impl Driver {
         self.waiting.borrow().binary_search_by_key(&socket, |(socket, _)| *socket)
     }
 
-    fn wake(&self, socket: Socket, direction: Direction) {
+    fn wake(&self, socket: Socket, direction: IoDirection) {
         if let Ok(index) = self.search(socket) {
             self.waiting.borrow_mut()[index].1[direction as usize].drain(..).for_each(Waker::wake);
         }
@@ -58,7 +59,7 @@ impl Driver {
         }
     }
 
-    pub(super) fn register(&self, socket: Socket, direction: Direction, waker: &Waker) {
+    pub(super) fn register(&self, socket: Socket, direction: IoDirection, waker: &Waker) {
         let index = self.search(socket).unwrap_or_else(|index| {
             self.waiting.borrow_mut().insert(index, (socket, Default::default()));
             index
@@ -71,12 +72,13 @@ impl Driver {
 }
 
 impl Kernel {
-    /// Runs a network operation for the program, and wakes [`interrupts`] if that gives it new work.
+    /// Runs a network operation for the program. If that changes the network's timer or queues a loopback packet, wakes
+    /// the background task that handles them.
     #[inline]
     pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
         let mut network = self.driver.network.borrow_mut();
         let result = self.drive(&mut network, self.now(), operation);
-        if let Some((waker, timer)) = &*self.driver.interrupts.borrow()
+        if let Some((waker, timer)) = &*self.driver.network_task.borrow()
             && (*timer != network.timer() || network.has_local_packet())
         {
             waker.wake_by_ref();
@@ -89,7 +91,7 @@ impl Kernel {
     pub(super) fn poll_net<T>(
         &self,
         cx: &Context<'_>,
-        (socket, direction): (Socket, Direction),
+        (socket, direction): (Socket, IoDirection),
         operation: impl FnOnce(&mut Network) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
         match self.net(operation) {
@@ -121,8 +123,8 @@ impl Kernel {
         while let Some(event) = network.next_event() {
             match event {
                 Event::Send(to, packet) => self.machine.send(to, packet),
-                Event::Readable(socket) => self.driver.wake(socket, Direction::Read),
-                Event::Writable(socket) => self.driver.wake(socket, Direction::Write),
+                Event::Readable(socket) => self.driver.wake(socket, IoDirection::Read),
+                Event::Writable(socket) => self.driver.wake(socket, IoDirection::Write),
                 Event::Gone(socket) => self.driver.forget(socket),
             }
         }
@@ -135,7 +137,7 @@ pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
 }
 
 /// A background task that delivers incoming packets to the network stack and fires its timer.
-pub(crate) async fn interrupts<A>(node: Node<A>, kernel: Rc<Kernel>)
+pub(crate) async fn network_task<A>(node: Node<A>, kernel: Rc<Kernel>)
 where
     A: Program<Message = Packet, Record = Call>,
 {
@@ -163,10 +165,10 @@ where
                 network.plan_timer();
             }
             let timer = network.timer();
-            // A task keeps the same waker for its whole life.
+            // Record the new deadline. The waker only needs to be stored once, because a task's waker never changes.
             kernel
                 .driver
-                .interrupts
+                .network_task
                 .borrow_mut()
                 .get_or_insert_with(|| (cx.waker().clone(), None))
                 .1 = timer;
@@ -177,7 +179,8 @@ where
             if Pin::new(sleep).poll(cx).is_pending() {
                 return Poll::Pending;
             }
-            // A replayed schedule may let a timer fire early.
+            // A replay with modified timing can fire the timer early. Pass at least the deadline, so that the network
+            // stack treats the timer as expired.
             let due = now.max(*end);
             armed = None;
             kernel.drive(network, now, |network| network.on_timer(due));

@@ -15,7 +15,7 @@ macro_rules! options {
                     Ok($value)
                 }
 
-                /// Has no effect in a simulation.
+                /// Has no effect, because this socket option is not simulated.
                 pub const fn $set(&self, _: $type) -> io::Result<()> {
                     Ok(())
                 }

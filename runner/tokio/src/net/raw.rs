@@ -1,7 +1,7 @@
 //! The parts of tokio's API that expose a socket of the operating system, which a simulated socket does not have.
 //!
-//! Libraries mostly use them to set options. They get a placeholder that is connected to nothing, and sending through it is
-//! an [escape](crate::escape).
+//! Libraries mostly use these functions to set socket options, so they are given a real but unconnected placeholder
+//! socket. Sending data through it bypasses the simulation, and is reported as an [escape](crate::escape).
 
 use std::io;
 
@@ -16,7 +16,7 @@ fn unsupported<T>() -> io::Result<T> {
 }
 
 impl UdpSocket {
-    /// Fails with `Unsupported`.
+    /// Always fails with `Unsupported`, because a `std` socket would bypass the simulation.
     pub fn into_std(self) -> io::Result<std::net::UdpSocket> {
         unsupported()
     }
@@ -78,12 +78,12 @@ mod unix {
     macro_rules! refusals {
         ($($socket:ident),+) => {
             $(impl $socket {
-                /// Fails with `Unsupported`.
+                /// Always fails with `Unsupported`, because a `std` socket would bypass the simulation.
                 pub fn from_std(_: net::$socket) -> io::Result<Self> {
                     unsupported()
                 }
 
-                /// Fails with `Unsupported`.
+                /// Always fails with `Unsupported`, because a `std` socket would bypass the simulation.
                 pub fn into_std(self) -> io::Result<net::$socket> {
                     unsupported()
                 }

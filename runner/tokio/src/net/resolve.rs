@@ -45,7 +45,7 @@ pub trait ToSocketAddrs {
     /// Resolves the value to all of its addresses.
     ///
     /// # Errors
-    /// If no node has this name.
+    /// Fails if no node has this name.
     #[doc(hidden)]
     fn resolve(&self) -> io::Result<Vec<SocketAddr>>;
 
@@ -53,7 +53,7 @@ pub trait ToSocketAddrs {
     /// avoid allocating.
     ///
     /// # Errors
-    /// If no node has this name.
+    /// Fails if no node has this name.
     #[doc(hidden)]
     fn first(&self) -> io::Result<SocketAddr> {
         self.resolve()?.first().copied().ok_or_else(|| io::ErrorKind::InvalidInput.into())

@@ -11,7 +11,7 @@ use sim_os::net::Binding;
 use super::resolve::{ToSocketAddrs, check_local};
 use super::stream::TcpStream;
 use crate::error::io_error;
-use crate::kernel::{Handle, with};
+use crate::kernel::{ResourceHandle, with};
 
 /// The default listen backlog, as in tokio.
 const BACKLOG: u32 = 1_024;
@@ -19,7 +19,7 @@ const BACKLOG: u32 = 1_024;
 /// A socket that accepts connections.
 #[derive(Debug)]
 pub struct TcpListener {
-    handle: Handle,
+    handle: ResourceHandle,
     binding: Binding,
     at: SocketAddr,
 }
@@ -28,7 +28,7 @@ impl TcpListener {
     /// Listens on a local address. Port 0 selects a free port.
     ///
     /// # Errors
-    /// `AddrInUse`, or `AddrNotAvailable` if the address is not local.
+    /// Returns `AddrInUse` if the port is taken, or `AddrNotAvailable` if the address is not local.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn bind<A: ToSocketAddrs>(at: A) -> io::Result<Self> {
         Self::listen(at.first()?, BACKLOG)
@@ -40,7 +40,7 @@ impl TcpListener {
             let binding = kernel.net(|network| network.listen(at, backlog.max(1) as usize));
             let binding = binding.map_err(io_error)?;
             let at = SocketAddr::new(at.ip(), binding.port());
-            Ok(Self { handle: Handle::new(kernel, 0), binding, at })
+            Ok(Self { handle: ResourceHandle::new(kernel, 0), binding, at })
         })
     }
 
@@ -72,7 +72,7 @@ impl TcpListener {
         Ok(64)
     }
 
-    /// Has no effect: there are no routers.
+    /// Has no effect, because the IP time-to-live is not simulated.
     ///
     /// # Errors
     /// Never fails.
@@ -143,7 +143,7 @@ impl TcpSocket {
     /// Binds the socket to a local address.
     ///
     /// # Errors
-    /// `AddrNotAvailable` if the address is not local, or `InvalidInput` if the socket is already bound.
+    /// Returns `AddrNotAvailable` if the address is not local, or `InvalidInput` if the socket is already bound.
     pub fn bind(&self, at: SocketAddr) -> io::Result<()> {
         check_local(at)?;
         self.at.set(at).map_err(|_| io::ErrorKind::InvalidInput.into())
@@ -160,7 +160,7 @@ impl TcpSocket {
     /// Starts listening, with room for `backlog` pending connections.
     ///
     /// # Errors
-    /// `AddrInUse`.
+    /// Returns `AddrInUse` if another socket is already listening at this address.
     pub fn listen(self, backlog: u32) -> io::Result<TcpListener> {
         TcpListener::listen(self.local_addr()?, backlog)
     }

@@ -1,4 +1,4 @@
-//! TCP streams and their halves.
+//! Simulated TCP streams, and the read and write halves into which they can be split.
 
 use std::fmt;
 use std::future::poll_fn;
@@ -17,15 +17,15 @@ use sim_os::net::{self, Binding, Connection, Network, Peer, Stream};
 use socket2::{Domain, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 
-use super::driver::{Direction, wait_unless};
+use super::driver::{IoDirection, wait_unless};
 use super::resolve::{ToSocketAddrs, route};
 use crate::error::io_error;
-use crate::kernel::{Handle, with};
+use crate::kernel::{ResourceHandle, with};
 
 /// A TCP stream between two nodes.
 #[derive(Debug)]
 pub struct TcpStream {
-    handle: Handle,
+    handle: ResourceHandle,
     id: Stream,
 }
 
@@ -33,7 +33,8 @@ impl TcpStream {
     /// Opens a connection to the first address that accepts one.
     ///
     /// # Errors
-    /// `ConnectionRefused` if nothing listens there, `TimedOut` after two minutes without an answer.
+    /// Returns `ConnectionRefused` if nothing is listening at the address, or `TimedOut` after two minutes without an
+    /// answer.
     pub async fn connect<A: ToSocketAddrs>(to: A) -> io::Result<Self> {
         let mut last =
             io::Error::new(io::ErrorKind::InvalidInput, "there is no address to connect to");
@@ -53,7 +54,7 @@ impl TcpStream {
     pub(super) async fn open(port: u16, to: Peer) -> io::Result<Self> {
         let stream = with(|kernel| {
             let id = kernel.net(|network| network.connect(port, to));
-            id.map(|id| Self { handle: Handle::new(kernel, 0), id }).map_err(io_error)
+            id.map(|id| Self { handle: ResourceHandle::new(kernel, 0), id }).map_err(io_error)
         })?;
         stream.writable().await?;
         stream.take_error()?.map_or(Ok(stream), Err)
@@ -62,7 +63,8 @@ impl TcpStream {
     /// Creates a connected pair of local streams.
     #[cfg(unix)]
     pub(super) fn pair() -> io::Result<(Self, Self)> {
-        /// This cannot collide with a program's socket, because real paths contain no NUL bytes.
+        /// The path of a temporary listener. It cannot collide with a program's socket, because real paths contain no
+        /// NUL bytes.
         const PATH: &str = "pair\0";
         let connect = |network: &mut Network| -> sim_os::Result<[Stream; 2]> {
             let listener = network.listen_at_path(PATH)?;
@@ -74,17 +76,17 @@ impl TcpStream {
         };
         with(|kernel| {
             let ids = kernel.net(connect).map_err(io_error)?;
-            Ok(ids.map(|id| Self { handle: Handle::new(kernel, 0), id }).into())
+            Ok(ids.map(|id| Self { handle: ResourceHandle::new(kernel, 0), id }).into())
         })
     }
 
     /// Polls a listener for a connection.
     pub(super) fn accept(
-        handle: Handle,
+        handle: ResourceHandle,
         listener: Binding,
         cx: &Context<'_>,
     ) -> Poll<io::Result<Self>> {
-        let awaited = (net::Socket::Listener(listener), Direction::Read);
+        let awaited = (net::Socket::Listener(listener), IoDirection::Read);
         let id = handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| it.accept(listener)));
         id.map_ok(|id| Self { handle, id })
     }
@@ -96,7 +98,7 @@ impl TcpStream {
     fn poll<T>(
         &self,
         cx: &Context<'_>,
-        direction: Direction,
+        direction: IoDirection,
         operation: impl FnOnce(&mut Network, Stream) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
         let awaited = (net::Socket::Stream(self.id), direction);
@@ -171,12 +173,14 @@ impl TcpStream {
 
     /// Polls for read readiness.
     pub fn poll_read_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.poll(cx, Direction::Read, |network, id| wait_unless(network.connection(id).can_read()))
+        self.poll(cx, IoDirection::Read, |network, id| {
+            wait_unless(network.connection(id).can_read())
+        })
     }
 
     /// Polls for write readiness.
     pub fn poll_write_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.poll(cx, Direction::Write, |network, id| {
+        self.poll(cx, IoDirection::Write, |network, id| {
             wait_unless(network.connection(id).can_write())
         })
     }
@@ -184,7 +188,7 @@ impl TcpStream {
     /// Reads available data without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if no data is available.
+    /// Returns `WouldBlock` if no data is available.
     pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
         let mut into = ReadBuf::new(into);
         without_waiting(self.read(&mut Context::from_waker(Waker::noop()), &mut into))?;
@@ -194,7 +198,7 @@ impl TcpStream {
     /// Reads available data into the first non-empty buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if no data is available.
+    /// Returns `WouldBlock` if no data is available.
     pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
         let first = into.iter_mut().find(|buffer| !buffer.is_empty());
         first.map_or(Ok(0), |buffer| self.try_read(buffer))
@@ -203,7 +207,7 @@ impl TcpStream {
     /// Appends available data to a buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if no data is available.
+    /// Returns `WouldBlock` if no data is available.
     pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         try_into(into, |bytes| self.try_read(bytes))
     }
@@ -211,7 +215,7 @@ impl TcpStream {
     /// Writes data without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         without_waiting(self.write(&mut Context::from_waker(Waker::noop()), bytes))
     }
@@ -219,7 +223,7 @@ impl TcpStream {
     /// Writes several buffers without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
         self.try_write(&joined(buffers))
     }
@@ -227,7 +231,7 @@ impl TcpStream {
     /// Reads data without removing it from the receive buffer.
     ///
     /// # Errors
-    /// If the connection is broken.
+    /// Fails if the connection is broken.
     pub async fn peek(&self, into: &mut [u8]) -> io::Result<usize> {
         let mut into = ReadBuf::new(into);
         poll_fn(|cx| self.poll_peek(cx, &mut into)).await
@@ -240,7 +244,7 @@ impl TcpStream {
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<usize>> {
         let before = into.filled().len();
-        ready!(self.poll(cx, Direction::Read, |network, id| network.peek(
+        ready!(self.poll(cx, IoDirection::Read, |network, id| network.peek(
             id,
             into.remaining(),
             |bytes| into.put_slice(bytes)
@@ -249,13 +253,13 @@ impl TcpStream {
     }
 
     fn read(&self, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        self.poll(cx, Direction::Read, |network, id| {
+        self.poll(cx, IoDirection::Read, |network, id| {
             network.read(id, into.remaining(), |bytes| into.put_slice(bytes))
         })
     }
 
     fn write(&self, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.poll(cx, Direction::Write, |network, id| network.write(id, bytes))
+        self.poll(cx, IoDirection::Write, |network, id| network.write(id, bytes))
     }
 
     fn end(&self) {
@@ -312,7 +316,7 @@ impl TcpStream {
         Ok(64)
     }
 
-    /// Has no effect: there are no routers.
+    /// Has no effect, because the IP time-to-live is not simulated.
     ///
     /// # Errors
     /// Never fails.
@@ -324,23 +328,24 @@ impl TcpStream {
     /// [`from_std`](Self::from_std) recovers the stream.
     ///
     /// # Errors
-    /// If the placeholder socket cannot be created.
+    /// Fails if the placeholder socket cannot be created.
     #[cfg(unix)]
     pub fn into_std(self) -> io::Result<std::net::TcpStream> {
         let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
         let stream = std::net::TcpStream::from(socket);
-        with(|kernel| kernel.lent.borrow_mut().insert(stream.as_raw_fd(), self));
+        with(|kernel| kernel.placeholder_streams.borrow_mut().insert(stream.as_raw_fd(), self));
         Ok(stream)
     }
 
     /// Recovers a stream that was passed to [`into_std`](Self::into_std).
     ///
     /// # Errors
-    /// `Unsupported` for any other socket, because it would use the real network.
+    /// Returns `Unsupported` for any other socket, because it would use the real network.
     #[cfg(unix)]
     pub fn from_std(stream: std::net::TcpStream) -> io::Result<Self> {
-        let lent = with(|kernel| kernel.lent.borrow_mut().remove(&stream.as_raw_fd()));
-        lent.ok_or_else(|| {
+        let placeholder_streams =
+            with(|kernel| kernel.placeholder_streams.borrow_mut().remove(&stream.as_raw_fd()));
+        placeholder_streams.ok_or_else(|| {
             let text = "a std::net::TcpStream uses the real network: use tokio::net::TcpStream::connect instead";
             io::Error::new(io::ErrorKind::Unsupported, text)
         })
@@ -424,7 +429,7 @@ impl OwnedReadHalf {
     /// Reunites the two halves into the original stream.
     ///
     /// # Errors
-    /// If the halves belong to different streams.
+    /// Fails if the halves belong to different streams.
     pub fn reunite(self, other: OwnedWriteHalf) -> Result<TcpStream, ReuniteError> {
         let mut other = other;
         match other.0.take() {
@@ -444,7 +449,7 @@ impl OwnedWriteHalf {
     /// Reunites the two halves into the original stream.
     ///
     /// # Errors
-    /// If the halves belong to different streams.
+    /// Fails if the halves belong to different streams.
     pub fn reunite(self, other: OwnedReadHalf) -> Result<TcpStream, ReuniteError> {
         other.reunite(self)
     }
@@ -564,7 +569,7 @@ macro_rules! reading_halves {
             /// See [`TcpStream::try_read`].
             ///
             /// # Errors
-            /// `WouldBlock` if no data is available.
+            /// Returns `WouldBlock` if no data is available.
             pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
                 self.stream().try_read(into)
             }
@@ -572,7 +577,7 @@ macro_rules! reading_halves {
             /// See [`TcpStream::try_read_vectored`].
             ///
             /// # Errors
-            /// `WouldBlock` if no data is available.
+            /// Returns `WouldBlock` if no data is available.
             pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
                 self.stream().try_read_vectored(into)
             }
@@ -580,7 +585,7 @@ macro_rules! reading_halves {
             /// See [`TcpStream::try_read_buf`].
             ///
             /// # Errors
-            /// `WouldBlock` if no data is available.
+            /// Returns `WouldBlock` if no data is available.
             pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
                 self.stream().try_read_buf(into)
             }
@@ -588,7 +593,7 @@ macro_rules! reading_halves {
             /// See [`TcpStream::peek`].
             ///
             /// # Errors
-            /// If the connection is broken.
+            /// Fails if the connection is broken.
             pub async fn peek(&mut self, into: &mut [u8]) -> io::Result<usize> {
                 self.stream().peek(into).await
             }
@@ -626,7 +631,7 @@ macro_rules! writing_halves {
             /// See [`TcpStream::try_write`].
             ///
             /// # Errors
-            /// `WouldBlock` if the send buffer is full.
+            /// Returns `WouldBlock` if the send buffer is full.
             pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
                 self.stream().try_write(bytes)
             }
@@ -634,7 +639,7 @@ macro_rules! writing_halves {
             /// See [`TcpStream::try_write_vectored`].
             ///
             /// # Errors
-            /// `WouldBlock` if the send buffer is full.
+            /// Returns `WouldBlock` if the send buffer is full.
             pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
                 self.stream().try_write_vectored(buffers)
             }
@@ -642,7 +647,7 @@ macro_rules! writing_halves {
     };
 }
 
-/// Gives uniform access to the underlying stream.
+/// Lets the macros in this file get the underlying [`TcpStream`] from a stream or from any of its halves.
 trait AsStream: AsRef<TcpStream> {
     fn stream(&self) -> &TcpStream {
         self.as_ref()

@@ -10,16 +10,16 @@ use sim_os::net::{Binding, MAX_DATAGRAM, Network, Peer, Socket};
 use sim_os::{Errno, Error};
 use tokio::io::{Interest, ReadBuf, Ready};
 
-use super::driver::{Direction, wait_unless};
+use super::driver::{IoDirection, wait_unless};
 use super::resolve::{ToSocketAddrs, check_local, route};
 use super::stream::{try_into, without_waiting};
 use crate::error::io_error;
-use crate::kernel::{Handle, with};
+use crate::kernel::{ResourceHandle, with};
 
 /// A UDP socket.
 #[derive(Debug)]
 pub struct UdpSocket {
-    handle: Handle,
+    handle: ResourceHandle,
     binding: Binding,
     at: SocketAddr,
 }
@@ -35,7 +35,7 @@ impl UdpSocket {
     /// Binds a socket to a local address. Port 0 selects a free port.
     ///
     /// # Errors
-    /// `AddrInUse`, or `AddrNotAvailable` if the address is not local.
+    /// Returns `AddrInUse` if the port is taken, or `AddrNotAvailable` if the address is not local.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn bind<A: ToSocketAddrs>(at: A) -> io::Result<Self> {
         let at = at.first()?;
@@ -43,7 +43,7 @@ impl UdpSocket {
         with(|kernel| {
             let binding = kernel.net(|network| network.open_udp(at)).map_err(io_error)?;
             let at = SocketAddr::new(at.ip(), binding.port());
-            Ok(Self { handle: Handle::new(kernel, 0), binding, at })
+            Ok(Self { handle: ResourceHandle::new(kernel, 0), binding, at })
         })
     }
 
@@ -73,7 +73,7 @@ impl UdpSocket {
                 Err(Error::Errno(Errno::Again)) => {
                     kernel.driver.register(
                         Socket::Datagram(self.binding),
-                        Direction::Read,
+                        IoDirection::Read,
                         cx.waker(),
                     );
                     Poll::Pending
@@ -86,7 +86,7 @@ impl UdpSocket {
     /// Sets the destination for [`send`](Self::send). The socket then only receives datagrams from that address.
     ///
     /// # Errors
-    /// If no node has this address.
+    /// Fails if no node has this address.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn connect<A: ToSocketAddrs>(&self, to: A) -> io::Result<()> {
         let to = to.first()?;
@@ -106,7 +106,7 @@ impl UdpSocket {
     /// Returns the address that the socket is connected to.
     ///
     /// # Errors
-    /// `NotConnected`.
+    /// Returns `NotConnected` if the socket has no peer.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
         self.peer().map(Peer::address)
     }
@@ -118,7 +118,7 @@ impl UdpSocket {
     /// Sends a datagram.
     ///
     /// # Errors
-    /// If no node has this address, or the datagram is longer than 65,507 bytes.
+    /// Fails if no node has this address, or the datagram is longer than 65,507 bytes.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn send_to<A: ToSocketAddrs>(&self, bytes: &[u8], to: A) -> io::Result<usize> {
         self.try_send_to(bytes, to.first()?)
@@ -127,13 +127,14 @@ impl UdpSocket {
     /// Sends a datagram to the connected peer.
     ///
     /// # Errors
-    /// `NotConnected`, `ConnectionRefused` if an earlier datagram reached a closed port, or an error from [`send_to`](Self::send_to).
+    /// Returns `NotConnected`, `ConnectionRefused` if an earlier datagram reached a closed port, or an error from
+    /// [`send_to`](Self::send_to).
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn send(&self, bytes: &[u8]) -> io::Result<usize> {
         self.try_send(bytes)
     }
 
-    /// See [`send`](Self::send).
+    /// Sends a datagram to the connected peer without waiting.
     ///
     /// # Errors
     /// See [`send`](Self::send).
@@ -142,7 +143,7 @@ impl UdpSocket {
         self.call(|network, socket| Self::deliver(network, socket, bytes, peer))
     }
 
-    /// See [`send_to`](Self::send_to).
+    /// Sends a datagram to the given address without waiting.
     ///
     /// # Errors
     /// See [`send_to`](Self::send_to).
@@ -202,7 +203,7 @@ impl UdpSocket {
     /// Receives a datagram. Bytes that do not fit in the buffer are discarded.
     ///
     /// # Errors
-    /// `ConnectionRefused` if the socket is connected, and an earlier datagram reached a closed port.
+    /// Returns `ConnectionRefused` if the socket is connected, and an earlier datagram reached a closed port.
     pub async fn recv_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
         self.take(into, ReceiveMode::Consume).await
     }
@@ -235,7 +236,7 @@ impl UdpSocket {
     /// Receives a datagram without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_recv_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
         self.try_take(into, ReceiveMode::Consume)
     }
@@ -243,7 +244,7 @@ impl UdpSocket {
     /// Receives a datagram without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_recv(&self, into: &mut [u8]) -> io::Result<usize> {
         self.try_recv_from(into).map(|(length, _)| length)
     }
@@ -251,7 +252,7 @@ impl UdpSocket {
     /// Appends the next datagram to a buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_recv_buf_from<B: BufMut>(&self, into: &mut B) -> io::Result<(usize, SocketAddr)> {
         let mut sender = None;
         let length = try_into(into, |bytes| {
@@ -265,7 +266,7 @@ impl UdpSocket {
     /// Appends the next datagram to a buffer without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_recv_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         self.try_recv_buf_from(into).map(|(length, _)| length)
     }
@@ -289,7 +290,7 @@ impl UdpSocket {
     /// Peeks at the next datagram without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_peek_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
         self.try_take(into, ReceiveMode::Peek)
     }
@@ -297,7 +298,7 @@ impl UdpSocket {
     /// Peeks at the next datagram without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_peek(&self, into: &mut [u8]) -> io::Result<usize> {
         self.try_peek_from(into).map(|(length, _)| length)
     }
@@ -313,12 +314,12 @@ impl UdpSocket {
     /// Returns the sender of the next datagram, without waiting or removing it from the queue.
     ///
     /// # Errors
-    /// `WouldBlock` if the socket is not ready.
+    /// Returns `WouldBlock` if the socket is not ready.
     pub fn try_peek_sender(&self) -> io::Result<SocketAddr> {
         self.try_peek_from(&mut []).map(|(_, from)| from)
     }
 
-    /// Polls for a datagram.
+    /// Polls for a datagram, and returns its sender.
     pub fn poll_recv_from(
         &self,
         cx: &mut Context<'_>,
@@ -332,7 +333,7 @@ impl UdpSocket {
         self.poll_recv_from(cx, into).map_ok(drop)
     }
 
-    /// Polls for a datagram to peek at.
+    /// Polls for a datagram without removing it from the queue, and returns its sender.
     pub fn poll_peek_from(
         &self,
         cx: &mut Context<'_>,
@@ -341,7 +342,7 @@ impl UdpSocket {
         self.poll(cx, into, ReceiveMode::Peek)
     }
 
-    /// Polls for a datagram to peek at.
+    /// Polls for a datagram without removing it from the queue.
     pub fn poll_peek(&self, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         self.poll_peek_from(cx, into).map_ok(drop)
     }

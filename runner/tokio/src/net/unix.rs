@@ -17,7 +17,7 @@ pub use tokio::net::unix::{gid_t, pid_t, uid_t};
 use super::stream::TcpStream;
 pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, ReuniteError, WriteHalf};
 use crate::error::io_error;
-use crate::kernel::{Handle, with};
+use crate::kernel::{ResourceHandle, with};
 
 /// The address of a Unix socket.
 #[derive(Clone, Debug)]
@@ -90,7 +90,7 @@ impl UnixStream {
     /// Opens a connection to the listener at a path.
     ///
     /// # Errors
-    /// `NotFound` if nothing is listening there.
+    /// Returns `NotFound` if nothing is listening there.
     pub async fn connect<P: AsRef<Path>>(path: P) -> io::Result<Self> {
         let path = name(path.as_ref())?;
         let peer = with(|kernel| kernel.net(|network| network.route_to_path(path)));
@@ -194,7 +194,7 @@ impl UnixStream {
     /// See [`TcpStream::try_read`].
     ///
     /// # Errors
-    /// `WouldBlock` if no data is available.
+    /// Returns `WouldBlock` if no data is available.
     pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
         self.0.try_read(into)
     }
@@ -202,7 +202,7 @@ impl UnixStream {
     /// See [`TcpStream::try_read_buf`].
     ///
     /// # Errors
-    /// `WouldBlock` if no data is available.
+    /// Returns `WouldBlock` if no data is available.
     pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         self.0.try_read_buf(into)
     }
@@ -210,7 +210,7 @@ impl UnixStream {
     /// See [`TcpStream::try_write`].
     ///
     /// # Errors
-    /// `WouldBlock` if the send buffer is full.
+    /// Returns `WouldBlock` if the send buffer is full.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         self.0.try_write(bytes)
     }
@@ -252,7 +252,7 @@ impl AsyncWrite for UnixStream {
 
 /// A Unix socket that accepts connections. No socket file is created, so the path is free again after a crash.
 pub struct UnixListener {
-    handle: Handle,
+    handle: ResourceHandle,
     binding: Binding,
     path: PathBuf,
 }
@@ -261,13 +261,13 @@ impl UnixListener {
     /// Listens at a path.
     ///
     /// # Errors
-    /// `AddrInUse`.
+    /// Returns `AddrInUse` if another socket is already listening at this address.
     pub fn bind<P: AsRef<Path>>(path: P) -> io::Result<Self> {
         let path = path.as_ref();
         with(|kernel| {
             let name = name(path)?;
             let binding = kernel.net(|network| network.listen_at_path(name)).map_err(io_error)?;
-            Ok(Self { handle: Handle::new(kernel, 0), binding, path: path.into() })
+            Ok(Self { handle: ResourceHandle::new(kernel, 0), binding, path: path.into() })
         })
     }
 

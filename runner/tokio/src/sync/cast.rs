@@ -17,7 +17,8 @@ macro_rules! casts {
 
             pub(super) fn from_real_arc(real: &Arc<tokio::sync::$lock $(<$value>)?>) -> &Arc<Self> {
                 const { assert!(size_of::<Arc<Self>>() == size_of::<*const Self>()) };
-                // SAFETY: as above, and the assertion shows that an `Arc` consists of its pointer.
+                // SAFETY: the wrapper is `repr(transparent)`, and the assertion shows that an `Arc` is just a pointer,
+                // so both `Arc` types have the same layout.
                 unsafe { &*ptr::from_ref(real).cast() }
             }
         }

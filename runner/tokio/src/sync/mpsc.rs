@@ -157,7 +157,8 @@ macro_rules! receivers {
             }
 
             pub async fn recv(&mut self) -> Option<T> {
-                // If the channel is empty, the task waits anyway and can be delayed when it is woken.
+                // Only add a random delay if a message is ready. Otherwise, the task has to wait anyway, and can be
+                // delayed when it is woken.
                 if !self.is_empty() {
                     delay::before("Receiver::recv").await;
                 }

@@ -1,4 +1,4 @@
-//! A reader-writer lock, and the guards that refer back to it.
+//! Wraps tokio's `RwLock` and its owned guards, so that a task can be randomly delayed before it takes the lock.
 
 #![allow(missing_docs, reason = "tokio documents the methods")]
 

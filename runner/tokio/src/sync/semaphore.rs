@@ -1,4 +1,4 @@
-//! A semaphore and its permits.
+//! Wraps tokio's `Semaphore` and its permits, so that a task can be randomly delayed before it acquires a permit.
 
 #![allow(missing_docs, reason = "tokio documents the methods")]
 

@@ -1,8 +1,8 @@
 //! Randomly delays tasks, to produce the interleavings of a multi-threaded runtime.
 //!
 //! A task can be delayed when it starts, when it is woken, and before a lock or channel operation. The real tokio may
-//! yield at the same operations once a task has used up its budget. Each opportunity is recorded as a decision of the
-//! run, and most delays are zero.
+//! yield at the same operations once a task has used up its scheduling budget. The delay chosen at each of these points
+//! is usually zero, and is recorded so that the run can be replayed and shrunk.
 
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -13,26 +13,29 @@ use sim_core::{Duration, Time};
 
 use crate::kernel::{BoxedFuture, Kernel, try_with, with};
 
-/// Each process picks one of these values, `n`, and delays one in `n` operations. Zero disables delays, because some
-/// bugs only occur without them.
+/// The possible delay frequencies. Each process picks one value `n` at random, and then delays one in `n` operations.
+/// Zero disables delays, because some bugs only occur without them.
 const ODDS: [u64; 4] = [0, 4, 2, 1];
-/// Delays up to a task's first operation are rarer by this factor, because they only resemble network latency. This
-/// saves the allowance for delays between two operations, which no other fault can cause.
-const RARER_AT_FIRST: u64 = 16;
-/// The possible upper bounds of a delay in microseconds. They range from reordering ready tasks to losing a time slice.
+/// A task is this many times less likely to be delayed before its first lock or channel operation than between two
+/// operations. An early delay has the same effect as network latency, so the limited delay budget is better spent
+/// between operations, where it exposes races.
+const EARLY_DELAY_RARITY: u64 = 16;
+/// The possible upper bounds of a delay, in microseconds. The smallest merely reorders tasks that are ready, and the
+/// largest mimics a thread being preempted.
 const SCALES: [u64; 4] = [100, 5_000, 20_000, 20_000];
 /// Delays total at most `1 / SHARE` of a process's time, so that a busy service still makes progress.
 const SHARE: u64 = 10;
-/// The maximum delay allowance that a process can accumulate, in nanoseconds.
+/// The maximum unused delay budget that a process can accumulate, in nanoseconds.
 const MAX_ALLOWANCE: u64 = 30_000_000;
 
-/// Sets whether the seed delays the tasks of this node, until it restarts. The real tokio has no such function.
+/// Enables or disables random delays for this node's tasks, until the node restarts. The real tokio has no such
+/// function.
 ///
 /// Delays are on in scenarios, and off in [`hosts`](crate::hosts). Switch them off for a service that relies on the order
 /// of tasks in a single-threaded runtime.
 ///
 /// # Panics
-/// If called outside a node.
+/// Panics if called outside a node.
 pub fn set_delays(are_enabled: bool) {
     with(|kernel| {
         kernel.delays.are_enabled.set(are_enabled);
@@ -40,26 +43,26 @@ pub fn set_delays(are_enabled: bool) {
     });
 }
 
-/// The delays of one process.
-pub(crate) struct Delays {
+/// Chooses the random task delays of one process, and limits their total duration.
+pub(crate) struct DelayInjector {
     are_enabled: Cell<bool>,
     key: Key,
     odds: u64,
-    /// The time of the last decision, and its index among the decisions at that time. Draws depend only on these, so
-    /// removing an earlier request or fault does not change them.
+    /// The time at which the last delay was chosen, and how many had already been chosen at that time. The random
+    /// numbers depend only on this pair, so removing an earlier request or fault from the run does not change them.
     last: Cell<(Time, u64)>,
     /// The remaining delay budget in nanoseconds. It starts at zero, so that a service opens its ports before other
     /// nodes connect.
     allowance: Cell<u64>,
-    /// Identifies the waker of the running task.
+    /// The address of the running task's waker, which distinguishes it from other wakers.
     waker: Cell<usize>,
-    /// Whether the running task has reached an operation since it was woken.
+    /// Whether the running task has reached a lock or channel operation since it was woken.
     has_operated: Cell<bool>,
     /// A delay that has been chosen, and starts when the running task yields.
     due: Cell<Option<Duration>>,
 }
 
-impl Delays {
+impl DelayInjector {
     pub(crate) fn new(key: Key, now: Time, are_enabled: bool) -> Self {
         Self {
             are_enabled: are_enabled.into(),
@@ -92,10 +95,11 @@ impl Delays {
 }
 
 impl Kernel {
-    /// Decides whether to delay the running task. `place` describes the location in the trace.
+    /// Randomly decides whether to delay the running task. `place` tells the reader of the trace where the task was
+    /// delayed, such as `Mutex::lock`.
     #[inline]
     fn decide_delay(&self, place: &str, rarity: u64) {
-        // A single task has nothing to race with.
+        // Skip delays until a second task has been spawned, because a single task cannot race with anything.
         if self.delays.are_enabled.get() && self.spawned.get() > 0 {
             self.draw_delay(place, rarity);
         }
@@ -106,12 +110,12 @@ impl Kernel {
         if delay > Duration::ZERO {
             self.delays.due.set(Some(delay));
             match self.task.get() {
-                Some(task) => {
-                    self.guard.note(format_args!("task {task} is delayed by {delay} at {place}"))
-                }
-                None => {
-                    self.guard.note(format_args!("the main task is delayed by {delay} at {place}"))
-                }
+                Some(task) => self
+                    .escape_monitor
+                    .note(format_args!("task {task} is delayed by {delay} at {place}")),
+                None => self
+                    .escape_monitor
+                    .note(format_args!("the main task is delayed by {delay} at {place}")),
             }
         }
     }
@@ -119,12 +123,12 @@ impl Kernel {
 
 /// The delay state of one task.
 #[derive(Default)]
-pub(crate) struct TaskDelay {
+pub(crate) struct TaskDelayState {
     has_started: bool,
     sleep: Option<BoxedFuture<()>>,
 }
 
-impl TaskDelay {
+impl TaskDelayState {
     /// Polls the task, unless it is delayed.
     pub(crate) fn poll<T>(
         &mut self,
@@ -136,9 +140,9 @@ impl TaskDelay {
         if self.sleep.is_some() {
             std::task::ready!(self.poll_sleep(cx));
         } else if std::mem::replace(&mut self.has_started, true) {
-            kernel.decide_delay("a wake-up", RARER_AT_FIRST);
+            kernel.decide_delay("a wake-up", EARLY_DELAY_RARITY);
         } else {
-            kernel.decide_delay("its start", RARER_AT_FIRST);
+            kernel.decide_delay("its start", EARLY_DELAY_RARITY);
         }
         kernel.delays.waker.set(cx.waker().data().addr());
         let polled = if kernel.delays.due.get().is_some() { Poll::Pending } else { task(cx) };
@@ -180,7 +184,7 @@ pub(crate) fn before(operation: &'static str) -> impl Future<Output = ()> {
             if !is_decided && has_task_waker(kernel, cx) && kernel.delays.due.get().is_none() {
                 is_decided = true;
                 let is_first = !kernel.delays.has_operated.replace(true);
-                kernel.decide_delay(operation, if is_first { RARER_AT_FIRST } else { 1 });
+                kernel.decide_delay(operation, if is_first { EARLY_DELAY_RARITY } else { 1 });
             }
         });
         if is_delayed(cx) { Poll::Pending } else { Poll::Ready(()) }

@@ -1,4 +1,4 @@
-//! Sets of tasks.
+//! The simulated version of `tokio::task::JoinSet`.
 
 use std::fmt;
 use std::future::{Future, poll_fn};
@@ -13,13 +13,13 @@ use crate::runtime::Handle;
 
 /// A set of tasks, all of which are aborted when the set is dropped.
 pub struct JoinSet<T> {
-    tasks: FuturesUnordered<JoinWithId<T>>,
+    tasks: FuturesUnordered<JoinHandleWithId<T>>,
 }
 
 /// A join handle that resolves to the task's ID as well as its output.
-struct JoinWithId<T>(JoinHandle<T>);
+struct JoinHandleWithId<T>(JoinHandle<T>);
 
-impl<T> Future for JoinWithId<T> {
+impl<T> Future for JoinHandleWithId<T> {
     type Output = Result<(Id, T), JoinError>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
@@ -61,7 +61,7 @@ impl<T> JoinSet<T> {
 
     fn add(&self, task: JoinHandle<T>) -> AbortHandle {
         let abort = task.abort_handle();
-        self.tasks.push(JoinWithId(task));
+        self.tasks.push(JoinHandleWithId(task));
         abort
     }
 
@@ -104,7 +104,7 @@ impl<T> JoinSet<T> {
     /// Waits for all tasks.
     ///
     /// # Panics
-    /// If any task was aborted.
+    /// Panics if any task was aborted.
     pub async fn join_all(mut self) -> Vec<T> {
         let mut outputs = Vec::with_capacity(self.len());
         while let Some(joined) = self.join_next().await {

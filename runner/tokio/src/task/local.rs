@@ -61,7 +61,7 @@ impl<T: 'static> LocalKey<T> {
     /// Calls a closure with the value.
     ///
     /// # Panics
-    /// If called outside [`scope`](Self::scope).
+    /// Panics if called outside [`scope`](Self::scope).
     pub fn with<R>(&'static self, act: impl FnOnce(&T) -> R) -> R {
         self.try_with(act).unwrap_or_else(|error| panic!("{error}"))
     }
@@ -69,7 +69,7 @@ impl<T: 'static> LocalKey<T> {
     /// Calls a closure with the value.
     ///
     /// # Errors
-    /// If called outside [`scope`](Self::scope).
+    /// Fails if called outside [`scope`](Self::scope).
     pub fn try_with<R>(&'static self, act: impl FnOnce(&T) -> R) -> Result<R, AccessError> {
         self.0.with_borrow(|value| value.as_ref().map(act)).ok_or(AccessError(()))
     }
@@ -77,7 +77,7 @@ impl<T: 'static> LocalKey<T> {
     /// Returns a copy of the value.
     ///
     /// # Panics
-    /// If called outside [`scope`](Self::scope).
+    /// Panics if called outside [`scope`](Self::scope).
     pub fn get(&'static self) -> T
     where
         T: Clone,
@@ -88,7 +88,7 @@ impl<T: 'static> LocalKey<T> {
     /// Returns a copy of the value.
     ///
     /// # Errors
-    /// If called outside [`scope`](Self::scope).
+    /// Fails if called outside [`scope`](Self::scope).
     pub fn try_get(&'static self) -> Result<T, AccessError>
     where
         T: Clone,

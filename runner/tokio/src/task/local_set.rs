@@ -22,10 +22,10 @@ pub struct LocalSet {
 #[derive(Default)]
 struct ActiveTasks {
     count: Cell<usize>,
-    waits: Cell<Option<Waker>>,
+    waker: Cell<Option<Waker>>,
 }
 
-/// Keeps a task counted until this guard is dropped.
+/// Counts a task as active until this guard is dropped.
 struct ActiveTaskGuard(Rc<ActiveTasks>);
 
 impl ActiveTaskGuard {
@@ -39,7 +39,7 @@ impl Drop for ActiveTaskGuard {
     fn drop(&mut self) {
         self.0.count.set(self.0.count.get() - 1);
         if self.0.count.get() == 0 {
-            self.0.waits.take().into_iter().for_each(Waker::wake);
+            self.0.waker.take().into_iter().for_each(Waker::wake);
         }
     }
 }
@@ -102,7 +102,7 @@ impl Future for LocalSet {
         if self.open.count.get() == 0 {
             return Poll::Ready(());
         }
-        self.open.waits.set(Some(cx.waker().clone()));
+        self.open.waker.set(Some(cx.waker().clone()));
         Poll::Pending
     }
 }

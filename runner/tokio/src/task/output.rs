@@ -1,4 +1,4 @@
-//! Carries the output of a task to its handle.
+//! Passes a task's output to its `JoinHandle`.
 
 #![expect(unsafe_code, reason = "erasing the type hides that it is `Send`")]
 
@@ -34,7 +34,7 @@ impl<T> SlotReader<T> {
 
 // SAFETY: the slot is an `Arc<Mutex<Option<T>>>`, which is `Send` and `Sync` if `T` is `Send`.
 unsafe impl<T: Send> Send for SlotReader<T> {}
-// SAFETY: as above.
+// SAFETY: the slot is an `Arc<Mutex<Option<T>>>`, which is `Sync` if `T` is `Send`.
 unsafe impl<T: Send> Sync for SlotReader<T> {}
 impl<T> UnwindSafe for SlotReader<T> {}
 impl<T> RefUnwindSafe for SlotReader<T> {}

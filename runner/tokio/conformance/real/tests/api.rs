@@ -13,15 +13,16 @@ use serde_json::Value;
 const IGNORED_TRAITS: [&str; 6] =
     ["Drop", "Freeze", "RefUnwindSafe", "StructuralPartialEq", "UnsafeUnpin", "UnwindSafe"];
 
-/// The documentation of a crate.
-struct Docs(Value);
+/// The JSON that rustdoc generates for a crate.
+struct RustdocJson(Value);
 
-impl Docs {
-    /// Documents `name` with the features that it has as a dependency of the package in `folder`.
+impl RustdocJson {
+    /// Runs rustdoc on the crate `name`, with the features that the package in `folder` enables for it.
     fn of(folder: &str, name: &str, arguments: &[&str]) -> Self {
         let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("api");
         let file = target.join(format!("doc/{name}.json"));
-        // Both builds of tokio write this file, so Cargo could mistake the other build's output for being up to date.
+        // Delete any old output. Tokio is documented twice with different features, and Cargo could mistake the first
+        // result for being up to date.
         let _ = fs::remove_file(&file);
         let status = Command::new("rustup")
             .args([
@@ -108,7 +109,7 @@ fn name_of(item: &Value) -> Option<&str> {
     import["name"].as_str().filter(|_| import["is_glob"] == false).or(item["name"].as_str())
 }
 
-/// The last segment of a path, with its first type argument if that has a name.
+/// Formats a type as its unqualified name followed by its first type argument, if any, such as `From<File>`.
 fn type_name(path: &Value) -> String {
     let name =
         path["path"].as_str().and_then(|it| it.rsplit("::").next()).expect("rustdoc's format");
@@ -126,10 +127,10 @@ fn is_within(path: &str, parent: &str) -> bool {
 fn each_item_of_tokio_exists_or_is_listed_with_a_reason() {
     let none = BTreeSet::new();
     let everything = ["--features=api", "-p", env!("CARGO_PKG_NAME"), "-p", "tokio"];
-    let wanted = Docs::of(".", "tokio", &everything).paths(&none);
+    let wanted = RustdocJson::of(".", "tokio", &everything).paths(&none);
     let both = ["-p", "sim-tokio", "-p", "tokio@1.54.2"];
-    let reexported = Docs::of("../..", "tokio", &both).paths(&none);
-    let ours = Docs::of("../..", "sim_tokio", &both).paths(&reexported);
+    let reexported = RustdocJson::of("../..", "tokio", &both).paths(&none);
+    let ours = RustdocJson::of("../..", "sim_tokio", &both).paths(&reexported);
     assert!(
         wanted.contains("tokio::sync::mpsc::Sender::send_timeout"),
         "has rustdoc's format changed?"

@@ -1,4 +1,5 @@
-//! A cluster of chitchat nodes. Clients set and delete keys of the first node, and gossip spreads them to the others.
+//! Simulates a cluster that uses the gossip library `chitchat`. Clients set and delete keys on the first node, and
+//! gossip spreads the changes to the others.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -22,7 +23,7 @@ use sim_tokio::{Packet, clients};
 
 const OWNER: NodeId = NodeId(0);
 
-/// The owner's keys, as one node sees them.
+/// One node's copy of the key-value pairs that belong to the [`OWNER`] node.
 type View = BTreeMap<String, String>;
 
 #[derive(Clone, Default, Debug, Deserialize)]
@@ -85,12 +86,12 @@ async fn serve(node: Node<SimulatedCluster>) {
 
 /// Checks that all nodes eventually have the same view.
 #[derive(Default)]
-struct Converged {
+struct Convergence {
     views: BTreeMap<NodeId, View>,
     since: Option<Time>,
 }
 
-impl Goal<Process<SimulatedCluster>> for Converged {
+impl Goal<Process<SimulatedCluster>> for Convergence {
     fn observe(&mut self, step: &Step<'_, Process<SimulatedCluster>>) {
         let Some(view) = step.state.map(Process::state) else { return };
         if self.views.get(&step.node) != Some(&view) {
@@ -143,7 +144,7 @@ impl Subject for SimulatedCluster {
     const OPERATIONS: OperationsOf<Self> =
         Operations { names: &["put", "delete"], ..kv::OPERATIONS };
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::eventually::<Converged>("converged", Self::PROMISE)];
+        &[Property::eventually::<Convergence>("converged", Self::PROMISE)];
 }
 
 fn catalogue() -> Catalogue {

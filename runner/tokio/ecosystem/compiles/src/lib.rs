@@ -1,5 +1,5 @@
-//! The dependencies of this package must compile with the simulated tokio. So must these signatures, which the comparison
-//! of names in `conformance` cannot check.
+//! Checks that this package's dependencies compile with the simulated tokio. The code below also checks some return
+//! types, because the API comparison in `conformance` only looks at names.
 
 #[cfg(target_os = "linux")]
 pub async fn metadata(

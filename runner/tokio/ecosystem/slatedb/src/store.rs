@@ -1,4 +1,4 @@
-//! A key-value store on one SlateDB writer, whose bucket survives its crashes.
+//! A key-value store on a single SlateDB writer. Its object store is kept outside the node, and so survives crashes.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -22,7 +22,8 @@ use crate::slatedb::object_store::memory::InMemory;
 use crate::slatedb::object_store::throttle::{ThrottleConfig, ThrottledStore};
 
 thread_local! {
-    /// Each run has its own thread. The bucket is outside the simulated network, so no network fault reaches it.
+    /// The object store of the current run. A thread-local works because each run has its own thread. The store is not
+    /// accessed through the simulated network, so network faults do not affect it.
     static BUCKET: RefCell<Arc<InMemory>> = RefCell::default();
 }
 

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use slatedb::{Db, Error, Settings};
 use slatedb_0_12 as slatedb;
 
-/// The compactor of this version blocks a thread, so it cannot be simulated.
+/// Returns settings that disable the compactor. In this version it blocks a thread, so it cannot be simulated.
 fn settings() -> Settings {
     Settings { compactor_options: None, l0_max_ssts: 10_000, ..Settings::default() }
 }

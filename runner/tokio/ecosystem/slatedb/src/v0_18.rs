@@ -1,4 +1,4 @@
-//! SlateDB 0.18.0, which keeps its durable writes.
+//! Simulates SlateDB 0.18.0, which does not lose durable writes in the scenario where 0.12.1 does.
 
 mod store;
 
@@ -7,7 +7,8 @@ use std::process::ExitCode;
 use slatedb::{Db, Error, Settings};
 use slatedb_0_18 as slatedb;
 
-/// Tiny memtables would fill level 0 faster than the compactor polls it.
+/// Returns settings that allow many tables in level 0. The scenario's tiny memtables would otherwise fill that level
+/// before the compactor runs.
 fn settings() -> Settings {
     Settings { l0_max_ssts: 10_000, l0_max_ssts_per_key: 10_000, ..Settings::default() }
 }

@@ -24,7 +24,7 @@ async fn answer_pings() -> Result {
     }
 }
 
-/// Returns the number of the last pong.
+/// Exchanges pings and pongs, counting from `from` up to `ROUNDS`. Returns the last number reached, even on an error.
 async fn ping(stream: &mut TcpStream, from: u8) -> std::result::Result<u8, (u8, std::io::Error)> {
     let mut number = from;
     while number < ROUNDS {

@@ -1,3 +1,3 @@
-//! Stands in for tokio in a simulation: see `sim-tokio`.
+//! Re-exports `sim-tokio` under the name `tokio`, so that `[patch.crates-io]` can substitute it for the real crate.
 
 pub use sim_tokio::*;

@@ -1,4 +1,5 @@
-//! Substitutes for the standard library's types, on platforms where those cannot be created.
+//! Replacements for `std::fs::Metadata` and `FileType`, for platforms on which the simulator cannot construct the real
+//! types.
 
 use std::io;
 use std::time::{Duration, SystemTime};
@@ -55,7 +56,7 @@ impl Metadata {
         Ok(self.written)
     }
 
-    /// See [`modified`](Self::modified).
+    /// Returns the [modification time](Self::modified), because access times are not simulated.
     ///
     /// # Errors
     /// Never fails.
@@ -63,7 +64,7 @@ impl Metadata {
         self.modified()
     }
 
-    /// See [`modified`](Self::modified).
+    /// Returns the [modification time](Self::modified), because creation times are not simulated.
     ///
     /// # Errors
     /// Never fails.

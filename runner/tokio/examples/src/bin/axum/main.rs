@@ -36,25 +36,27 @@ const BANK: NodeId = NodeId(0);
 const TELLER: NodeId = NodeId(1);
 
 /// The program that every node runs, as either the bank or a teller.
-struct Payments;
+struct SimulatedPaymentService;
 
 #[derive(Clone, Hash)]
-struct Pay;
+struct PaymentRequest;
 
-/// Uses the syntax of scenario scripts, so that `shrink` can generate them.
-impl fmt::Debug for Pay {
+/// Prints the request as it is written in a scenario, so that `sim shrink` can put it in the scenarios that it
+/// generates.
+impl fmt::Debug for PaymentRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("pay")
     }
 }
 
+/// The reply that tells a client that its payment has been credited.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Paid;
 
-impl Program for Payments {
+impl Program for SimulatedPaymentService {
     type Config = Config;
     type Message = Packet;
-    type Request = Pay;
+    type Request = PaymentRequest;
     type Reply = Paid;
     type Record = Call;
     /// The payments that the bank has credited, or that a teller has confirmed.
@@ -73,24 +75,24 @@ impl Program for Payments {
     }
 }
 
-async fn run_bank(node: &Node<Payments>) {
+async fn run_bank(node: &Node<SimulatedPaymentService>) {
     let bank = Bank::open(node.config().flaw).await.expect("disk operations succeed");
     // Share the service's state with the invariants. The service itself does not depend on them.
-    node.publish(bank.books.clone());
+    node.publish(bank.ledger.clone());
     let clients = node.clone();
     tokio::task::spawn_local(async move {
         loop {
-            let (id, Pay) = clients.request().await;
+            let (id, PaymentRequest) = clients.request().await;
             clients.redirect(id, Some(TELLER));
         }
     });
     service::serve(bank).await.expect("the port is free");
 }
 
-async fn run_teller(node: &Node<Payments>) {
+async fn run_teller(node: &Node<SimulatedPaymentService>) {
     let client = Client::builder(TokioExecutor::new()).build_http();
     loop {
-        let (id, Pay) = node.request().await;
+        let (id, PaymentRequest) = node.request().await;
         let (node, client) = (node.clone(), client.clone());
         tokio::task::spawn_local(async move {
             let payment = number(id);
@@ -128,7 +130,7 @@ struct Config {
 /// A cursor into the bank's ledger that yields each entry once.
 #[derive(Clone, Default, Hash)]
 struct LedgerCursor {
-    /// The incarnation of the bank whose ledger is being read.
+    /// Identifies the bank's current process. It changes when the bank restarts.
     incarnation: u32,
     seen: usize,
 }
@@ -136,7 +138,7 @@ struct LedgerCursor {
 impl LedgerCursor {
     /// Returns the entries added since the last call, and whether the bank has restarted. After a restart, all entries
     /// are returned again.
-    fn next(&mut self, step: &Step<'_, Process<Payments>>) -> (Vec<u64>, bool) {
+    fn next(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) -> (Vec<u64>, bool) {
         let Some(process) = step.state.filter(|_| step.node == BANK) else {
             return (Vec::new(), false);
         };
@@ -145,22 +147,22 @@ impl LedgerCursor {
             *self = Self { incarnation: step.incarnation, seen: 0 };
         }
         let state = process.state();
-        let books = state.lock().expect("no task panicked");
-        let new = books[self.seen..].to_vec();
-        self.seen = books.len();
+        let ledger = state.lock().expect("no task panicked");
+        let new = ledger[self.seen..].to_vec();
+        self.seen = ledger.len();
         (new, has_restarted)
     }
 }
 
 /// Checks that no payment appears twice in the bank's ledger.
 #[derive(Clone, Default, Hash)]
-struct CreditedOnce {
+struct NoDuplicateCredits {
     entries: LedgerCursor,
     credited: BTreeSet<u64>,
 }
 
-impl Invariant<Process<Payments>> for CreditedOnce {
-    fn observe(&mut self, step: &Step<'_, Process<Payments>>) -> Result<(), String> {
+impl Invariant<Process<SimulatedPaymentService>> for NoDuplicateCredits {
+    fn observe(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) -> Result<(), String> {
         let (new, has_restarted) = self.entries.next(step);
         if has_restarted {
             self.credited.clear();
@@ -174,7 +176,7 @@ impl Invariant<Process<Payments>> for CreditedOnce {
 
 /// Checks that the bank eventually credits every payment that a teller has confirmed.
 #[derive(Default)]
-struct ConfirmedIsCredited {
+struct NoLostPayments {
     entries: LedgerCursor,
     credited: BTreeSet<u64>,
     confirmed: BTreeSet<u64>,
@@ -182,8 +184,8 @@ struct ConfirmedIsCredited {
     since: Option<Time>,
 }
 
-impl Goal<Process<Payments>> for ConfirmedIsCredited {
-    fn observe(&mut self, step: &Step<'_, Process<Payments>>) {
+impl Goal<Process<SimulatedPaymentService>> for NoLostPayments {
+    fn observe(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) {
         let (new, has_restarted) = self.entries.next(step);
         if has_restarted {
             self.credited.clear();
@@ -221,7 +223,7 @@ impl Goal<Process<Payments>> for ConfirmedIsCredited {
     }
 }
 
-impl Subject for Payments {
+impl Subject for SimulatedPaymentService {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -231,14 +233,14 @@ impl Subject for Payments {
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = Operations {
         names: &["pay"],
-        draw: |_, _, _, _| Pay,
-        parse: |text, _| if text == "pay" { Ok(Pay) } else { Err("write `pay`".into()) },
+        draw: |_, _, _, _| PaymentRequest,
+        parse: |text, _| if text == "pay" { Ok(PaymentRequest) } else { Err("write `pay`".into()) },
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[
-        Property::always::<CreditedOnce>("credited_once", "no payment is credited twice"),
-        Property::eventually::<ConfirmedIsCredited>(
+        Property::always::<NoDuplicateCredits>("credited_once", "no payment is credited twice"),
+        Property::eventually::<NoLostPayments>(
             "confirmed_is_credited",
             "every payment that a teller confirmed is credited",
         ),
@@ -275,7 +277,7 @@ impl Subject for Payments {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<Payments>())
+    sim_runner::main(Catalogue::standard().with::<SimulatedPaymentService>())
 }
 
 #[cfg(test)]
@@ -291,7 +293,7 @@ mod tests {
     #[test]
     fn each_payment_is_credited_once() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/payments.yaml");
-        let catalogue = Catalogue::standard().with::<Payments>();
+        let catalogue = Catalogue::standard().with::<SimulatedPaymentService>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..30"]);
 
         let scenario = Source::read(scenario)

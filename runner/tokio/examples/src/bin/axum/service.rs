@@ -16,7 +16,7 @@ pub type Ledger = Arc<Mutex<Vec<u64>>>;
 
 #[derive(Clone)]
 pub struct Bank {
-    pub books: Ledger,
+    pub ledger: Ledger,
     journal: Arc<tokio::sync::Mutex<File>>,
     flaw: Option<Flaw>,
 }
@@ -29,7 +29,7 @@ pub enum Flaw {
     UnlocksBetween,
     /// Replies before the journal is durable.
     EarlyAck,
-    /// Credits in the handler itself, which is dropped when the client disconnects.
+    /// Credits the payment directly in the HTTP handler, so a client disconnect can cancel it halfway through.
     DropsHalf,
 }
 
@@ -38,17 +38,17 @@ impl Bank {
     pub async fn open(flaw: Option<Flaw>) -> io::Result<Self> {
         let text = tokio::fs::read_to_string("journal").await.unwrap_or_default();
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
-        let books = text[..whole].lines().filter_map(|line| line.parse().ok()).collect();
+        let ledger = text[..whole].lines().filter_map(|line| line.parse().ok()).collect();
         let journal = OpenOptions::new().create(true).append(true).open("journal").await?;
         journal.set_len(whole as u64).await?;
         journal.sync_all().await?;
         File::open(".").await?.sync_all().await?;
         let journal = Arc::new(tokio::sync::Mutex::new(journal));
-        Ok(Self { books: Arc::new(Mutex::new(books)), journal, flaw })
+        Ok(Self { ledger: Arc::new(Mutex::new(ledger)), journal, flaw })
     }
 
-    fn has(&self, payment: u64) -> bool {
-        self.books.lock().expect("no task panicked").contains(&payment)
+    fn is_credited(&self, payment: u64) -> bool {
+        self.ledger.lock().expect("no task panicked").contains(&payment)
     }
 }
 
@@ -78,7 +78,7 @@ impl Bank {
     /// Credits a payment. Repeated calls for the same payment have no further effect.
     async fn credit(&self, payment: u64) -> io::Result<&'static str> {
         let mut journal = self.journal.lock().await;
-        if self.has(payment) {
+        if self.is_credited(payment) {
             return Ok("credited before");
         }
         if self.flaw == Some(Flaw::UnlocksBetween) {
@@ -89,7 +89,7 @@ impl Bank {
         if self.flaw != Some(Flaw::EarlyAck) {
             journal.sync_data().await?;
         }
-        self.books.lock().expect("no task panicked").push(payment);
+        self.ledger.lock().expect("no task panicked").push(payment);
         Ok("credited")
     }
 }

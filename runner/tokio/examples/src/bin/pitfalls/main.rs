@@ -1,4 +1,5 @@
-//! A key-value store that escapes the simulation or has a race, depending on `config.pitfall`.
+//! A key-value store that demonstrates common mistakes, such as races and real I/O that bypasses the simulation.
+//! `config.pitfall` selects the mistake.
 //!
 //! ```text
 //! cargo run --bin pitfalls -- run examples/scenarios/pitfalls.yaml --set config.pitfall=std_fs
@@ -27,7 +28,7 @@ struct Config {
     pitfall: Option<Pitfall>,
     /// Whether to behave as if the `strict` feature were disabled.
     lenient: bool,
-    /// A real path that the store may write.
+    /// A path on the real disk that the store is allowed to write to.
     allow: Option<String>,
     no_delays: bool,
 }

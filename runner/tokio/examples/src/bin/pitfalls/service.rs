@@ -1,4 +1,4 @@
-//! The store and its pitfalls.
+//! An in-memory key-value store, and the mistakes that can be switched on in it.
 
 #![expect(clippy::disallowed_methods, reason = "the simulation must detect them")]
 

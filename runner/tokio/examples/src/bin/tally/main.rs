@@ -11,7 +11,7 @@ use std::fmt;
 use std::process::ExitCode;
 
 use serde::Deserialize;
-use service::{Addition, AuditLog, Entry};
+use service::{AddRequest, AuditLog, Entry};
 use sim_core::NodeId;
 use sim_core::check::linearizable::{self, Model};
 use sim_core::client::OneReply;
@@ -23,7 +23,7 @@ use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
 
 /// The program that every node runs: the counter service, the audit service, or a tester that forwards client requests.
-struct Counters;
+struct SimulatedCounterService;
 
 const TALLY: NodeId = NodeId(0);
 const AUDIT: NodeId = NodeId(1);
@@ -57,7 +57,7 @@ fn parse(text: &str) -> Result<CounterRequest, String> {
     }
 }
 
-impl Program for Counters {
+impl Program for SimulatedCounterService {
     type Config = Config;
     type Message = Packet;
     type Request = CounterRequest;
@@ -69,7 +69,7 @@ impl Program for Counters {
     async fn run(node: Node<Self>) {
         let program = async {
             let http = reqwest::Client::new();
-            clients::answer(&node, |_| TESTER, move |_, ask| send(http.clone(), ask));
+            clients::answer(&node, |_| TESTER, move |_, operation| send(http.clone(), operation));
             match node.me() {
                 TALLY => service::tally("audit", node.config().flaw.is_some()).await,
                 AUDIT => {
@@ -91,14 +91,14 @@ impl Program for Counters {
 }
 
 /// Sends a client request. Returns `None` if the outcome is unknown.
-async fn send(http: reqwest::Client, ask: CounterRequest) -> Option<u64> {
+async fn send(http: reqwest::Client, operation: CounterRequest) -> Option<u64> {
     let at = |counter| format!("http://tally/counters/{counter}");
-    let request = match &ask {
+    let request = match &operation {
         CounterRequest::Get(counter) => http.get(at(counter)),
-        CounterRequest::Add(counter, by) => http.post(at(counter)).json(&Addition { by: *by }),
+        CounterRequest::Add(counter, by) => http.post(at(counter)).json(&AddRequest { by: *by }),
     };
     let reply = request.send().await.and_then(|reply| reply.error_for_status()).ok()?;
-    match ask {
+    match operation {
         CounterRequest::Get(_) => reply.json().await.ok(),
         CounterRequest::Add(..) => reply.json().await.ok().map(|entry: Entry| entry.value),
     }
@@ -121,16 +121,16 @@ enum Flaw {
 }
 
 /// The sequential specification of a counter.
-struct Counter;
+struct CounterModel;
 
-impl Model for Counter {
+impl Model for CounterModel {
     type Operation = CounterRequest;
     type Result = u64;
     type Key = String;
     type State = u64;
 
-    fn key(ask: &CounterRequest) -> String {
-        match ask {
+    fn key(operation: &CounterRequest) -> String {
+        match operation {
             CounterRequest::Add(counter, _) | CounterRequest::Get(counter) => counter.clone(),
         }
     }
@@ -139,20 +139,20 @@ impl Model for Counter {
         0
     }
 
-    fn apply(value: &u64, ask: &CounterRequest) -> (u64, u64) {
-        let value = match ask {
+    fn apply(value: &u64, operation: &CounterRequest) -> (u64, u64) {
+        let value = match operation {
             CounterRequest::Add(_, by) => value + by,
             CounterRequest::Get(_) => *value,
         };
         (value, value)
     }
 
-    fn is_read(ask: &CounterRequest) -> bool {
-        matches!(ask, CounterRequest::Get(_))
+    fn is_read(operation: &CounterRequest) -> bool {
+        matches!(operation, CounterRequest::Get(_))
     }
 }
 
-impl Subject for Counters {
+impl Subject for SimulatedCounterService {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -178,13 +178,13 @@ impl Subject for Counters {
         "linearizable",
         "every operation appears to take effect at a single instant between its request and its \
          reply",
-        linearizable::judge::<Counter>,
+        linearizable::judge::<CounterModel>,
     )];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<Counters>())
+    sim_runner::main(Catalogue::standard().with::<SimulatedCounterService>())
 }
 
 #[cfg(test)]
@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn no_addition_is_lost() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/tally.yaml");
-        let catalogue = Catalogue::standard().with::<Counters>();
+        let catalogue = Catalogue::standard().with::<SimulatedCounterService>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..20"]);
 
         let scenario = Source::read(scenario)

@@ -33,16 +33,16 @@ pub struct Entry {
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Addition {
+pub struct AddRequest {
     pub by: u64,
 }
 
 #[derive(Clone)]
-struct Tally {
+struct CounterService {
     counters: Arc<Mutex<HashMap<String, u64>>>,
     log: Arc<Mutex<File>>,
     copies: mpsc::UnboundedSender<Entry>,
-    /// Whether two additions may read the same old value.
+    /// Whether to enable a deliberate race, in which two additions read the same old value.
     races: bool,
 }
 
@@ -68,7 +68,7 @@ pub async fn tally(auditors: &str, races: bool) -> io::Result<()> {
     let (copies, entries) = mpsc::unbounded_channel();
     tasks.spawn(copy(format!("http://{auditors}/entries"), entries, stop.clone()));
     let _stop = stop.drop_guard();
-    let state = Tally {
+    let state = CounterService {
         counters: Arc::new(Mutex::new(counters)),
         log: Arc::new(Mutex::new(log)),
         copies,
@@ -78,14 +78,14 @@ pub async fn tally(auditors: &str, races: bool) -> io::Result<()> {
     axum::serve(TcpListener::bind("0.0.0.0:80").await?, app).await
 }
 
-async fn read(State(tally): State<Tally>, Path(name): Path<String>) -> Json<u64> {
+async fn read(State(tally): State<CounterService>, Path(name): Path<String>) -> Json<u64> {
     Json(tally.counters.lock().await.get(&name).copied().unwrap_or(0))
 }
 
 async fn add(
-    State(tally): State<Tally>,
+    State(tally): State<CounterService>,
     Path(counter): Path<String>,
-    Json(Addition { by }): Json<Addition>,
+    Json(AddRequest { by }): Json<AddRequest>,
 ) -> Result<Json<Entry>, StatusCode> {
     // A client disconnect cancels this handler, so use a separate task to avoid leaving the addition half done.
     let added = tokio::spawn(async move { tally.add(counter, by).await });
@@ -95,7 +95,7 @@ async fn add(
     }
 }
 
-impl Tally {
+impl CounterService {
     async fn add(&self, counter: String, by: u64) -> io::Result<Entry> {
         let mut counters = self.counters.lock().await;
         let value = counters.get(&counter).copied().unwrap_or(0) + by;

@@ -32,7 +32,7 @@ const STORE: NodeId = NodeId(0);
 /// The program that every node runs, as either the store or a replica.
 struct ReplicatedStore;
 
-/// A node's log, shared between its service and the [`CaughtUp`] check.
+/// A node's log, shared between its service and the [`LogConvergence`] check.
 #[derive(Default)]
 struct SharedLog(Log);
 
@@ -115,13 +115,13 @@ struct Config {
 
 /// Checks that every replica eventually has the whole log.
 #[derive(Default)]
-struct CaughtUp {
+struct LogConvergence {
     /// The log length of each node observed so far.
     lengths: Vec<usize>,
     since: Option<Time>,
 }
 
-impl Goal<Process<ReplicatedStore>> for CaughtUp {
+impl Goal<Process<ReplicatedStore>> for LogConvergence {
     fn observe(&mut self, step: &Step<'_, Process<ReplicatedStore>>) {
         let Some(process) = step.state else { return };
         let place = step.node.index();
@@ -161,7 +161,7 @@ impl Subject for ReplicatedStore {
              its reply",
             Kv::linearizable,
         ),
-        Property::eventually::<CaughtUp>("caught_up", "every replica has the whole log"),
+        Property::eventually::<LogConvergence>("caught_up", "every replica has the whole log"),
     ];
     const FLAWS: &'static [subject::Flaw] = &[
         subject::Flaw {

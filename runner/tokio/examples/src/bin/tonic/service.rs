@@ -88,7 +88,7 @@ impl Store {
         Ok(entry)
     }
 
-    /// Replaces the file, so that a crash leaves the old one or the new one.
+    /// Replaces the log file atomically, so that a crash leaves either the old contents or the new ones.
     async fn save(&self, log: &proto::Log) -> io::Result<()> {
         let mut file = File::create("log.new").await?;
         file.write_all(&log.encode_to_vec()).await?;

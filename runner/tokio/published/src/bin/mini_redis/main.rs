@@ -1,4 +1,4 @@
-//! mini-redis, accessed through the `redis` client library.
+//! Simulates a mini-redis server, which is accessed through the `redis` client library.
 //!
 //! ```text
 //! cargo run --release --bin mini_redis -- run published/scenarios/partitions.yaml
@@ -29,9 +29,9 @@ enum Flaw {
     AsksEither,
 }
 
-struct Redis;
+struct RedisStore;
 
-impl Store for Redis {
+impl Store for RedisStore {
     type Flaw = Flaw;
     const NAME: &'static str = "mini_redis";
     /// These are the only key-value commands that mini-redis supports.
@@ -88,7 +88,7 @@ async fn send_to_either(number: u32, command: Command) -> Option<Output> {
 }
 
 fn main() -> ExitCode {
-    sim_tokio_published::main::<Redis>()
+    sim_tokio_published::main::<RedisStore>()
 }
 
 #[cfg(test)]
@@ -99,13 +99,13 @@ mod tests {
 
     #[test]
     fn replies_are_correct_under_partitions() {
-        sim_tokio_published::assert_passes::<Redis>(SCENARIO, &["run.seeds=0..20"]);
+        sim_tokio_published::assert_passes::<RedisStore>(SCENARIO, &["run.seeds=0..20"]);
     }
 
     #[test]
     #[should_panic = "linearizable was broken"]
     fn unreplicated_servers_are_not_linearizable() {
         let set = ["run.seeds=0..20", "config.flaw=asks_either"];
-        sim_tokio_published::assert_passes::<Redis>(SCENARIO, &set);
+        sim_tokio_published::assert_passes::<RedisStore>(SCENARIO, &set);
     }
 }

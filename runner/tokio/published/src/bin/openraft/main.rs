@@ -25,8 +25,8 @@ use sim_tokio::clients;
 use sim_tokio_published::{SimulatedStore, Store};
 use tokio::time::{sleep, timeout};
 
-use crate::network::Network;
-use crate::store::{Log, Machine};
+use crate::network::HttpNetwork;
+use crate::store::{KvStateMachine, LogStore};
 
 const HOSTS: [&str; 4] = ["n0", "n1", "n2", "client"];
 const CLIENT: NodeId = NodeId(3);
@@ -44,9 +44,9 @@ enum Flaw {
     ReadsAtOnce,
 }
 
-struct Cluster;
+struct OpenraftStore;
 
-impl Store for Cluster {
+impl Store for OpenraftStore {
     type Flaw = Flaw;
     const NAME: &'static str = "openraft";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -72,21 +72,21 @@ async fn serve(me: u64, flaw: Option<Flaw>) -> io::Result<()> {
         heartbeat_interval: 50,
         election_timeout_min: 150,
         election_timeout_max: 300,
-        // Take snapshots often, so that sweeps exercise them.
+        // Take snapshots often, so that even short runs exercise them.
         snapshot_policy: SnapshotPolicy::LogsSinceLast(30),
         max_in_snapshot_log_to_keep: 5,
         ..openraft::Config::default()
     };
     let config = Arc::new(config.validate().expect("the configured timeouts are valid"));
-    let (log, machine) = (Log::open(flaw).await?, Machine::open().await?);
-    let raft = Raft::new(me, config, Network::default(), log, machine.clone());
+    let (log, machine) = (LogStore::open(flaw).await?, KvStateMachine::open().await?);
+    let raft = Raft::new(me, config, HttpNetwork::default(), log, machine.clone());
     let raft = raft.await.map_err(io::Error::other)?;
     if me == 0 {
         let member = |id: u64| (id, BasicNode::new(HOSTS[id as usize]));
         // This fails harmlessly if the cluster is already initialised.
         let _ = raft.initialize((0..3).map(member).collect::<BTreeMap<_, _>>()).await;
     }
-    network::Node { raft, machine, flaw }.serve().await
+    network::RaftServer { raft, machine, flaw }.serve().await
 }
 
 /// Sends a command to the leader. Returns `None` if the outcome is unknown.
@@ -111,7 +111,7 @@ async fn execute(http: reqwest::Client, command: Command) -> Option<Output> {
 }
 
 fn main() -> ExitCode {
-    sim_tokio_published::main::<Cluster>()
+    sim_tokio_published::main::<OpenraftStore>()
 }
 
 #[cfg(test)]
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     fn sweep(set: &[&str]) {
-        sim_tokio_published::assert_passes::<Cluster>("scenarios/faults.yaml", set);
+        sim_tokio_published::assert_passes::<OpenraftStore>("scenarios/faults.yaml", set);
     }
 
     #[test]

@@ -22,26 +22,26 @@ use sim_protocol_parts::kv::{Command, parse_command};
 use tokio::net::TcpListener;
 
 use super::Flaw;
-use super::store::{Machine, Store};
+use super::store::{KvStateMachine, TypeConfig};
 
 #[derive(Clone, Default)]
-pub struct Network(reqwest::Client);
+pub struct HttpNetwork(reqwest::Client);
 
-pub struct Peer {
+pub struct PeerClient {
     http: reqwest::Client,
     id: u64,
     address: String,
 }
 
-impl RaftNetworkFactory<Store> for Network {
-    type Network = Peer;
+impl RaftNetworkFactory<TypeConfig> for HttpNetwork {
+    type Network = PeerClient;
 
-    async fn new_client(&mut self, id: u64, node: &BasicNode) -> Peer {
-        Peer { http: self.0.clone(), id, address: node.addr.clone() }
+    async fn new_client(&mut self, id: u64, node: &BasicNode) -> PeerClient {
+        PeerClient { http: self.0.clone(), id, address: node.addr.clone() }
     }
 }
 
-impl Peer {
+impl PeerClient {
     async fn call<T: Serialize, R: DeserializeOwned, E: Error + DeserializeOwned>(
         &self,
         path: &str,
@@ -59,10 +59,10 @@ impl Peer {
 
 type CallError<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftError<u64, E>>;
 
-impl RaftNetwork<Store> for Peer {
+impl RaftNetwork<TypeConfig> for PeerClient {
     async fn append_entries(
         &mut self,
-        request: AppendEntriesRequest<Store>,
+        request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<u64>, CallError> {
         self.call("append", &request, &option).await
@@ -70,7 +70,7 @@ impl RaftNetwork<Store> for Peer {
 
     async fn install_snapshot(
         &mut self,
-        request: InstallSnapshotRequest<Store>,
+        request: InstallSnapshotRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<InstallSnapshotResponse<u64>, CallError<InstallSnapshotError>> {
         self.call("snapshot", &request, &option).await
@@ -86,29 +86,31 @@ impl RaftNetwork<Store> for Peer {
 }
 
 #[derive(Clone)]
-pub struct Node {
-    pub raft: Raft<Store>,
-    pub machine: Machine,
+pub struct RaftServer {
+    pub raft: Raft<TypeConfig>,
+    pub machine: KvStateMachine,
     pub flaw: Option<Flaw>,
 }
 
-impl Node {
+impl RaftServer {
     pub async fn serve(self) -> std::io::Result<()> {
-        type NodeState = State<Node>;
+        type NodeState = State<RaftServer>;
         let app = Router::new()
             .route(
                 "/append",
-                post(async |State(at): NodeState, Json(it)| Json(at.raft.append_entries(it).await)),
+                post(async |State(at): NodeState, Json(request)| {
+                    Json(at.raft.append_entries(request).await)
+                }),
             )
             .route(
                 "/snapshot",
-                post(async |State(at): NodeState, Json(it)| {
-                    Json(at.raft.install_snapshot(it).await)
+                post(async |State(at): NodeState, Json(request)| {
+                    Json(at.raft.install_snapshot(request).await)
                 }),
             )
             .route(
                 "/vote",
-                post(async |State(at): NodeState, Json(it)| Json(at.raft.vote(it).await)),
+                post(async |State(at): NodeState, Json(request)| Json(at.raft.vote(request).await)),
             )
             .route(
                 "/execute",
@@ -122,7 +124,7 @@ impl Node {
     async fn execute(self, text: &str) -> (StatusCode, String) {
         let command = parse_command(text).expect("clients send valid commands");
         let leader = |leader: Option<u64>| {
-            (StatusCode::MISDIRECTED_REQUEST, leader.map_or_else(String::new, |it| it.to_string()))
+            (StatusCode::MISDIRECTED_REQUEST, leader.map_or_else(String::new, |id| id.to_string()))
         };
         if let Command::Get { .. } = command {
             if self.flaw != Some(Flaw::ReadsAtOnce)

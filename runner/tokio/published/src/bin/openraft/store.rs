@@ -23,8 +23,8 @@ use tokio::sync::Mutex;
 use super::Flaw;
 
 openraft::declare_raft_types!(
-    /// Commands and results are strings in the syntax of scenario scripts.
-    pub Store: D = String, R = String
+    /// The types that openraft is instantiated with. Commands and results are plain strings, such as `put x 1`.
+    pub TypeConfig: D = String, R = String
 );
 
 type StoreError = StorageError<u64>;
@@ -53,26 +53,26 @@ async fn read<T: DeserializeOwned>(name: &str) -> io::Result<Option<T>> {
 
 /// The Raft log, stored in the file `log` with one entry per line.
 #[derive(Clone)]
-pub struct Log(Arc<Mutex<LogFile>>);
+pub struct LogStore(Arc<Mutex<LogFile>>);
 
 struct LogFile {
     file: File,
     /// The entries by index, each with its offset in the file.
-    entries: BTreeMap<u64, (u64, Entry<Store>)>,
+    entries: BTreeMap<u64, (u64, Entry<TypeConfig>)>,
     length: u64,
     purged: Option<LogId<u64>>,
     vote: Option<Vote<u64>>,
     flaw: Option<Flaw>,
 }
 
-impl Log {
+impl LogStore {
     pub async fn open(flaw: Option<Flaw>) -> io::Result<Self> {
         let text = fs::read_to_string("log").await.unwrap_or_default();
         let (purged, vote) = (read("purged").await?, read("vote").await?);
         let (mut entries, mut length) = (BTreeMap::new(), 0);
         for line in text.split_inclusive('\n') {
             // A crash may have truncated the last lines, which were never acknowledged.
-            let Ok(entry) = serde_json::from_str::<Entry<Store>>(line) else { break };
+            let Ok(entry) = serde_json::from_str::<Entry<TypeConfig>>(line) else { break };
             entries.insert(entry.log_id.index, (length, entry));
             length += line.len() as u64;
         }
@@ -87,19 +87,19 @@ impl Log {
     }
 }
 
-impl RaftLogReader<Store> for Log {
+impl RaftLogReader<TypeConfig> for LogStore {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
-    ) -> Result<Vec<Entry<Store>>, StoreError> {
+    ) -> Result<Vec<Entry<TypeConfig>>, StoreError> {
         Ok(self.0.lock().await.entries.range(range).map(|(_, (_, entry))| entry.clone()).collect())
     }
 }
 
-impl RaftLogStorage<Store> for Log {
+impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<Store>, StoreError> {
+    async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, StoreError> {
         let lines = self.0.lock().await;
         let last = lines.entries.last_key_value().map(|(_, (_, entry))| entry.log_id);
         Ok(LogState { last_purged_log_id: lines.purged, last_log_id: last.or(lines.purged) })
@@ -120,9 +120,13 @@ impl RaftLogStorage<Store> for Log {
         Ok(self.0.lock().await.vote)
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<Store>) -> Result<(), StoreError>
+    async fn append<I>(
+        &mut self,
+        entries: I,
+        callback: LogFlushed<TypeConfig>,
+    ) -> Result<(), StoreError>
     where
-        I: IntoIterator<Item = Entry<Store>> + OptionalSend,
+        I: IntoIterator<Item = Entry<TypeConfig>> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
         let mut lines = self.0.lock().await;
@@ -155,7 +159,7 @@ impl RaftLogStorage<Store> for Log {
         Ok(())
     }
 
-    /// Forgets an entry and those before it. Their lines stay in the file.
+    /// Discards all entries up to and including `upto`. They are marked as purged, but not removed from the log file.
     async fn purge(&mut self, upto: LogId<u64>) -> Result<(), StoreError> {
         let mut lines = self.0.lock().await;
         replace("purged", &upto).await.map_err(failed)?;
@@ -170,10 +174,10 @@ type Meta = SnapshotMeta<u64, BasicNode>;
 
 /// The in-memory state machine. Its latest snapshot is stored in the file `snapshot`.
 #[derive(Clone, Default)]
-pub struct Machine(Arc<Mutex<State>>);
+pub struct KvStateMachine(Arc<Mutex<AppliedState>>);
 
 #[derive(Default)]
-struct State {
+struct AppliedState {
     applied: Option<LogId<u64>>,
     membership: Membership,
     values: Kv,
@@ -185,7 +189,7 @@ struct SavedSnapshot {
     values: Vec<(u32, u64)>,
 }
 
-impl State {
+impl AppliedState {
     fn load(&mut self, saved: SavedSnapshot) {
         self.applied = saved.meta.last_log_id;
         self.membership = saved.meta.last_membership;
@@ -193,7 +197,7 @@ impl State {
     }
 }
 
-impl Machine {
+impl KvStateMachine {
     pub async fn open() -> io::Result<Self> {
         let machine = Self::default();
         if let Some(saved) = read("snapshot").await? {
@@ -208,13 +212,13 @@ impl Machine {
 }
 
 #[expect(clippy::result_large_err, reason = "openraft wants this error")]
-fn snapshot(saved: &SavedSnapshot) -> Result<Snapshot<Store>, StoreError> {
+fn snapshot(saved: &SavedSnapshot) -> Result<Snapshot<TypeConfig>, StoreError> {
     let bytes = serde_json::to_vec(saved).map_err(|error| failed(error.into()))?;
     Ok(Snapshot { meta: saved.meta.clone(), snapshot: Box::new(Cursor::new(bytes)) })
 }
 
-impl RaftSnapshotBuilder<Store> for Machine {
-    async fn build_snapshot(&mut self) -> Result<Snapshot<Store>, StoreError> {
+impl RaftSnapshotBuilder<TypeConfig> for KvStateMachine {
+    async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, StoreError> {
         let state = self.0.lock().await;
         let meta = Meta {
             last_log_id: state.applied,
@@ -229,7 +233,7 @@ impl RaftSnapshotBuilder<Store> for Machine {
     }
 }
 
-impl RaftStateMachine<Store> for Machine {
+impl RaftStateMachine<TypeConfig> for KvStateMachine {
     type SnapshotBuilder = Self;
 
     async fn applied_state(&mut self) -> Result<(Option<LogId<u64>>, Membership), StoreError> {
@@ -239,7 +243,7 @@ impl RaftStateMachine<Store> for Machine {
 
     async fn apply<I>(&mut self, entries: I) -> Result<Vec<String>, StoreError>
     where
-        I: IntoIterator<Item = Entry<Store>> + OptionalSend,
+        I: IntoIterator<Item = Entry<TypeConfig>> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
         let mut state = self.0.lock().await;
@@ -282,7 +286,7 @@ impl RaftStateMachine<Store> for Machine {
         Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Store>>, StoreError> {
+    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<TypeConfig>>, StoreError> {
         read("snapshot").await.map_err(failed)?.as_ref().map(snapshot).transpose()
     }
 }

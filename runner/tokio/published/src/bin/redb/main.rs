@@ -1,4 +1,4 @@
-//! redb under power failures, on a disk that loses and tears unsynced writes.
+//! Tests the embedded database redb under power failures, on a disk that loses or partially applies unsynced writes.
 //!
 //! ```text
 //! cargo run --release --bin redb -- run published/scenarios/power_cuts.yaml
@@ -28,9 +28,9 @@ enum Flaw {
     ForgetsSyncs,
 }
 
-struct Redb;
+struct RedbStore;
 
-impl Store for Redb {
+impl Store for RedbStore {
     type Flaw = Flaw;
     const NAME: &'static str = "redb";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -38,7 +38,7 @@ impl Store for Redb {
     async fn run(node: Node<SimulatedStore<Self>>) {
         let program = async {
             let file = BlockingFile::open("store.redb").expect("the path is valid");
-            let disk = Disk { file, flaw: node.config().flaw };
+            let disk = SimulatedDiskBackend { file, flaw: node.config().flaw };
             let database = Arc::new(Database::builder().create_with_backend(disk)?);
             let me = node.me();
             clients::answer(
@@ -57,12 +57,12 @@ impl Store for Redb {
 
 /// A redb storage backend that uses the node's simulated disk.
 #[derive(Debug)]
-struct Disk {
+struct SimulatedDiskBackend {
     file: BlockingFile,
     flaw: Option<Flaw>,
 }
 
-impl StorageBackend for Disk {
+impl StorageBackend for SimulatedDiskBackend {
     fn len(&self) -> Result<u64, BackendError> {
         Ok(self.file.len())
     }
@@ -127,7 +127,7 @@ fn execute(database: &Database, command: &Command) -> Result<Output, redb::Error
 }
 
 fn main() -> ExitCode {
-    sim_tokio_published::main::<Redb>()
+    sim_tokio_published::main::<RedbStore>()
 }
 
 #[cfg(test)]
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     fn sweep(set: &[&str]) {
-        sim_tokio_published::assert_passes::<Redb>("scenarios/power_cuts.yaml", set);
+        sim_tokio_published::assert_passes::<RedbStore>("scenarios/power_cuts.yaml", set);
     }
 
     #[test]
