@@ -1,4 +1,4 @@
-//! A helper for declaring an adapter's flaws.
+//! A helper for declaring flaws: deliberate misuses of a library that a scenario can switch on.
 
 use sim_core::subject::Flaw;
 

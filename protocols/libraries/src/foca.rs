@@ -29,11 +29,11 @@ type Library = Foca<Id, PostcardCodec, ChaCha8Rng, NoCustomBroadcast>;
 type Runtime = AccumulatingRuntime<Id>;
 
 /// A member of the group.
-pub(crate) struct Process {
+pub(crate) struct FocaNode {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// `None` until the process has started.
+    /// The `foca` instance, or `None` until the node has started.
     library: Option<Library>,
     /// The library's scheduled events, keyed by timer number.
     events: BTreeMap<u64, ::foca::Timer<Id>>,
@@ -46,7 +46,8 @@ pub(crate) struct Process {
     declared: NodeSet,
 }
 
-/// The adapter's settings, named like those of the built-in `swim`.
+/// The adapter's settings. They have the same names as in the built-in `swim` protocol, so that its scenarios can be
+/// reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -54,7 +55,7 @@ pub(crate) struct Config {
     timeout: Duration,
     helpers: NonZeroUsize,
     suspicion: Duration,
-    flaw: Option<Mistake>,
+    flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
@@ -68,7 +69,7 @@ impl Default for Config {
 /// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Mistake {
+enum LibraryMisuse {
     /// The node never changes its identity, as with a plain address, so it cannot rejoin after being declared dead.
     OneIdentity,
     /// No messages are sent to members that were declared dead, as with `Config::simple`.
@@ -81,7 +82,8 @@ enum Mistake {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Id {
     node: u32,
-    /// Increases with each new identity of the node. Zero is a wildcard.
+    /// A counter that increases each time the node takes a new identity. Zero is used to address a node whose identity
+    /// is unknown.
     number: u64,
 }
 
@@ -113,7 +115,7 @@ pub(crate) enum Timer {
 #[derive(Clone, Hash)]
 pub(crate) struct Datagram(Rc<[u8]>);
 
-impl Protocol for Process {
+impl Protocol for FocaNode {
     type Config = Config;
     type Message = Datagram;
     type Timer = Timer;
@@ -129,10 +131,10 @@ impl Protocol for Process {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        let is_one = self.config.flaw == Some(Mistake::OneIdentity);
+        let is_one = self.config.flaw == Some(LibraryMisuse::OneIdentity);
         let number = if is_one { u64::MAX } else { cx.now().as_nanos() + 1 };
         let identity = Id { node: self.me.0, number };
-        let config = self.config.of_the_library(self.nodes);
+        let config = self.config.to_library_config(self.nodes);
         self.library = Some(Foca::new(identity, config, cx.entropy(), PostcardCodec));
         // Marking the peers as down makes the library announce itself to them periodically.
         let others = cx.peers().into_iter().map(|peer| Member::down(any(peer)));
@@ -155,13 +157,14 @@ impl Protocol for Process {
                 self.call(cx, |library, runtime| library.handle_timer(event, runtime));
             }
             Timer::Join => {
-                // After a partition, all members may renew their identities at once while still addressing each other
-                // by the old ones. Announcements are accepted under any identity.
+                // Keep announcing this node until a peer accepts it. After a partition, all members may renew their
+                // identities at once while still addressing each other by the old ones, and announcements are the
+                // messages that get through regardless.
                 let is_accepted = self.is_accepted;
                 for peer in cx.peers().into_iter().filter(|_| !is_accepted) {
                     self.call(cx, |library, runtime| library.announce(any(peer), runtime));
                 }
-                if self.config.flaw != Some(Mistake::JoinsOnce) {
+                if self.config.flaw != Some(LibraryMisuse::JoinsOnce) {
                     cx.set_timer(Timer::Join, self.config.suspicion);
                 }
             }
@@ -185,7 +188,7 @@ impl Protocol for Process {
     }
 }
 
-impl Process {
+impl FocaNode {
     /// Calls the library and performs the effects that it requests.
     fn call(
         &mut self,
@@ -195,12 +198,14 @@ impl Process {
         let library = self.library.as_mut().expect("the process has started");
         let mut runtime = Runtime::new();
         match act(library, &mut runtime) {
-            // A paused process resumes with an unfinished probe. The library recovers by starting the next one.
+            // `IncompleteProbeCycle` is harmless. It occurs when a paused process resumes in the middle of a probe, and
+            // the library recovers by starting the next probe.
             Ok(()) | Err(Error::IncompleteProbeCycle) => {}
             Err(error) => panic!("{error}"),
         }
         while let Some((to, bytes)) = runtime.to_send() {
-            // The library counts earlier identities of this node among the members that are down.
+            // Skip messages to this node itself. The library produces them because it treats the node's earlier
+            // identities as members that are down.
             if to.node != self.me.0 {
                 cx.send(NodeId(to.node), Datagram(bytes[..].into()));
             }
@@ -236,11 +241,11 @@ impl Process {
 }
 
 impl Config {
-    fn of_the_library(&self, nodes: u32) -> ::foca::Config {
+    fn to_library_config(&self, nodes: u32) -> ::foca::Config {
         let length = |time: Duration| std::time::Duration::from_nanos(time.as_nanos());
         let every = |frequency| PeriodicParams { frequency, num_members: self.helpers };
         let nodes = NonZeroU32::new(nodes).expect("the group has at least one member");
-        let forsakes = self.flaw == Some(Mistake::ForsakesTheDead);
+        let forsakes = self.flaw == Some(LibraryMisuse::ForsakesTheDead);
         ::foca::Config {
             probe_period: length(self.period),
             probe_rtt: length(self.timeout),
@@ -255,7 +260,7 @@ impl Config {
     }
 }
 
-/// Returns the wildcard identity of `node`.
+/// Returns a placeholder identity for addressing `node` when its real identity is unknown.
 const fn any(node: NodeId) -> Id {
     Id { node: node.0, number: 0 }
 }
@@ -265,17 +270,18 @@ fn header(mut bytes: &[u8]) -> ::foca::Header<Id> {
 }
 
 /// Lets the built-in SWIM's liveness properties check this library.
-impl Detector for Process {
+impl Detector for FocaNode {
     fn dead(&self) -> &NodeSet {
         &self.dead
     }
 }
 
-/// Adapts a liveness property of the built-in SWIM, given a function that observes this library's steps.
-struct Shared<G>(G, fn(&mut G, &Step<'_, Process>));
+/// Applies a liveness checker of the built-in SWIM protocol to `foca`. The function passes each step of a `foca` node
+/// to that checker.
+struct LivenessAdapter<G>(G, fn(&mut G, &Step<'_, FocaNode>));
 
-impl<G: Goal<Swim>> Goal<Process> for Shared<G> {
-    fn observe(&mut self, step: &Step<'_, Process>) {
+impl<G: Goal<Swim>> Goal<FocaNode> for LivenessAdapter<G> {
+    fn observe(&mut self, step: &Step<'_, FocaNode>) {
         (self.1)(&mut self.0, step);
     }
 
@@ -298,17 +304,17 @@ impl fmt::Debug for Datagram {
     }
 }
 
-impl fmt::Debug for Process {
+impl fmt::Debug for FocaNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} are not active", self.dead)
     }
 }
 
 /// Makes `foca` available to scenarios.
-pub(crate) struct FocaMembers;
+pub(crate) struct FocaSubject;
 
-impl Subject for FocaMembers {
-    type Protocol = Process;
+impl Subject for FocaSubject {
+    type Protocol = FocaNode;
     type Client = NoClient;
 
     const NAME: &'static str = "foca";
@@ -336,13 +342,15 @@ impl Subject for FocaMembers {
             name: "completeness",
             about: "every running member has marked every crashed member as dead",
             check: Check::Goal(|cluster| {
-                Box::new(Shared(Completeness::new(cluster), Completeness::see))
+                Box::new(LivenessAdapter(Completeness::new(cluster), Completeness::see))
             }),
         },
         Property {
             name: "accuracy",
             about: "no running member is believed to be dead",
-            check: Check::Goal(|cluster| Box::new(Shared(Accuracy::new(cluster), Accuracy::see))),
+            check: Check::Goal(|cluster| {
+                Box::new(LivenessAdapter(Accuracy::new(cluster), Accuracy::see))
+            }),
         },
     ];
     const FLAWS: &'static [Flaw] = &[

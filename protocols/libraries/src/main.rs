@@ -30,8 +30,8 @@ fn main() -> ExitCode {
 
 fn catalogue() -> Catalogue {
     Catalogue::empty()
-        .with::<tikv_raft::TikvRaft>()
-        .with::<omnipaxos::OmniPaxosKv>()
-        .with::<yrs::YrsText>()
-        .with::<foca::FocaMembers>()
+        .with::<tikv_raft::TikvRaftSubject>()
+        .with::<omnipaxos::OmniPaxosSubject>()
+        .with::<yrs::YrsSubject>()
+        .with::<foca::FocaSubject>()
 }

@@ -2,7 +2,7 @@
 
 use sim_core::NodeId;
 
-/// The libraries number nodes from 1.
+/// Converts a `NodeId`, which starts at 0, to a library's node number, which starts at 1.
 pub(crate) fn number(node: NodeId) -> u64 {
     u64::from(node.0) + 1
 }
@@ -14,7 +14,7 @@ pub(crate) fn node(number: u64) -> Option<NodeId> {
 
 /// Implements `Replica` for a [`Node`](sim_raft::Node), which enables the liveness properties. The orphan rule forbids
 /// a blanket implementation, because both traits come from other crates.
-macro_rules! judged_by_goals {
+macro_rules! impl_replica {
     ($node:ty) => {
         impl sim_protocol_parts::replica::Replica for $node {
             type Reign = sim_raft::Term;
@@ -36,4 +36,4 @@ macro_rules! judged_by_goals {
     };
 }
 
-pub(crate) use judged_by_goals;
+pub(crate) use impl_replica;

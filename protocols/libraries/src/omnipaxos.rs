@@ -1,6 +1,6 @@
 //! A key-value store replicated with `omnipaxos` (Ng, Haridi and Carbone 2023).
 //!
-//! The library keeps its state on a [`Disk`] and returns messages to send. After each call, the adapter writes all
+//! The library keeps its state on a [`StorageAdapter`] and returns messages to send. After each call, the adapter writes all
 //! changes to the simulated disk and waits for them to be durable before sending messages or replies. The library
 //! assumes reliable connections, which [`Connection`] provides.
 
@@ -24,36 +24,37 @@ use sim_protocol_parts::kv::{self, Command, Output};
 use sim_protocol_parts::tables::point;
 use sim_raft::{Action, Claim, Index, Log, Node, Term};
 
-use self::disk::{Disk, Proposal, Write, term};
-use self::messages::{MESSAGES, Sent, kind};
-use crate::connection::{Connection, Packet, Process};
+use self::disk::{Proposal, StorageAdapter, StorageChange, term};
+use self::messages::{MESSAGES, SharedMessage, kind};
+use crate::connection::{Connection, Incarnation, Packet};
 use crate::flaw::flaw;
-use crate::members::{judged_by_goals, node, number};
-use crate::store::{Store, properties};
+use crate::members::{impl_replica, node, number};
+use crate::store::{KvStore, properties};
 use crate::ticks::{TICK, Tick, ticks};
 
 /// A replica of the key-value store.
-pub(crate) struct Server {
+pub(crate) struct OmniPaxosNode {
     me: NodeId,
     config: Config,
-    process: Process,
-    connections: Vec<Connection<Sent>>,
+    incarnation: Incarnation,
+    connections: Vec<Connection<SharedMessage>>,
     ticks: u64,
-    disk: Disk,
-    library: OmniPaxos<Proposal, Disk>,
+    disk: StorageAdapter,
+    library: OmniPaxos<Proposal, StorageAdapter>,
     /// A copy of the accepted entries, in the form that the Raft invariants expect.
     log: Log<Command>,
     applied: usize,
-    store: Store,
+    store: KvStore,
 }
 
-/// The adapter's settings, named like those of the built-in `raft`.
+/// The adapter's settings. They have the same names as in the built-in `raft` protocol, so that its scenarios can be
+/// reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
     heartbeat: Duration,
     election_timeout: Delay,
-    flaw: Option<Mistake>,
+    flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
@@ -67,38 +68,38 @@ impl Default for Config {
 /// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Mistake {
+enum LibraryMisuse {
     /// Writes are not synced to disk.
     NoFsync,
-    /// The log is persisted, but promises are not.
+    /// The log is persisted, but the ballots that the node has promised are not.
     NoPromise,
     /// Reordered and duplicated messages are passed straight to the library.
     Datagrams,
 }
 
-impl Protocol for Server {
+impl Protocol for OmniPaxosNode {
     type Config = Config;
-    type Message = Packet<Sent>;
+    type Message = Packet<SharedMessage>;
     type Timer = Tick;
     type Request = Command;
     type Reply = Output;
     /// All changes from one library call, written atomically.
-    type Record = Rc<[Write]>;
+    type Record = Rc<[StorageChange]>;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
-        let (config, disk) = (cluster.config(me).clone(), Disk::default());
+        let (config, disk) = (cluster.config(me).clone(), StorageAdapter::default());
         let library = start(me, cluster.size(), &config, &disk);
         let connections = (0..cluster.size()).map(|_| Connection::to(0)).collect();
-        let (log, store) = (Log::new(), Store::default());
-        let (process, ticks, applied) = (0, 0, 0);
-        Self { me, config, process, connections, ticks, disk, library, log, applied, store }
+        let (log, store) = (Log::new(), KvStore::default());
+        let (incarnation, ticks, applied) = (0, 0, 0);
+        Self { me, config, incarnation, connections, ticks, disk, library, log, applied, store }
     }
 
     fn restore(&mut self, found: Recovered<Self::Record>) {
-        self.disk = Disk::default();
+        self.disk = StorageAdapter::default();
         for change in found.records().flat_map(|changes| changes.to_vec()) {
-            self.process += u64::from(matches!(change, Write::Started));
-            self.learn(&change);
+            self.incarnation += u64::from(matches!(change, StorageChange::Started));
+            self.mirror_change(&change);
             self.disk.restore(change);
         }
         let nodes =
@@ -107,25 +108,25 @@ impl Protocol for Server {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.process += 1;
-        cx.persist([Write::Started].into());
+        self.incarnation += 1;
+        cx.persist([StorageChange::Started].into());
         cx.set_timer(Tick, TICK);
         self.call(cx, |_| {});
     }
 
-    fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet<Sent>) {
-        let as_it_came = packet.message.clone();
-        let arrived = self.connections[from.index()].receive(self.process, packet);
-        if let Some(acknowledgement) = arrived.acknowledges {
+    fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet<SharedMessage>) {
+        let raw_message = packet.message.clone();
+        let arrived = self.connections[from.index()].receive(self.incarnation, packet);
+        if let Some(acknowledgement) = arrived.ack {
             cx.send(from, acknowledgement);
         }
-        let is_flawed = self.config.flaw == Some(Mistake::Datagrams);
-        let messages = if is_flawed { as_it_came.into_iter().collect() } else { arrived.messages };
+        let is_flawed = self.config.flaw == Some(LibraryMisuse::Datagrams);
+        let messages = if is_flawed { raw_message.into_iter().collect() } else { arrived.messages };
         self.call(cx, |library| {
             if arrived.is_new {
                 library.reconnected(number(from));
             }
-            for Sent(message) in messages {
+            for SharedMessage(message) in messages {
                 library.handle_incoming(Message::clone(&message));
             }
         });
@@ -136,7 +137,7 @@ impl Protocol for Server {
         self.ticks += 1;
         if self.ticks.is_multiple_of(2 * ticks(self.config.heartbeat)) {
             for peer in cx.peers() {
-                for packet in self.connections[peer.index()].again(self.process) {
+                for packet in self.connections[peer.index()].retransmissions(self.incarnation) {
                     cx.send(peer, packet);
                 }
             }
@@ -146,9 +147,9 @@ impl Protocol for Server {
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         if !Node::is_leader(self) {
-            return cx.redirect(id, self.followed());
+            return cx.redirect(id, self.known_leader());
         }
-        if self.store.answers(cx, id) {
+        if self.store.reply_if_applied(cx, id) {
             return;
         }
         self.store.expect(id);
@@ -156,8 +157,8 @@ impl Protocol for Server {
         self.call(cx, |library| library.append(proposal).expect("the membership never changes"));
     }
 
-    fn kind(packet: &Packet<Sent>) -> Kind {
-        packet.message.as_ref().map_or(Kind(0), |Sent(message)| kind(message))
+    fn kind(packet: &Packet<SharedMessage>) -> Kind {
+        packet.message.as_ref().map_or(Kind(0), |SharedMessage(message)| kind(message))
     }
 
     fn role(&self) -> &'static str {
@@ -165,9 +166,13 @@ impl Protocol for Server {
     }
 }
 
-impl Server {
+impl OmniPaxosNode {
     /// Calls the library, and persists its changes before sending any message or reply.
-    fn call(&mut self, cx: &mut Context<Self>, act: impl FnOnce(&mut OmniPaxos<Proposal, Disk>)) {
+    fn call(
+        &mut self,
+        cx: &mut Context<Self>,
+        act: impl FnOnce(&mut OmniPaxos<Proposal, StorageAdapter>),
+    ) {
         let led = Node::is_leader(self);
         act(&mut self.library);
         match (led, Node::is_leader(self)) {
@@ -186,42 +191,44 @@ impl Server {
         for message in messages {
             let to = node(message.get_receiver()).expect("a message has a receiver");
             let connection = &mut self.connections[to.index()];
-            cx.send(to, connection.send(self.process, Sent(Rc::new(message))));
+            cx.send(to, connection.send(self.incarnation, SharedMessage(Rc::new(message))));
         }
     }
 
-    /// Returns the leader whose entries this node accepts. A candidate that has only received a promise may have lost,
-    /// and would redirect clients back here.
-    fn followed(&self) -> Option<NodeId> {
+    /// Returns the leader to redirect clients to, if this node is already accepting entries from it. A candidate that
+    /// has only received this node's promise is not returned, because it may have lost the election and would redirect
+    /// clients back here.
+    fn known_leader(&self) -> Option<NodeId> {
         let (leader, accepts) = self.library.get_current_leader()?;
         node(leader).filter(|_| accepts)
     }
 
-    /// Writes what the library has changed, and waits for the disk.
+    /// Writes the library's pending state changes to the simulated disk, and waits until they are durable.
     fn write(&mut self, cx: &mut Context<Self>) {
         let mut changes = self.disk.take_unwritten();
         for change in &changes {
-            if self.learn(change) {
+            if self.mirror_change(change) {
                 cx.reached("log_truncated");
             }
         }
-        if self.config.flaw == Some(Mistake::NoPromise) {
-            changes.retain(|change| !matches!(change, Write::Promised(_)));
+        if self.config.flaw == Some(LibraryMisuse::NoPromise) {
+            changes.retain(|change| !matches!(change, StorageChange::Promised(_)));
         }
         if changes.is_empty() {
             return;
         }
         // The decided index need not be flushed, because a node that loses it learns it again.
-        let is_needed = changes.iter().any(|change| !matches!(change, Write::Decided(_)));
+        let is_needed = changes.iter().any(|change| !matches!(change, StorageChange::Decided(_)));
         cx.write(changes.into());
-        if is_needed && self.config.flaw != Some(Mistake::NoFsync) {
+        if is_needed && self.config.flaw != Some(LibraryMisuse::NoFsync) {
             cx.flush();
         }
     }
 
-    /// Mirrors a change in the log that the invariants read. Returns whether entries were removed.
-    fn learn(&mut self, change: &Write) -> bool {
-        let Write::Log(kept, entries) = change else { return false };
+    /// Applies a storage change to `self.log`, the copy of the log that the invariants inspect. Returns whether entries
+    /// were removed.
+    fn mirror_change(&mut self, change: &StorageChange) -> bool {
+        let StorageChange::Log(kept, entries) = change else { return false };
         let first = Index(*kept as u64).next();
         let removes = self.log.last().index >= first;
         if removes {
@@ -235,7 +242,12 @@ impl Server {
 }
 
 /// Creates a library instance that resumes from `disk`.
-fn start(me: NodeId, nodes: u32, config: &Config, disk: &Disk) -> OmniPaxos<Proposal, Disk> {
+fn start(
+    me: NodeId,
+    nodes: u32,
+    config: &Config,
+    disk: &StorageAdapter,
+) -> OmniPaxos<Proposal, StorageAdapter> {
     let nodes = (0..nodes).map(|node| number(NodeId(node))).collect();
     let cluster = ClusterConfig { configuration_id: 1, nodes, flexible_quorum: None };
     let server = ServerConfig {
@@ -250,7 +262,7 @@ fn start(me: NodeId, nodes: u32, config: &Config, disk: &Disk) -> OmniPaxos<Prop
         .expect("the cluster must have more than one node")
 }
 
-impl fmt::Debug for Server {
+impl fmt::Debug for OmniPaxosNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (role, term, commit) = (self.role(), self.term(), self.commit());
         write!(f, "{role} of ballot {term}, {:?}, decided {commit}", self.log)
@@ -258,7 +270,7 @@ impl fmt::Debug for Server {
 }
 
 /// Lets the Raft invariants check this library, by treating ballots as terms and promises as votes.
-impl Node for Server {
+impl Node for OmniPaxosNode {
     type Command = Command;
 
     fn term(&self) -> Term {
@@ -281,7 +293,7 @@ impl Node for Server {
         self.library.get_current_leader() == Some((number(self.me), true))
     }
 
-    fn claimed_by(packet: &Packet<Sent>) -> Option<(Claim, Term)> {
+    fn claimed_by(packet: &Packet<SharedMessage>) -> Option<(Claim, Term)> {
         let Message::SequencePaxos(message) = &*packet.message.as_ref()?.0 else { return None };
         let (claim, ballot) = match &message.msg {
             PaxosMsg::Prepare(prepare) => (Claim::Candidate, prepare.n),
@@ -299,14 +311,14 @@ impl Node for Server {
     }
 }
 
-judged_by_goals!(Server);
+impl_replica!(OmniPaxosNode);
 
 /// Makes `omnipaxos` available to scenarios.
-pub(crate) struct OmniPaxosKv;
+pub(crate) struct OmniPaxosSubject;
 
-impl Subject for OmniPaxosKv {
-    type Protocol = Server;
-    type Client = OneReply<Server>;
+impl Subject for OmniPaxosSubject {
+    type Protocol = OmniPaxosNode;
+    type Client = OneReply<OmniPaxosNode>;
 
     const NAME: &'static str = "omnipaxos";
     const PROMISE: &'static str = "the library `omnipaxos` replicates a key-value store";

@@ -15,16 +15,16 @@ use sim_raft::{
 
 /// One replica's key-value store and pending requests.
 #[derive(Default)]
-pub(crate) struct Store {
+pub(crate) struct KvStore {
     machine: Kv,
     sessions: Sessions<Output>,
     /// The requests that this process has proposed and not answered.
-    asked: BTreeSet<RequestId>,
+    pending: BTreeSet<RequestId>,
 }
 
-impl Store {
-    /// Replies from the client session if `id` has already been applied. Returns whether it replied.
-    pub(crate) fn answers<P: Protocol<Reply = Output>>(
+impl KvStore {
+    /// If request `id` has already been applied, resends its cached reply. Returns whether it did so.
+    pub(crate) fn reply_if_applied<P: Protocol<Reply = Output>>(
         &self,
         cx: &mut Context<P>,
         id: RequestId,
@@ -37,12 +37,12 @@ impl Store {
 
     /// Records that this process is proposing the request, and must reply to it.
     pub(crate) fn expect(&mut self, id: RequestId) {
-        self.asked.insert(id);
+        self.pending.insert(id);
     }
 
     /// Forgets a request that the library refused to propose.
     pub(crate) fn forget(&mut self, id: RequestId) {
-        self.asked.remove(&id);
+        self.pending.remove(&id);
     }
 
     /// Applies a committed command, and answers its client if this process has proposed it.
@@ -53,7 +53,7 @@ impl Store {
         command: &Command,
     ) {
         self.sessions.apply(&mut self.machine, id, command);
-        if self.asked.remove(&id)
+        if self.pending.remove(&id)
             && let Some(output) = self.sessions.output(id)
         {
             cx.reply(id, *output);

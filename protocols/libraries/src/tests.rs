@@ -7,17 +7,18 @@ use sim_core::subject::Subject;
 use sim_runner::scenario::Source;
 
 use self::recorded::assert_recorded;
-use crate::foca::FocaMembers;
-use crate::omnipaxos::OmniPaxosKv;
-use crate::tikv_raft::TikvRaft;
-use crate::yrs::YrsText;
+use crate::foca::FocaSubject;
+use crate::omnipaxos::OmniPaxosSubject;
+use crate::tikv_raft::TikvRaftSubject;
+use crate::yrs::YrsSubject;
 
 #[path = "../../../runner/tokio/tests/recorded/mod.rs"]
 mod recorded;
 
 fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
     let mut set = vec![format!("protocol={}", S::NAME), format!("run.seeds=0..{seeds}")];
-    // The adapters do not report all coverage points of the built-in protocols.
+    // Remove the scenario's coverage requirements, because the adapters do not report all coverage points of the
+    // built-in protocols.
     set.push("expect.sometimes=~".into());
     set.extend(flaw.map(|flaw| format!("config.flaw={flaw}")));
     let path = format!("../../scenarios/{scenario}.yaml");
@@ -46,15 +47,15 @@ fn finds_its_flaws<S: Subject>() {
 
 #[test]
 fn raft_of_tikv() {
-    sweep::<TikvRaft>("raft/lost_vote", 100, None);
-    finds_its_flaws::<TikvRaft>();
+    sweep::<TikvRaftSubject>("raft/lost_vote", 100, None);
+    finds_its_flaws::<TikvRaftSubject>();
 }
 
 #[test]
 fn omnipaxos() {
-    sweep::<OmniPaxosKv>("raft/lost_vote", 20, None);
-    sweep::<OmniPaxosKv>("multi_paxos/swarm", 20, None);
-    finds_its_flaws::<OmniPaxosKv>();
+    sweep::<OmniPaxosSubject>("raft/lost_vote", 20, None);
+    sweep::<OmniPaxosSubject>("multi_paxos/swarm", 20, None);
+    finds_its_flaws::<OmniPaxosSubject>();
     // These scenarios expose a bug in the library itself.
     for scenario in ["omnipaxos_left_alone", "omnipaxos_two_left_alone"] {
         let scenario = format!("scenarios/{scenario}.yaml");
@@ -65,15 +66,15 @@ fn omnipaxos() {
 #[test]
 fn yrs() {
     for scenario in ["two_words", "offline", "lossy", "swarm"] {
-        sweep::<YrsText>(&format!("shared_text/{scenario}"), 20, None);
+        sweep::<YrsSubject>(&format!("shared_text/{scenario}"), 20, None);
     }
-    finds_its_flaws::<YrsText>();
+    finds_its_flaws::<YrsSubject>();
 }
 
 #[test]
 fn foca() {
     for scenario in ["crashes", "partition", "paused", "lossy"] {
-        sweep::<FocaMembers>(&format!("swim/{scenario}"), 20, None);
+        sweep::<FocaSubject>(&format!("swim/{scenario}"), 20, None);
     }
-    finds_its_flaws::<FocaMembers>();
+    finds_its_flaws::<FocaSubject>();
 }

@@ -25,21 +25,22 @@ use sim_protocol_parts::tables::point;
 use sim_raft::{Action, Claim, Index, Log, Node, Term};
 
 use crate::flaw::flaw;
-use crate::members::{judged_by_goals, node, number};
-use crate::store::{Store, properties};
+use crate::members::{impl_replica, node, number};
+use crate::store::{KvStore, properties};
 use crate::ticks::{TICK, Tick, ticks};
 
 /// A replica of the key-value store.
-pub(crate) struct Member {
+pub(crate) struct RaftNode {
     me: NodeId,
     config: Config,
     library: RawNode<MemStorage>,
     /// A copy of the written entries, in the form that the invariants expect.
     log: Log<Command>,
-    store: Store,
+    store: KvStore,
 }
 
-/// The adapter's settings, named like those of the built-in `raft`.
+/// The adapter's settings. They have the same names as in the built-in `raft` protocol, so that its scenarios can be
+/// reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -47,7 +48,7 @@ pub(crate) struct Config {
     election_timeout: Delay,
     pre_vote: bool,
     check_quorum: bool,
-    flaw: Option<Mistake>,
+    flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
@@ -62,7 +63,7 @@ impl Default for Config {
 /// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Mistake {
+enum LibraryMisuse {
     /// Writes are not synced to disk.
     NoFsync,
     /// Entries are persisted, but the hard state (term, vote and commit index) is not.
@@ -94,7 +95,7 @@ impl Hash for Batch {
     }
 }
 
-impl Protocol for Member {
+impl Protocol for RaftNode {
     type Config = Config;
     type Message = Packet;
     type Timer = Tick;
@@ -107,12 +108,12 @@ impl Protocol for Member {
         let voters: Vec<u64> = (0..cluster.size()).map(|node| number(NodeId(node))).collect();
         let storage = MemStorage::new_with_conf_state((voters, vec![]));
         let library = start(me, &config, storage);
-        Self { me, config, library, log: Log::new(), store: Store::default() }
+        Self { me, config, library, log: Log::new(), store: KvStore::default() }
     }
 
     fn restore(&mut self, found: Recovered<Batch>) {
         for batch in found.records() {
-            self.keep(&batch);
+            self.store_batch(&batch);
         }
         let storage = self.library.store().clone();
         self.library = start(self.me, &self.config, storage);
@@ -125,7 +126,7 @@ impl Protocol for Member {
 
     fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, packet: Packet) {
         let message = packet.message();
-        // The library rejects messages from non-members, but every node here is a member.
+        // `step` fails for a message from outside the cluster, which cannot happen because every node is a member.
         self.call(cx, |library| {
             library.step(message).expect("the message comes from a cluster member")
         });
@@ -140,12 +141,12 @@ impl Protocol for Member {
         if self.library.raft.state != StateRole::Leader {
             return cx.redirect(id, node(self.library.raft.leader_id));
         }
-        if self.store.answers(cx, id) {
+        if self.store.reply_if_applied(cx, id) {
             return;
         }
         self.store.expect(id);
         let mut proposed = Ok(());
-        self.call(cx, |library| proposed = library.propose(vec![], encoded(id, &command)));
+        self.call(cx, |library| proposed = library.propose(vec![], encode(id, &command)));
         if proposed.is_err() {
             self.store.forget(id);
             cx.redirect(id, None);
@@ -166,7 +167,7 @@ impl Protocol for Member {
     }
 }
 
-impl Member {
+impl RaftNode {
     /// Calls the library and processes every resulting `Ready`.
     fn call(&mut self, cx: &mut Context<Self>, act: impl FnOnce(&mut RawNode<MemStorage>)) {
         let before = (self.library.raft.state, self.library.raft.term);
@@ -189,24 +190,24 @@ impl Member {
             raft.set_randomized_election_timeout(ticks.start + more as usize);
         }
         while self.library.has_ready() {
-            self.work(cx);
+            self.process_ready(cx);
         }
     }
 
-    fn work(&mut self, cx: &mut Context<Self>) {
+    fn process_ready(&mut self, cx: &mut Context<Self>) {
         let mut ready = self.library.ready();
         send(cx, ready.take_messages());
         self.apply(cx, ready.take_committed_entries());
-        let is_written = self.config.flaw != Some(Mistake::NoHardState);
+        let is_written = self.config.flaw != Some(LibraryMisuse::NoHardState);
         let state = ready.hs().filter(|_| is_written).cloned();
         let batch = Batch { entries: ready.take_entries().into(), state };
         if !batch.entries.is_empty() || batch.state.is_some() {
-            if self.keep(&batch) {
+            if self.store_batch(&batch) {
                 cx.reached("log_truncated");
             }
             cx.write(batch);
         }
-        if ready.must_sync() && self.config.flaw != Some(Mistake::NoFsync) {
+        if ready.must_sync() && self.config.flaw != Some(LibraryMisuse::NoFsync) {
             cx.flush();
         }
         send(cx, ready.take_persisted_messages());
@@ -220,7 +221,7 @@ impl Member {
     }
 
     /// Applies a batch to the library's in-memory storage. Returns whether it overwrote entries.
-    fn keep(&mut self, batch: &Batch) -> bool {
+    fn store_batch(&mut self, batch: &Batch) -> bool {
         let mut storage = self.library.store().wl();
         storage.append(&batch.entries).expect("the storage is in memory");
         if let Some(state) = &batch.state {
@@ -232,15 +233,15 @@ impl Member {
             self.log.truncate(first);
         }
         for entry in batch.entries.iter() {
-            let action = decoded(entry)
-                .map_or(Action::Noop, |(id, command)| Action::Command { id, command });
+            let action =
+                decode(entry).map_or(Action::Noop, |(id, command)| Action::Command { id, command });
             self.log.append(sim_raft::Entry::new(Term(entry.term), action));
         }
         replaces
     }
 
     fn apply(&mut self, cx: &mut Context<Self>, entries: Vec<Entry>) {
-        for (id, command) in entries.iter().filter_map(decoded) {
+        for (id, command) in entries.iter().filter_map(decode) {
             self.store.apply(cx, id, &command);
         }
     }
@@ -274,7 +275,7 @@ fn start(me: NodeId, config: &Config, storage: MemStorage) -> RawNode<MemStorage
         .expect("the election timeout must be longer than the heartbeat interval")
 }
 
-fn send(cx: &mut Context<Member>, messages: Vec<Message>) {
+fn send(cx: &mut Context<RaftNode>, messages: Vec<Message>) {
     for message in messages {
         let to = node(message.to).expect("a message has a receiver");
         let bytes = message.write_to_bytes().expect("the message can be serialised").into();
@@ -283,14 +284,14 @@ fn send(cx: &mut Context<Member>, messages: Vec<Message>) {
     }
 }
 
-/// Encodes an entry's data: the request ID followed by the command in script syntax.
-fn encoded(id: RequestId, command: &Command) -> Vec<u8> {
+/// Encodes a log entry's data: the request ID, followed by the command as text, such as `put x 1`.
+fn encode(id: RequestId, command: &Command) -> Vec<u8> {
     let (client, number) = (id.client.0.to_le_bytes(), id.number.to_le_bytes());
     [&client[..], &number, format!("{command:?}").as_bytes()].concat()
 }
 
 /// Decodes an entry's data. Returns `None` for the empty entry that a new leader appends.
-fn decoded(entry: &Entry) -> Option<(RequestId, Command)> {
+fn decode(entry: &Entry) -> Option<(RequestId, Command)> {
     let (client, rest) = entry.data.split_first_chunk()?;
     let (number, text) = rest.split_first_chunk()?;
     let client = ClientId(u32::from_le_bytes(*client));
@@ -317,7 +318,7 @@ impl fmt::Debug for Packet {
     }
 }
 
-impl fmt::Debug for Member {
+impl fmt::Debug for RaftNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (role, raft) = (self.role(), &self.library.raft);
         write!(f, "{role} of term {}, {:?}, commit {}", raft.term, self.log, self.commit())
@@ -325,7 +326,7 @@ impl fmt::Debug for Member {
 }
 
 /// Lets the built-in Raft's invariants check this library.
-impl Node for Member {
+impl Node for RaftNode {
     type Command = Command;
 
     fn term(&self) -> Term {
@@ -363,14 +364,14 @@ impl Node for Member {
     }
 }
 
-judged_by_goals!(Member);
+impl_replica!(RaftNode);
 
 /// Makes `tikv_raft` available to scenarios.
-pub(crate) struct TikvRaft;
+pub(crate) struct TikvRaftSubject;
 
-impl Subject for TikvRaft {
-    type Protocol = Member;
-    type Client = OneReply<Member>;
+impl Subject for TikvRaftSubject {
+    type Protocol = RaftNode;
+    type Client = OneReply<RaftNode>;
 
     const NAME: &'static str = "tikv_raft";
     const PROMISE: &'static str = "the library `raft` replicates a key-value store";

@@ -30,25 +30,27 @@ use sim_shared_text::{
 use crate::flaw::flaw;
 
 /// A node with a copy of the text.
-pub(crate) struct Copy {
+pub(crate) struct EditorNode {
     me: NodeId,
     config: Config,
     document: Doc,
     text: TextRef,
-    /// The IDs of all known inserted characters. A state vector would cover only those before the first gap.
-    typed: IdSet,
-    /// The last request of each client that changed the text here.
+    /// The IDs of all inserted characters that this node knows of. The document's state vector is not enough, because
+    /// it omits characters that arrived after a missing update.
+    inserted: IdSet,
+    /// For each client, the number of the last edit request that this node applied. Used to detect retries.
     done: BTreeMap<ClientId, u32>,
 }
 
-/// The adapter's settings, named like those of the built-in `shared_text`.
+/// The adapter's settings. They have the same names as in the built-in `shared_text` protocol, so that its scenarios
+/// can be reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
     anti_entropy: Duration,
     spread: Spread,
     collect_tombstones: bool,
-    flaw: Option<Mistake>,
+    flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
@@ -61,7 +63,7 @@ impl Default for Config {
 /// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Mistake {
+enum LibraryMisuse {
     /// All documents use the same client ID.
     OneClientId,
     /// Edits are broadcast before they are durable, and the client ID is reused after a crash.
@@ -85,10 +87,11 @@ pub(crate) struct Record {
     asked: Option<RequestId>,
 }
 
+/// The periodic timer on which a node synchronises with a random peer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct AntiEntropy;
 
-impl Protocol for Copy {
+impl Protocol for EditorNode {
     type Config = Config;
     type Message = Message;
     type Timer = AntiEntropy;
@@ -99,21 +102,21 @@ impl Protocol for Copy {
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = cluster.config(me).clone();
         // Pass explicit IDs, because the library would otherwise generate them from operating system entropy.
-        let one = config.flaw == Some(Mistake::OneClientId);
+        let one = config.flaw == Some(LibraryMisuse::OneClientId);
         let client = if one { ClientID::new(1) } else { client(me) };
         let mut options = Options::with_guid_and_client_id("text".into(), client);
         options.skip_gc = !config.collect_tombstones;
         let document = Doc::with_options(options);
         let text = document.get_or_insert_text("text");
-        let (typed, done) = (IdSet::new(), BTreeMap::new());
-        Self { me, config, document, text, typed, done }
+        let (inserted, done) = (IdSet::new(), BTreeMap::new());
+        Self { me, config, document, text, inserted, done }
     }
 
     fn restore(&mut self, found: Recovered<Record>) {
         for Record { update, asked } in found.records() {
             let mut document = self.document.transact_mut();
-            take_in(&mut document, &update);
-            self.typed.merge_with(document.insert_set().clone());
+            apply_update(&mut document, &update);
+            self.inserted.merge_with(document.insert_set().clone());
             self.done.extend(asked.map(|id| (id.client, id.number)));
         }
     }
@@ -124,7 +127,7 @@ impl Protocol for Copy {
 
     fn on_timer(&mut self, cx: &mut Context<Self>, AntiEntropy: AntiEntropy) {
         cx.set_timer(AntiEntropy, self.config.anti_entropy);
-        if self.config.flaw == Some(Mistake::NoSync) {
+        if self.config.flaw == Some(LibraryMisuse::NoSync) {
             return;
         }
         let document = self.document.transact();
@@ -145,14 +148,14 @@ impl Protocol for Copy {
                 if known != document.state_vector() {
                     cx.reached("told_again");
                 }
-                // Reply even if the state vectors match. They do not track deletions, so every update includes all of
-                // them.
+                // Reply even if the two state vectors are equal, because the peer may still be missing deletions. State
+                // vectors do not track those, so every reply includes all deletions.
                 cx.send(from, update_for(&document, &known));
             }
             Message::Update(update) => {
                 let mut document = self.document.transact_mut();
-                take_in(&mut document, &update);
-                self.typed.merge_with(document.insert_set().clone());
+                apply_update(&mut document, &update);
+                self.inserted.merge_with(document.insert_set().clone());
                 if document.has_missing_updates() {
                     cx.reached("heard_too_early");
                 } else if !document.has_changes() {
@@ -181,11 +184,11 @@ impl Protocol for Copy {
                 self.text.remove_range(&mut document, at, letters.min(length - at));
             }
         }
-        self.typed.merge_with(document.insert_set().clone());
+        self.inserted.merge_with(document.insert_set().clone());
         let update: Rc<[u8]> = document.encode_update_v1().into();
         self.done.insert(id.client, id.number);
         cx.write(Record { update: Rc::clone(&update), asked: Some(id) });
-        if self.config.flaw != Some(Mistake::NoFsync) {
+        if self.config.flaw != Some(LibraryMisuse::NoFsync) {
             cx.flush();
         }
         if self.config.spread == Spread::Edits {
@@ -200,7 +203,7 @@ impl Protocol for Copy {
 }
 
 /// Applies an update. The document buffers it until its dependencies have arrived.
-fn take_in(document: &mut TransactionMut<'_>, update: &[u8]) {
+fn apply_update(document: &mut TransactionMut<'_>, update: &[u8]) {
     let update =
         Update::decode_v1(update).expect("the network and the disk do not corrupt updates");
     document.apply_update(update).expect("the update was produced by a valid document");
@@ -216,7 +219,7 @@ fn client(node: NodeId) -> ClientID {
     ClientID::new(u64::from(node.0) + 1)
 }
 
-impl HasCopy for Copy {
+impl HasCopy for EditorNode {
     type Copy = String;
 
     fn copy(&self) -> String {
@@ -225,7 +228,7 @@ impl HasCopy for Copy {
 }
 
 /// Lets the invariants of the built-in `shared_text` check this library.
-impl Editor for Copy {
+impl Editor for EditorNode {
     fn knows(&self) -> Cow<'_, [u32]> {
         let erased = self.document.transact().snapshot().delete_set;
         let numbers = |letters: &IdSet| -> Vec<u32> {
@@ -235,7 +238,7 @@ impl Editor for Copy {
             });
             ranges.collect()
         };
-        [numbers(&self.typed), vec![0], numbers(&erased)].concat().into()
+        [numbers(&self.inserted), vec![0], numbers(&erased)].concat().into()
     }
 
     /// Returns the number of characters that this node has inserted.
@@ -263,17 +266,17 @@ impl fmt::Debug for Message {
     }
 }
 
-impl fmt::Debug for Copy {
+impl fmt::Debug for EditorNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.copy())
     }
 }
 
 /// Makes `yrs` available to scenarios.
-pub(crate) struct YrsText;
+pub(crate) struct YrsSubject;
 
-impl Subject for YrsText {
-    type Protocol = Copy;
+impl Subject for YrsSubject {
+    type Protocol = EditorNode;
     type Client = StaysWithIt<Command>;
 
     const NAME: &'static str = "yrs";

@@ -12,7 +12,7 @@ use sim_raft::Term;
 /// A log entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Proposal {
-    /// The ballot of the leader that appended it.
+    /// The ballot of the leader that appended this entry.
     pub(super) term: Term,
     pub(super) id: RequestId,
     pub(super) command: Command,
@@ -24,8 +24,8 @@ impl Entry for Proposal {
 
 /// A change to the persistent state.
 #[derive(Clone, Hash, Debug)]
-pub(crate) enum Write {
-    /// The node started a new incarnation.
+pub(crate) enum StorageChange {
+    /// The node started. Counting these records gives its incarnation number.
     Started,
     Promised(Term),
     /// The ballot in which the log was accepted.
@@ -37,25 +37,26 @@ pub(crate) enum Write {
 
 /// The storage backend passed to the library.
 #[derive(Clone, Default)]
-pub(crate) struct Disk(Rc<RefCell<Contents>>);
+pub(crate) struct StorageAdapter(Rc<RefCell<PersistentState>>);
 
+/// An in-memory copy of the library's persistent state, and the changes that are not on disk yet.
 #[derive(Default)]
-struct Contents {
+struct PersistentState {
     promised: Option<Term>,
     accepted: Option<Term>,
     decided: usize,
     log: Vec<Proposal>,
-    unwritten: Vec<Write>,
+    unwritten: Vec<StorageChange>,
 }
 
-impl Contents {
-    fn change(&mut self, change: Write) {
+impl PersistentState {
+    fn change(&mut self, change: StorageChange) {
         match change {
-            Write::Started => {}
-            Write::Promised(term) => self.promised = Some(term),
-            Write::Accepted(term) => self.accepted = Some(term),
-            Write::Decided(entries) => self.decided = entries,
-            Write::Log(kept, entries) => {
+            StorageChange::Started => {}
+            StorageChange::Promised(term) => self.promised = Some(term),
+            StorageChange::Accepted(term) => self.accepted = Some(term),
+            StorageChange::Decided(entries) => self.decided = entries,
+            StorageChange::Log(kept, entries) => {
                 self.log.truncate(kept);
                 self.log.extend_from_slice(&entries);
             }
@@ -63,25 +64,25 @@ impl Contents {
     }
 }
 
-impl Disk {
+impl StorageAdapter {
     /// Replays a change recovered from the simulated disk.
-    pub(super) fn restore(&self, change: Write) {
+    pub(super) fn restore(&self, change: StorageChange) {
         self.0.borrow_mut().change(change);
     }
 
-    /// The changes that are not on the simulated disk yet.
-    pub(super) fn take_unwritten(&self) -> Vec<Write> {
+    /// Removes and returns the changes that have not been written to the simulated disk yet.
+    pub(super) fn take_unwritten(&self) -> Vec<StorageChange> {
         std::mem::take(&mut self.0.borrow_mut().unwritten)
     }
 
-    fn change(&self, change: Write) -> StorageResult<()> {
+    fn change(&self, change: StorageChange) -> StorageResult<()> {
         let mut contents = self.0.borrow_mut();
         contents.unwritten.push(change.clone());
         contents.change(change);
         Ok(())
     }
 
-    fn read(&self) -> Ref<'_, Contents> {
+    fn read(&self) -> Ref<'_, PersistentState> {
         self.0.borrow()
     }
 }
@@ -89,7 +90,7 @@ impl Disk {
 /// The error returned by the [`Storage`] methods for snapshots and reconfiguration.
 const UNUSED: &str = "this store does not support snapshots or membership changes";
 
-impl Storage<Proposal> for Disk {
+impl Storage<Proposal> for StorageAdapter {
     fn write_atomically(&mut self, changes: Vec<StorageOp<Proposal>>) -> StorageResult<()> {
         // This is atomic because all changes from one library call become a single record.
         changes.into_iter().try_for_each(|change| match change {
@@ -113,11 +114,11 @@ impl Storage<Proposal> for Disk {
     }
 
     fn append_on_prefix(&mut self, kept: usize, entries: Vec<Proposal>) -> StorageResult<()> {
-        self.change(Write::Log(kept, entries.into()))
+        self.change(StorageChange::Log(kept, entries.into()))
     }
 
     fn set_promise(&mut self, ballot: Ballot) -> StorageResult<()> {
-        self.change(Write::Promised(term(ballot)))
+        self.change(StorageChange::Promised(term(ballot)))
     }
 
     fn get_promise(&self) -> StorageResult<Option<Ballot>> {
@@ -125,7 +126,7 @@ impl Storage<Proposal> for Disk {
     }
 
     fn set_accepted_round(&mut self, ballot: Ballot) -> StorageResult<()> {
-        self.change(Write::Accepted(term(ballot)))
+        self.change(StorageChange::Accepted(term(ballot)))
     }
 
     fn get_accepted_round(&self) -> StorageResult<Option<Ballot>> {
@@ -133,7 +134,7 @@ impl Storage<Proposal> for Disk {
     }
 
     fn set_decided_idx(&mut self, entries: usize) -> StorageResult<()> {
-        self.change(Write::Decided(entries))
+        self.change(StorageChange::Decided(entries))
     }
 
     fn get_decided_idx(&self) -> StorageResult<usize> {

@@ -10,13 +10,13 @@ use ::omnipaxos::messages::sequence_paxos::PaxosMsg;
 use sim_core::protocol::Kind;
 
 use super::disk::Proposal;
-use crate::hashed::hash_printed;
+use crate::hashed::hash_debug_output;
 
-/// A shared `omnipaxos` message.
+/// A reference-counted `omnipaxos` message, with the `Hash` and `Debug` implementations that the simulator needs.
 #[derive(Clone)]
-pub(crate) struct Sent(pub(super) Rc<Message<Proposal>>);
+pub(crate) struct SharedMessage(pub(super) Rc<Message<Proposal>>);
 
-impl fmt::Debug for Sent {
+impl fmt::Debug for SharedMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &*self.0 {
             Message::SequencePaxos(message) => write!(f, "{:?}", message.msg),
@@ -25,13 +25,14 @@ impl fmt::Debug for Sent {
     }
 }
 
-impl Hash for Sent {
+impl Hash for SharedMessage {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        hash_printed(self, state);
+        hash_debug_output(self, state);
     }
 }
 
-/// The message names. `Heard` is a connection-level acknowledgement.
+/// The names of the message types, in the order of [`kind`]. `Heard` is the acknowledgement sent by the connection
+/// layer.
 pub(super) const MESSAGES: &[&str] = &[
     "Heard",
     "Request",
