@@ -46,9 +46,11 @@ const BENCHES: &[Bench] = &[
     ("queue: 10 messages pending", || run(2, Workload::Echo(10), latency(LATENCY))),
     ("queue: 1,000 messages pending", || run(2, Workload::Echo(1_000), latency(LATENCY))),
     ("queue: 100,000 messages pending", || run(2, Workload::Echo(100_000), latency(LATENCY))),
-    ("async: a message that is answered", || run_as::<Process<Echo>>(2, false, latency(LATENCY))),
+    ("async: a message that is answered", || {
+        run_as::<Process<EchoProgram>>(2, false, latency(LATENCY))
+    }),
     ("async: and a timeout set again at each message", || {
-        run_as::<Process<Echo>>(2, true, latency(LATENCY))
+        run_as::<Process<EchoProgram>>(2, true, latency(LATENCY))
     }),
     ("timers: fires and is set again", || run(2, Workload::Tick, latency(Delay::NONE))),
     ("timers: set again at each message", || run(2, Workload::ResetTimer, latency(LATENCY))),
@@ -57,7 +59,7 @@ const BENCHES: &[Bench] = &[
     ("network: an exponential latency", || {
         run(2, Workload::Echo(1), latency(Delay::exponential(Duration::from_millis(5))))
     }),
-    ("network: may lose, copy and reorder", || run(10, Workload::Broadcast, rough())),
+    ("network: may lose, copy and reorder", || run(10, Workload::Broadcast, unreliable_link())),
     ("draw: a key and a number below 1,000", draws),
     ("fingerprint: two words", fingerprints),
     ("content: 32 bytes", contents),
@@ -128,9 +130,9 @@ impl Protocol for Node {
 }
 
 /// The async equivalent of `Workload::Echo(1)`, or of `Workload::ResetTimer` if the config enables the timeout.
-struct Echo;
+struct EchoProgram;
 
-impl Program for Echo {
+impl Program for EchoProgram {
     type Config = bool;
     type Message = [u64; 4];
     type Request = Never;
@@ -159,7 +161,7 @@ fn latency(latency: Delay) -> LinkSettings {
     LinkSettings { latency, ..LinkSettings::default() }
 }
 
-fn rough() -> LinkSettings {
+fn unreliable_link() -> LinkSettings {
     let chance = Chance::from_percent(1);
     LinkSettings { latency: LATENCY, loss: chance, duplicate: chance, reorder: chance }
 }

@@ -15,7 +15,7 @@ pub const MS: u64 = 1_000_000;
 /// One second.
 pub const SEC: u64 = 1_000 * MS;
 
-/// W1: two nodes send one message back and forth.
+/// The parameters of workload W1 (ping-pong), in which two nodes send one message back and forth.
 pub mod w1 {
     use super::MS;
 
@@ -25,7 +25,7 @@ pub mod w1 {
     pub const MAX_LATENCY: u64 = 10 * MS;
 }
 
-/// W2: every node periodically sends messages to random other nodes.
+/// The parameters of workload W2 (fan-out), in which every node periodically sends messages to random other nodes.
 pub mod w2 {
     use super::MS;
 
@@ -43,7 +43,8 @@ pub mod w2 {
     pub const STAGGER: u64 = MS / 10;
 }
 
-/// W3: node 0 sends heartbeats, and each follower replies and resets its election timer.
+/// The parameters of workload W3 (heartbeats), in which node 0 sends heartbeats, and each follower replies and resets
+/// its election timer.
 pub mod w3 {
     use super::MS;
     pub use super::w1::{MAX_LATENCY, MIN_LATENCY};
@@ -58,7 +59,7 @@ pub mod w3 {
     pub const MAX_TIMEOUT: u64 = 300 * MS;
 }
 
-/// The 32-byte message of every workload.
+/// The 32-byte message that all workloads use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Message {
     /// The type of message, such as [`PING`].
@@ -71,11 +72,11 @@ pub struct Message {
     pub body: u64,
 }
 
-/// The message of W1 and W2.
+/// The message type used by the ping-pong and fan-out workloads.
 pub const PING: u64 = 1;
-/// A heartbeat in W3.
+/// The message type of a leader's heartbeat.
 pub const APPEND: u64 = 2;
-/// The reply to a heartbeat.
+/// The message type of a follower's reply to a heartbeat.
 pub const REPLY: u64 = 3;
 
 impl Message {
@@ -97,7 +98,7 @@ impl Message {
     }
 }
 
-/// Returns a random number in `low..high`. Skipping the rejection step leaves a negligible bias.
+/// Returns a random number in `low..high`. This uses no rejection sampling, because the resulting bias is negligible.
 #[inline(always)]
 pub fn uniform(rng: &mut impl Rng, low: u64, high: u64) -> u64 {
     low + ((u128::from(rng.next_u64()) * u128::from(high - low)) >> 64) as u64
@@ -110,7 +111,7 @@ pub fn other_node(rng: &mut impl Rng, me: usize, nodes: usize) -> usize {
     index + usize::from(index >= me)
 }
 
-/// What happened in a simulation. Comparing the counts shows whether two simulators did the same work.
+/// The numbers of events in a simulation. Comparing them shows whether two simulators did the same work.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
     /// Messages that reached a handler.
@@ -119,7 +120,7 @@ pub struct Counts {
     pub fired: u64,
     /// Election timers that were reset while they were pending.
     pub resets: u64,
-    /// The simulated time.
+    /// The simulated time that elapsed, in nanoseconds.
     pub sim_ns: u64,
 }
 
@@ -132,19 +133,21 @@ impl std::ops::AddAssign for Counts {
     }
 }
 
-/// A workload without faults, and the meaning of its size.
+/// The benchmark workloads that inject no faults. Each is run with a size, whose unit depends on the workload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Workload {
-    /// [`w1`], for a number of messages.
+    /// The ping-pong workload, [`w1`]. Its size is the number of messages to deliver.
     W1,
-    /// [`w2`], for a number of messages.
+    /// The fan-out workload, [`w2`]. Its size is the number of messages to deliver.
     W2,
-    /// [`w3`], for a number of simulated seconds.
+    /// The heartbeat workload, [`w3`]. Its size is the number of seconds to simulate.
     W3,
 }
 
-/// The `main` function for W1 to W4. `simulate` takes a workload, its size and a seed. W4 creates, runs and drops a
-/// one-second simulation of W3 for each of many seeds.
+/// Runs and measures the workload named on the command line. `simulate` takes a workload, its size and a seed.
+///
+/// The extra workload `w4` measures the cost of short runs: for each of many seeds, it creates, runs and drops a
+/// one-second simulation of `w3`.
 pub fn run(simulate: impl Fn(Workload, u64, u64) -> Counts) -> ExitCode {
     measure("w1|w2|w3|w4", |name, size, seed| match name {
         "w1" => simulate(Workload::W1, size, seed),

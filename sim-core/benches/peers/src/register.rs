@@ -1,7 +1,7 @@
 //! A replicated register under crashes and partitions (Attiya, Bar-Noy and Dolev 1995).
 //!
-//! The protocol, its storage, its check and its fault schedule are all here and do no I/O. Each simulator only supplies
-//! the network, the timers and the faults, so all of them execute the same protocol code.
+//! This module contains the protocol, its storage, its correctness check and its fault schedule, and does no I/O. Each
+//! simulator only supplies the network, the timers and the faults, so all of them execute the same protocol code.
 
 use std::cell::RefCell;
 use std::process::ExitCode;
@@ -11,7 +11,7 @@ use crate::{ChaCha8Rng, Counts, MS, Message, SEC, SeedableRng, other_node, unifo
 
 /// The duration of a run.
 pub const LENGTH: u64 = 10 * SEC;
-/// Each node starts an operation this often, and abandons its previous one.
+/// The interval at which each node starts a new operation, abandoning any unfinished one.
 pub const PERIOD: u64 = 100 * MS;
 
 const QUERY: u64 = 0;
@@ -32,7 +32,7 @@ pub struct Outage {
     pub isolated: usize,
 }
 
-/// The fault schedule of a seed, which has an outage for half of every second.
+/// Generates the fault schedule for a seed, with one half-second outage in every simulated second.
 pub fn outages(seed: u64) -> impl Iterator<Item = Outage> {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     (0..LENGTH / SEC).map(move |second| {
@@ -63,7 +63,7 @@ thread_local! {
     static RUN: RefCell<RunState> = RefCell::default();
 }
 
-/// The volatile state of a node, which is its operation in progress.
+/// The in-memory state of a node, which tracks the operation in progress and is lost in a crash.
 #[derive(Default, Debug)]
 pub struct Replica {
     me: usize,
@@ -85,7 +85,7 @@ impl Replica {
         Self { me, ..Self::default() }
     }
 
-    /// Starts an operation. Those with even numbers are writes.
+    /// Starts a new operation. Even-numbered operations are writes, and the others are reads.
     pub fn on_tick(&mut self, outbox: &mut Outbox) {
         RUN.with_borrow_mut(|run| {
             run.started += 1;
@@ -98,7 +98,7 @@ impl Replica {
     /// Handles a message.
     ///
     /// # Panics
-    /// If an operation completes with a stale version.
+    /// Panics if an operation completes with a stale version.
     pub fn on_message(&mut self, message: Message, outbox: &mut Outbox) {
         let Message { kind, term: version, seq, body: sender } = message;
         RUN.with_borrow_mut(|run| {
@@ -114,7 +114,7 @@ impl Replica {
                 _ if (kind, seq) == (self.awaited, self.operation) => {
                     self.version = self.version.max(version);
                     self.replies += 1;
-                    // Together with this node, they are a majority.
+                    // `NODES / 2` replies are enough, because this node also counts towards the majority.
                     if self.replies == NODES / 2 {
                         self.end_phase(run, outbox);
                     }
@@ -139,7 +139,8 @@ impl Replica {
             return;
         }
         if self.operation.is_multiple_of(2) {
-            // The remainder identifies the writer, so that concurrent writes have different versions.
+            // Choose a higher version whose remainder modulo `NODES` is this node's index, so that concurrent writers
+            // never pick the same version.
             self.version = (self.version + 1).next_multiple_of(NODES as u64) + self.me as u64;
         }
         run.disks[self.me] = run.disks[self.me].max(self.version);
@@ -147,7 +148,7 @@ impl Replica {
     }
 }
 
-/// All nodes except one.
+/// Returns the indices of all nodes except `me`.
 pub fn others(me: usize) -> impl Iterator<Item = usize> {
     (0..NODES).filter(move |node| *node != me)
 }
@@ -155,13 +156,13 @@ pub fn others(me: usize) -> impl Iterator<Item = usize> {
 /// The `main` function for this workload. `simulate` runs one seed.
 ///
 /// # Panics
-/// If the share of completed operations shows that the network or the faults were not simulated.
+/// Panics if the share of completed operations shows that the network or the faults were not simulated.
 pub fn run(simulate: impl Fn(u64)) -> ExitCode {
     crate::measure("register", |_, runs, seed| {
         crate::sweep(runs, seed, |seed| {
             simulate(seed);
             let RunState { started, completed, delivered, .. } = RUN.take();
-            // The isolated node starts about a ninth of the operations, and cannot complete them.
+            // Expect about 89% of the operations to complete, because about a ninth of them start on an isolated node.
             let percent = completed * 100 / started;
             assert!((80..95).contains(&percent), "{completed} of {started} operations completed");
             Counts { delivered, fired: started, resets: 0, sim_ns: LENGTH }

@@ -1,9 +1,9 @@
-//! The Paxos of `scenarios/paxos/every_ballot.yaml` as a model of stateright's actors, searched
-//! breadth first: two proposers, a ballot each, and three acceptors; messages arrive in any order, or
+//! Models the Paxos scenario `scenarios/paxos/every_ballot.yaml` with stateright's actors, and searches it breadth
+//! first. There are three acceptors, and two proposers with one ballot each. Messages may arrive in any order, or
 //! never.
 //!
-//! Prints the number of states, and the number found per second. `sim-core/benches/explore.sh` runs
-//! it beside `sim explore`.
+//! The program prints the number of states and the states per second. `sim-core/benches/explore.sh` compares these
+//! figures with those of `sim explore`.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,7 +26,7 @@ enum Message {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Node {
+enum NodeState {
     Acceptor {
         promised: Option<Ballot>,
         accepted: Option<Proposal>,
@@ -46,57 +46,64 @@ const ACCEPTORS: usize = 3;
 const MAJORITY: usize = 2;
 
 #[derive(Clone)]
-struct Paxos;
+struct PaxosActor;
 
-impl Actor for Paxos {
+impl Actor for PaxosActor {
     type Msg = Message;
-    type State = Node;
+    type State = NodeState;
     type Timer = ();
     type Random = ();
     type Storage = ();
 
-    fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> Node {
+    fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> NodeState {
         let me = usize::from(id);
         if me < ACCEPTORS {
-            return Node::Acceptor { promised: None, accepted: None, chosen: None };
+            return NodeState::Acceptor { promised: None, accepted: None, chosen: None };
         }
         let ballot = (1, me);
         (0..ACCEPTORS).for_each(|to| out.send(Id::from(to), Message::Prepare(ballot)));
         let (promises, accepted) = (BTreeSet::new(), BTreeSet::new());
-        Node::Proposer { ballot, promises, highest: None, accepted, proposed: None, chosen: None }
+        NodeState::Proposer {
+            ballot,
+            promises,
+            highest: None,
+            accepted,
+            proposed: None,
+            chosen: None,
+        }
     }
 
     fn on_msg(
         &self,
         id: Id,
-        node: &mut Cow<'_, Node>,
+        node: &mut Cow<'_, NodeState>,
         from: Id,
         message: Message,
         out: &mut Out<Self>,
     ) {
         match (&**node, message) {
-            (Node::Acceptor { promised, accepted, .. }, Message::Prepare(ballot)) => {
+            (NodeState::Acceptor { promised, accepted, .. }, Message::Prepare(ballot)) => {
                 if *promised > Some(ballot) {
                     return out.send(from, Message::Refused(ballot));
                 }
                 out.send(from, Message::Promise(ballot, *accepted));
-                if let Node::Acceptor { promised, .. } = node.to_mut() {
+                if let NodeState::Acceptor { promised, .. } = node.to_mut() {
                     *promised = Some(ballot);
                 }
             }
-            (Node::Acceptor { promised, .. }, Message::Accept(proposal)) => {
+            (NodeState::Acceptor { promised, .. }, Message::Accept(proposal)) => {
                 if *promised > Some(proposal.0) {
                     return out.send(from, Message::Refused(proposal.0));
                 }
                 out.send(from, Message::Accepted(proposal));
-                if let Node::Acceptor { promised, accepted, .. } = node.to_mut() {
+                if let NodeState::Acceptor { promised, accepted, .. } = node.to_mut() {
                     (*promised, *accepted) = (Some(proposal.0), Some(proposal));
                 }
             }
-            (Node::Proposer { ballot, proposed: None, .. }, Message::Promise(to, last))
+            (NodeState::Proposer { ballot, proposed: None, .. }, Message::Promise(to, last))
                 if *ballot == to =>
             {
-                let Node::Proposer { promises, highest, proposed, .. } = node.to_mut() else {
+                let NodeState::Proposer { promises, highest, proposed, .. } = node.to_mut() else {
                     return;
                 };
                 promises.insert(from.into());
@@ -109,10 +116,10 @@ impl Actor for Paxos {
                         .for_each(|at| out.send(Id::from(at), Message::Accept((to, value))));
                 }
             }
-            (Node::Proposer { ballot, chosen: None, .. }, Message::Accepted((to, value)))
+            (NodeState::Proposer { ballot, chosen: None, .. }, Message::Accepted((to, value)))
                 if *ballot == to =>
             {
-                let Node::Proposer { accepted, chosen, .. } = node.to_mut() else { return };
+                let NodeState::Proposer { accepted, chosen, .. } = node.to_mut() else { return };
                 accepted.insert(from.into());
                 if accepted.len() == MAJORITY {
                     *chosen = Some(value);
@@ -121,7 +128,7 @@ impl Actor for Paxos {
                 }
             }
             (_, Message::Chosen(value)) => match node.to_mut() {
-                Node::Acceptor { chosen, .. } | Node::Proposer { chosen, .. } => {
+                NodeState::Acceptor { chosen, .. } | NodeState::Proposer { chosen, .. } => {
                     *chosen = Some(value)
                 }
             },
@@ -130,10 +137,11 @@ impl Actor for Paxos {
     }
 }
 
-/// The acceptors of each proposal: the whole history, as our invariants remember it.
+/// The nodes that have ever accepted each proposal. The invariants in `sim explore` track the same history, which keeps
+/// the comparison fair.
 type Accepted = BTreeMap<Proposal, BTreeSet<usize>>;
 
-fn note(_: &(), history: &Accepted, sent: Envelope<&Message>) -> Option<Accepted> {
+fn record_acceptance(_: &(), history: &Accepted, sent: Envelope<&Message>) -> Option<Accepted> {
     let Message::Accepted(proposal) = sent.msg else { return None };
     let mut history = history.clone();
     history.entry(*proposal).or_default().insert(sent.src.into());
@@ -145,9 +153,9 @@ fn main() {
     #[expect(clippy::disallowed_methods, reason = "this benchmark measures real time")]
     let began = Instant::now();
     let checker = ActorModel::new((), Accepted::new())
-        .actors(vec![Paxos; ACCEPTORS + 2])
+        .actors(vec![PaxosActor; ACCEPTORS + 2])
         .init_network(Network::new_unordered_nonduplicating([]))
-        .record_msg_out(note)
+        .record_msg_out(record_acceptance)
         .property(Expectation::Always, "agreement", |_, state| {
             let chosen = state.history.iter().filter(|(_, by)| by.len() >= MAJORITY);
             chosen.map(|((_, value), _)| value).collect::<BTreeSet<_>>().len() < 2

@@ -1,9 +1,8 @@
-//! bach 0.2: async discrete-event simulation with UDP sockets.
+//! Runs the benchmark workloads on bach 0.2, an async discrete-event simulator with UDP sockets.
 //!
-//! The random delay is set per packet by a network monitor (absolute delay,
-//! replacing the fixed latency). A packet passes three queues and two helper
-//! tasks per socket. Random numbers: ChaCha8, one generator for the network
-//! and one per node.
+//! A network monitor gives each packet a random delay, which replaces bach's fixed latency. Inside bach, a packet
+//! passes through three queues, and each socket has two helper tasks. The network and each node have their own ChaCha8
+//! random number generator.
 
 use bach::environment::default::Runtime;
 use bach::environment::net::queue::Fixed;

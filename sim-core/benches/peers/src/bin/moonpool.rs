@@ -1,10 +1,9 @@
-//! moonpool-sim 0.8: FoundationDB-style simulation over TCP streams.
+//! Runs the benchmark workloads on moonpool-sim 0.8, a FoundationDB-style simulator with TCP streams.
 //!
-//! Driven through its world and executor directly, without the chaos, the
-//! assertions or the trace pump of its full runner. Messages are 32-byte
-//! frames on established connections; the delay is the stream's write latency.
-//! W2 is left out (it would need a mesh of 4,950 connections).
-//! Random numbers: the library's own (ChaCha8), plus ChaCha8 for elections.
+//! The benchmark drives moonpool's `SimWorld` and executor directly, to avoid the cost of its full runner's fault
+//! injection, assertions and tracing. Messages are 32-byte frames on established connections, and are delayed by the
+//! stream's write latency. The 100-node workload (W2) is omitted, because it would need 4,950 connections. Both the
+//! library and the election timeouts use ChaCha8 random number generators.
 
 use futures::io::{AsyncReadExt, AsyncWriteExt};
 use moonpool_sim::executor::{Executor, spawn, until_stalled};

@@ -1,9 +1,8 @@
-//! nexosim 1.0 (formerly asynchronix), single-threaded executor.
+//! Runs the benchmark workloads on nexosim 1.0 (formerly asynchronix), using its single-threaded executor.
 //!
-//! Models talk through ports, which deliver at once; a delay is a
-//! self-scheduled event. The receiver's `wire` port draws the delay and
-//! schedules `deliver`, so a message costs one port send and one scheduled
-//! event. Random numbers: ChaCha8, one generator per node.
+//! In nexosim, nodes communicate through ports that deliver instantly. To model latency, the receiver's `wire` port
+//! picks a random delay and schedules a call to `deliver`. Each message therefore costs one port send and one scheduled
+//! event. Each node has its own ChaCha8 random number generator.
 
 use nexosim::model::{Context, Model, schedulable};
 use nexosim::ports::Output;
@@ -26,15 +25,15 @@ fn increment(c: &AtomicU64) -> u64 {
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
-struct Net {
+struct NetworkMessage {
     from: u64,
     kind: u64,
     term: u64,
     seq: u64,
     body: u64,
 }
-fn net(from: usize, m: spec::Message) -> Net {
-    Net { from: from as u64, kind: m.kind, term: m.term, seq: m.seq, body: m.body }
+fn to_network_message(from: usize, m: spec::Message) -> NetworkMessage {
+    NetworkMessage { from: from as u64, kind: m.kind, term: m.term, seq: m.seq, body: m.body }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -45,12 +44,12 @@ struct Node {
     lo: u64,
     hi: u64,
     rng: ChaCha8Rng,
-    out: Vec<Output<Net>>,
+    out: Vec<Output<NetworkMessage>>,
     election: Option<EventKey>,
     seq: u64,
     sum: u64,
     #[serde(skip)]
-    tally: Arc<SharedCounts>,
+    counts: Arc<SharedCounts>,
 }
 
 #[Model]
@@ -58,7 +57,9 @@ impl Node {
     #[nexosim(init)]
     async fn init(&mut self, cx: &Context<Self>) {
         match self.work {
-            1 if self.me == 0 => self.out[1].send(net(0, spec::Message::new(spec::PING, 0))).await,
+            1 if self.me == 0 => {
+                self.out[1].send(to_network_message(0, spec::Message::new(spec::PING, 0))).await
+            }
             2 => {
                 let d = Duration::from_nanos(1 + self.me as u64 * w2::STAGGER);
                 cx.schedule_event(d, schedulable!(Self::tick), ()).unwrap();
@@ -73,18 +74,18 @@ impl Node {
     }
 
     /// Schedules the delivery of an incoming message after a random latency.
-    fn wire(&mut self, m: Net, cx: &Context<Self>) {
+    fn wire(&mut self, m: NetworkMessage, cx: &Context<Self>) {
         let d = Duration::from_nanos(uniform(&mut self.rng, self.lo, self.hi));
         cx.schedule_event(d, schedulable!(Self::deliver), m).unwrap();
     }
 
     #[nexosim(schedulable)]
-    async fn deliver(&mut self, m: Net, cx: &Context<Self>) {
-        let count = increment(&self.tally.delivered);
+    async fn deliver(&mut self, m: NetworkMessage, cx: &Context<Self>) {
+        let count = increment(&self.counts.delivered);
         match self.work {
             1 => {
                 if count < self.limit {
-                    let m = net(self.me, spec::Message::new(spec::PING, m.seq + 1));
+                    let m = to_network_message(self.me, spec::Message::new(spec::PING, m.seq + 1));
                     self.out[1 - self.me].send(m).await;
                 }
             }
@@ -92,7 +93,7 @@ impl Node {
             _ => {
                 if m.kind == spec::APPEND {
                     self.arm(cx);
-                    let reply = net(self.me, spec::Message::new(spec::REPLY, m.seq));
+                    let reply = to_network_message(self.me, spec::Message::new(spec::REPLY, m.seq));
                     self.out[m.from as usize].send(reply).await;
                 } else {
                     self.sum += 1;
@@ -104,7 +105,7 @@ impl Node {
     fn arm(&mut self, cx: &Context<Self>) {
         if let Some(k) = self.election.take() {
             k.cancel();
-            increment(&self.tally.resets);
+            increment(&self.counts.resets);
         }
         let d = Duration::from_nanos(uniform(&mut self.rng, w3::MIN_TIMEOUT, w3::MAX_TIMEOUT));
         self.election = Some(cx.schedule_keyed_event(d, schedulable!(Self::elect), ()).unwrap());
@@ -113,23 +114,27 @@ impl Node {
     #[nexosim(schedulable)]
     fn elect(&mut self) {
         self.election = None;
-        increment(&self.tally.fired);
+        increment(&self.counts.fired);
     }
 
     #[nexosim(schedulable)]
     async fn tick(&mut self, _: (), cx: &Context<Self>) {
-        increment(&self.tally.fired);
+        increment(&self.counts.fired);
         self.seq += 1;
         if self.work == 2 {
             for _ in 0..w2::FANOUT {
                 let to = other_node(&mut self.rng, self.me, w2::NODES);
-                self.out[to].send(net(self.me, spec::Message::new(spec::PING, self.seq))).await;
+                self.out[to]
+                    .send(to_network_message(self.me, spec::Message::new(spec::PING, self.seq)))
+                    .await;
             }
             cx.schedule_event(Duration::from_nanos(w2::PERIOD), schedulable!(Self::tick), ())
                 .unwrap();
         } else {
             for to in 1..w3::NODES {
-                self.out[to].send(net(self.me, spec::Message::new(spec::APPEND, self.seq))).await;
+                self.out[to]
+                    .send(to_network_message(self.me, spec::Message::new(spec::APPEND, self.seq)))
+                    .await;
             }
             cx.schedule_event(Duration::from_nanos(w3::HEARTBEAT), schedulable!(Self::tick), ())
                 .unwrap();
@@ -159,7 +164,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
             election: None,
             seq: 0,
             sum: 0,
-            tally: t.clone(),
+            counts: t.clone(),
         };
         for (to, a) in addrs.iter().enumerate() {
             // Connecting ports that the workload does not use would only slow down the setup.

@@ -1,4 +1,4 @@
-//! The replicated register on madsim.
+//! Runs the replicated register benchmark on madsim.
 
 #![expect(clippy::disallowed_methods, reason = "madsim makes `Instant::now` return simulated time")]
 
@@ -27,7 +27,8 @@ async fn send_all(endpoint: &Endpoint, outbox: &mut Outbox) {
 async fn node(me: usize) {
     let endpoint = Endpoint::bind(address(me)).await.expect("the port is free");
     let replica = Arc::new(Mutex::new(Replica::new(me)));
-    // Sending and receiving each take a simulated millisecond, so a single task would fall behind.
+    // Spawn one receiving task per peer. In madsim, sending and receiving each take a simulated millisecond, so a
+    // single task would fall behind.
     for _ in register::others(me) {
         let (endpoint, replica) = (endpoint.clone(), replica.clone());
         madsim::task::spawn(async move {

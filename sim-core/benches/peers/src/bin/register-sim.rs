@@ -1,4 +1,4 @@
-//! The replicated register on `sim`.
+//! Runs the replicated register benchmark on this project's simulator.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! The replicated register on turmoil.
+//! Runs the replicated register benchmark on turmoil.
 
 use std::net::IpAddr;
 use std::process::ExitCode;

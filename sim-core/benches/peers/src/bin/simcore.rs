@@ -1,5 +1,5 @@
-//! simcore 0.1: components, events with a delay, event cancellation.
-//! Random numbers come from the library's own generator (Pcg64).
+//! Runs the benchmark workloads on simcore 0.1, a simulator in which components exchange delayed, cancellable events.
+//! Random numbers come from the library's own Pcg64 generator.
 
 use serde::Serialize;
 use simcore::{Event, EventHandler, EventId, Id, Simulation, SimulationContext, cast};
@@ -8,7 +8,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 #[derive(Clone, Serialize)]
-struct Net {
+struct NetworkMessage {
     kind: u64,
     term: u64,
     seq: u64,
@@ -17,10 +17,10 @@ struct Net {
 #[derive(Clone, Serialize)]
 struct Tick {}
 #[derive(Clone, Serialize)]
-struct Elect {}
+struct ElectionTimeout {}
 
-fn net(m: spec::Message) -> Net {
-    Net { kind: m.kind, term: m.term, seq: m.seq, body: m.body }
+fn to_network_message(m: spec::Message) -> NetworkMessage {
+    NetworkMessage { kind: m.kind, term: m.term, seq: m.seq, body: m.body }
 }
 
 const NS: f64 = 1e-9;
@@ -40,7 +40,7 @@ struct Node {
     me: usize,
     ids: Rc<RefCell<Vec<Id>>>,
     ctx: SimulationContext,
-    tally: Rc<SharedCounts>,
+    counts: Rc<SharedCounts>,
     limit: u64,
     election: Option<EventId>,
     seq: u64,
@@ -48,7 +48,7 @@ struct Node {
 }
 
 impl Node {
-    fn send(&self, to: usize, m: Net, lo: u64, hi: u64) {
+    fn send(&self, to: usize, m: NetworkMessage, lo: u64, hi: u64) {
         let d = self.ctx.gen_range(lo as f64 * NS..hi as f64 * NS);
         let dst = self.ids.borrow()[to];
         self.ctx.emit(m, dst, d);
@@ -56,19 +56,19 @@ impl Node {
     fn arm(&mut self) {
         if let Some(id) = self.election.take() {
             self.ctx.cancel_event(id);
-            increment(&self.tally.resets);
+            increment(&self.counts.resets);
         }
         let d = self.ctx.gen_range(w3::MIN_TIMEOUT as f64 * NS..w3::MAX_TIMEOUT as f64 * NS);
-        self.election = Some(self.ctx.emit_self(Elect {}, d));
+        self.election = Some(self.ctx.emit_self(ElectionTimeout {}, d));
     }
-    fn on_net(&mut self, src: Id, m: Net) {
-        increment(&self.tally.delivered);
+    fn on_net(&mut self, src: Id, m: NetworkMessage) {
+        increment(&self.counts.delivered);
         match self.work {
             Workload::W1 => {
-                if self.tally.delivered.get() < self.limit {
+                if self.counts.delivered.get() < self.limit {
                     self.send(
                         1 - self.me,
-                        net(spec::Message::new(spec::PING, m.seq + 1)),
+                        to_network_message(spec::Message::new(spec::PING, m.seq + 1)),
                         w1::MIN_LATENCY,
                         w1::MAX_LATENCY,
                     );
@@ -81,7 +81,11 @@ impl Node {
                     let d = self
                         .ctx
                         .gen_range(w3::MIN_LATENCY as f64 * NS..w3::MAX_LATENCY as f64 * NS);
-                    self.ctx.emit(net(spec::Message::new(spec::REPLY, m.seq)), src, d);
+                    self.ctx.emit(
+                        to_network_message(spec::Message::new(spec::REPLY, m.seq)),
+                        src,
+                        d,
+                    );
                 } else {
                     self.replies += 1;
                 }
@@ -89,7 +93,7 @@ impl Node {
         }
     }
     fn on_tick(&mut self) {
-        increment(&self.tally.fired);
+        increment(&self.counts.fired);
         self.seq += 1;
         match self.work {
             Workload::W1 => {}
@@ -99,7 +103,7 @@ impl Node {
                     let to = if d >= self.me { d + 1 } else { d };
                     self.send(
                         to,
-                        net(spec::Message::new(spec::PING, self.seq)),
+                        to_network_message(spec::Message::new(spec::PING, self.seq)),
                         w2::MIN_LATENCY,
                         w2::MAX_LATENCY,
                     );
@@ -110,7 +114,7 @@ impl Node {
                 for to in 1..w3::NODES {
                     self.send(
                         to,
-                        net(spec::Message::new(spec::APPEND, self.seq)),
+                        to_network_message(spec::Message::new(spec::APPEND, self.seq)),
                         w3::MIN_LATENCY,
                         w3::MAX_LATENCY,
                     );
@@ -125,15 +129,15 @@ impl EventHandler for Node {
     fn on(&mut self, event: Event) {
         let src = event.src;
         cast!(match event.data {
-            Net { kind, term, seq, body } => {
-                self.on_net(src, Net { kind, term, seq, body })
+            NetworkMessage { kind, term, seq, body } => {
+                self.on_net(src, NetworkMessage { kind, term, seq, body })
             }
             Tick {} => {
                 self.on_tick()
             }
-            Elect {} => {
+            ElectionTimeout {} => {
                 self.election = None;
-                increment(&self.tally.fired);
+                increment(&self.counts.fired);
             }
         })
     }
@@ -146,7 +150,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         Workload::W2 => w2::NODES,
         Workload::W3 => w3::NODES,
     };
-    let tally = Rc::new(SharedCounts::default());
+    let counts = Rc::new(SharedCounts::default());
     let ids = Rc::new(RefCell::new(Vec::new()));
     let mut refs = Vec::new();
     for me in 0..nodes {
@@ -156,7 +160,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
             me,
             ids: ids.clone(),
             ctx: sim.create_context(&name),
-            tally: tally.clone(),
+            counts: counts.clone(),
             limit: n,
             election: None,
             seq: 0,
@@ -170,7 +174,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         Workload::W1 => {
             refs[0].borrow().send(
                 1,
-                net(spec::Message::new(spec::PING, 0)),
+                to_network_message(spec::Message::new(spec::PING, 0)),
                 w1::MIN_LATENCY,
                 w1::MAX_LATENCY,
             );
@@ -180,7 +184,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
             for (i, r) in refs.iter().enumerate() {
                 r.borrow().ctx.emit_self(Tick {}, (i as u64 * w2::STAGGER) as f64 * NS);
             }
-            while tally.delivered.get() < n {
+            while counts.delivered.get() < n {
                 sim.step();
             }
         }
@@ -194,9 +198,9 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
     }
     std::hint::black_box(refs.iter().map(|r| r.borrow().replies + r.borrow().seq).sum::<u64>());
     Counts {
-        delivered: tally.delivered.get(),
-        fired: tally.fired.get(),
-        resets: tally.resets.get(),
+        delivered: counts.delivered.get(),
+        fired: counts.fired.get(),
+        resets: counts.resets.get(),
         sim_ns: (sim.time() * 1e9) as u64,
     }
 }

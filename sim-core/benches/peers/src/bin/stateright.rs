@@ -1,11 +1,11 @@
-//! stateright 0.31: a model checker; here its random-simulation checker.
+//! Runs the benchmark workloads on the model checker stateright 0.31, in its random simulation mode.
 //!
-//! There is no clock: any message in flight or any armed timer may be next, by
-//! a uniform choice, and every step clones and fingerprints the whole state
-//! and lists all possible actions. So this is a different job from the other
-//! peers, and only deliveries per second are comparable, loosely. W3's
-//! election timers fire at random instead of being reset in time; `n` counts
-//! as 200 steps a second (20 heartbeats, 80 requests, 80 replies, 20 others).
+//! Stateright has no clock. At each step it lists all messages in flight and all pending timers, picks one uniformly at
+//! random, and clones and hashes the whole state. It therefore does different work from the other simulators, and only
+//! the deliveries per second are roughly comparable.
+//!
+//! In the heartbeat workload (W3), election timers fire at random even though heartbeats arrive. Each simulated second
+//! is approximated by 200 steps: 20 heartbeat timers, 80 requests, 80 replies and 20 other events.
 
 use spec::{Counts, Message, Workload, w2, w3};
 use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_timeout};
@@ -89,7 +89,7 @@ impl Actor for Node {
     }
 }
 
-/// The model checker needs ordered, printable messages.
+/// Wraps a message to add the `Ord` and `Debug` implementations that stateright needs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct OrderedMessage(Message);
 impl std::fmt::Debug for OrderedMessage {

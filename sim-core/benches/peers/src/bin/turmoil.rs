@@ -1,12 +1,10 @@
-//! turmoil 0.7: tokio runtimes, one per host, advanced in lock step.
+//! Runs the benchmark workloads on turmoil 0.7, which advances one tokio runtime per host in lockstep.
 //!
-//! Time moves in fixed ticks (1 ms, the default); every tick runs every host
-//! and looks at every link, so cost grows with simulated time and with the
-//! square of the hosts, not with messages alone. Latencies are whole
-//! milliseconds from a truncated exponential; its parameter is set so that the
-//! mean equals that of the uniform delay of the other peers.
-//! Random numbers: the library's own (SmallRng), plus ChaCha8 for protocol
-//! choices.
+//! Time advances in fixed ticks of 1 ms, the default. Every tick runs every host and visits every link, so the cost
+//! grows with the simulated time and with the square of the number of hosts, as well as with the number of messages.
+//!
+//! Latencies are whole milliseconds from a truncated exponential distribution, tuned to have the same mean as the
+//! uniform latency in the other simulators. Turmoil uses its own `SmallRng`, and the workloads use ChaCha8.
 
 use spec::{ChaCha8Rng, Counts, Message, SeedableRng, Workload, other_node, uniform, w1, w2, w3};
 use std::cell::{Cell, RefCell};
@@ -141,7 +139,8 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         .max_message_latency(Duration::from_nanos(hi))
         .udp_capacity(4096)
         .build();
-    // E[min(X, 1)] = 1/2 for X exponential with this rate.
+    // This rate puts the mean latency halfway between the bounds, as in the other simulators: an exponential variable X
+    // with this rate has E[min(X, 1)] = 1/2.
     sim.set_message_latency_curve(1.5936);
     let counts = Rc::new(SharedCounts::default());
     let addrs: Addresses = Rc::default();
