@@ -10,18 +10,19 @@ use syn::{BinOp, Block, Expr, Pat, Stmt, UnOp};
 
 use crate::correct::{self, Constants};
 
-/// The expression that tests whether a mutation is enabled. `#` is a placeholder for the mutation's number.
+/// The source text that is inserted to test whether a mutation is enabled. `#` is a placeholder for the mutation's
+/// number.
 const ON: &str = "crate::mutant::on(#)";
 
 /// One mutation of the source code.
 pub struct Mutation {
     pub line: usize,
     /// A description of the affected code and how it is changed.
-    pub words: String,
+    pub description: String,
 }
 
 /// A text replacement that implements part of the mutation with index `change`.
-pub struct Edit {
+pub struct SourceEdit {
     pub bytes: Range<usize>,
     pub text: String,
     pub change: usize,
@@ -33,8 +34,9 @@ pub struct MutationFinder<'a> {
     constants: Constants,
     pub changes: Vec<Mutation>,
     /// The edits, in source order.
-    pub edits: Vec<Edit>,
-    /// The names of the functions that may be called when no flaw is enabled.
+    pub edits: Vec<SourceEdit>,
+    /// The names of the functions that this function may call in the correct protocol, that is, with no deliberate bug
+    /// (flaw) enabled.
     pub mentions: BTreeSet<String>,
 }
 
@@ -60,12 +62,12 @@ impl<'a> MutationFinder<'a> {
             None => text,
         };
         self.changes
-            .push(Mutation { line: span.start().line, words: format!("`{text}` {becomes}") });
+            .push(Mutation { line: span.start().line, description: format!("`{text}` {becomes}") });
         self.changes.len() - 1
     }
 
     fn replace(&mut self, change: usize, bytes: Range<usize>, text: &str) {
-        self.edits.push(Edit { bytes, text: text.to_owned(), change });
+        self.edits.push(SourceEdit { bytes, text: text.to_owned(), change });
     }
 
     /// Wraps `code` in a prefix and a suffix. `inside` adds any nested mutations.
@@ -95,7 +97,8 @@ impl<'a> MutationFinder<'a> {
                 self.condition(&both.left);
                 self.condition(&both.right);
             }
-            // Both branches of a `buggify` site are correct.
+            // `buggify` randomly enables an unusual but valid code path. Both branches are correct, so negating it
+            // would not introduce a bug.
             Expr::MethodCall(call) if call.method == "buggify" => {}
             _ => {
                 let change = self.add(condition, "negated");
@@ -190,7 +193,7 @@ impl<'a> MutationFinder<'a> {
     }
 
     /// Whether a statement is a call or assignment that can be skipped without upsetting the borrow checker.
-    fn can_be_left_out(&self, statement: &Expr) -> bool {
+    fn can_be_skipped(&self, statement: &Expr) -> bool {
         let text = |code: &Expr| &self.source[code.span().byte_range()];
         match statement {
             Expr::Call(call) => text(&call.func) != "drop",
@@ -226,7 +229,7 @@ impl Visit<'_> for MutationFinder<'_> {
     fn visit_stmt(&mut self, statement: &Stmt) {
         match statement {
             Stmt::Expr(effect, Some(_))
-                if self.can_be_left_out(effect) && !correct::only_observes(effect) =>
+                if self.can_be_skipped(effect) && !correct::only_observes(effect) =>
             {
                 let change = self.add(effect, "left out");
                 let around = [&format!("if !{ON} {{ "), " }"];
@@ -283,7 +286,8 @@ impl Visit<'_> for MutationFinder<'_> {
         }
     }
 
-    // Array lengths must be constant, so they cannot contain a switch.
+    // Do not mutate types. An array length must be a constant expression, so it cannot test at run time whether a
+    // mutation is enabled.
     fn visit_type(&mut self, _: &syn::Type) {}
 
     fn visit_expr_repeat(&mut self, array: &syn::ExprRepeat) {

@@ -1,4 +1,5 @@
-//! Identifies the code that should not be mutated: branches for flaws, coverage points, logging and assertions.
+//! Identifies the code that should not be mutated: coverage counters, logging, assertions, and branches that only run
+//! when a deliberate bug (a flaw) is enabled.
 
 use std::collections::BTreeMap;
 

@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 
 use crate::rewrite::Mutant;
 
-/// Samples the protocols round-robin, so that each gets its own score. A mutant's rank depends only on the salt and its
-/// name, so a larger sample contains any smaller one, and editing the source does not reorder other mutants.
+/// Picks `count` mutants at random, taking one from each protocol in turn so that all protocols are represented.
+///
+/// A mutant's position in the random order depends only on `salt` and on its name. A larger sample therefore contains
+/// any smaller one, and editing the source does not reorder the other mutants.
 pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
-    let mut lots: Vec<(u64, &Mutant)> =
+    let mut ranked: Vec<(u64, &Mutant)> =
         mutants.iter().map(|mutant| (hash(&format!("{salt} {}", mutant.name())), mutant)).collect();
-    lots.sort_by_key(|(lot, _)| *lot);
+    ranked.sort_by_key(|(rank, _)| *rank);
     let mut turns: BTreeMap<&str, usize> = BTreeMap::new();
     let mut in_turn = Vec::new();
-    for (_, mutant) in lots {
+    for (_, mutant) in ranked {
         let turn = turns.entry(&mutant.protocol).or_default();
         in_turn.push((*turn, mutant));
         *turn += 1;
@@ -21,8 +23,8 @@ pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
     in_turn.into_iter().take(count).map(|(_, mutant)| mutant.clone()).collect()
 }
 
-/// FNV-1a, followed by the SplitMix64 finaliser to mix in the last bytes. The standard hasher may change between Rust
-/// versions.
+/// Hashes text with FNV-1a, followed by the SplitMix64 finaliser to mix in the last bytes. The standard library's
+/// hasher is not used, because its output may change between Rust versions.
 fn hash(text: &str) -> u64 {
     let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);
@@ -45,8 +47,9 @@ mod tests {
             change: number.to_string(),
         };
         let all: Vec<Mutant> = (0..200).map(mutant).collect();
-        let numbers =
-            |salt, count| draw(&all, salt, count).iter().map(|it| it.number).collect::<Vec<_>>();
+        let numbers = |salt, count| {
+            draw(&all, salt, count).iter().map(|mutant| mutant.number).collect::<Vec<_>>()
+        };
         assert_eq!(numbers("a", 12).iter().filter(|&&number| number < 10).count(), 6);
         assert_eq!(numbers("a", 12)[..5], numbers("a", 5));
         assert_ne!(numbers("a", 12), numbers("b", 12));

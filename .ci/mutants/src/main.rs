@@ -18,7 +18,7 @@ use std::process::ExitCode;
 use build::at;
 use rewrite::Mutant;
 use sweep::SimBinary;
-use trials::{Trials, Verdict};
+use trials::{MutantVerdict, TrialSuite};
 
 const USAGE: &str = "\
 usage, from the root of the repository: sim-mutants --salt TEXT [OPTION VALUE]...
@@ -76,7 +76,8 @@ fn run(options: &Options) -> Result<ExitCode, String> {
     let work = Path::new(WORK);
     let mutants = build::copy(&work.join("copy"))?;
     let [equivalent, harmless] = LISTS.map(Path::new).map(|list| {
-        score::listed(&fs::read_to_string(list).map_err(at(list))?, &mutants).map_err(at(list))
+        score::parse_survivors(&fs::read_to_string(list).map_err(at(list))?, &mutants)
+            .map_err(at(list))
     });
     let (equivalent, harmless) = (equivalent?, harmless?);
     let chosen = chosen(options, &mutants)?;
@@ -86,13 +87,13 @@ fn run(options: &Options) -> Result<ExitCode, String> {
     // Write each verdict immediately, so that an interrupted run keeps its results.
     let path = work.join("verdicts.tsv");
     let mut file = fs::File::create(&path).map_err(at(&path))?;
-    let mut verdicts: Vec<(Mutant, Verdict)> = Vec::new();
+    let mut verdicts: Vec<(Mutant, MutantVerdict)> = Vec::new();
     for mutants in chosen.chunk_by(|a, b| a.protocol == b.protocol) {
-        let mut trials = Trials::of(&mutants[0].protocol, &sim, options.events)?;
+        let mut trials = TrialSuite::of(&mutants[0].protocol, &sim, options.events)?;
         eprintln!("{}: {} mutants, {} seeds", mutants[0].protocol, mutants.len(), trials.seeds());
         for mutant in mutants {
-            let verdict = trials.judge(mutant)?;
-            let (kind, how) = verdict.words();
+            let verdict = trials.test_mutant(mutant)?;
+            let (kind, how) = verdict.kind_and_details();
             writeln!(
                 file,
                 "{kind}\t{}\t{}\t{}\t{how}",
@@ -107,11 +108,11 @@ fn run(options: &Options) -> Result<ExitCode, String> {
     print!("{}", score::report(&verdicts, &equivalent, &harmless));
     let mut code = ExitCode::SUCCESS;
     for (mutant, verdict) in &verdicts {
-        if verdict.is_found() && equivalent.contains(&mutant.name()) {
+        if verdict.is_detected() && equivalent.contains(&mutant.name()) {
             println!(
                 "FAILED: {} is listed as equivalent, and fails {}",
                 mutant.name(),
-                verdict.words().1
+                verdict.kind_and_details().1
             );
             code = ExitCode::FAILURE;
         }

@@ -13,13 +13,13 @@ use crate::correct::{self, Constants};
 /// The modules that are not part of a correct node, and so are not mutated.
 #[rustfmt::skip]
 const EXCLUDED: [&str; 23] = [
-    // Checkers.
+    // Modules that check properties.
     "checks", "causes", "consistency", "history", "spec", "subject",
-    // Measurements and formatting.
+    // Modules that measure or format results.
     "figures", "laws", "quantities", "statistics", "printed", "traced",
-    // Flaws and adversaries.
+    // Modules that implement deliberate bugs and attackers.
     "flaw", "as_written", "released", "forge", "scheduler", "double_spend", "secret", "selfish",
-    // Workloads and tests.
+    // Modules that contain clients and tests.
     "client", "examples", "testing",
 ];
 
@@ -36,12 +36,13 @@ pub struct Mutant {
 }
 
 impl Mutant {
-    /// Returns the stable name that is used for sampling and in the lists of survivors.
+    /// Returns a name that survives unrelated source edits. It is used for sampling, and in the lists of mutants that
+    /// are known to go undetected.
     pub fn name(&self) -> String {
         format!("{}/{} {}", self.protocol, self.file, self.change)
     }
 
-    /// Returns the value of `MUTANT` that enables this mutant.
+    /// Returns the value of the environment variable `MUTANT` that enables this mutant.
     pub fn switch(&self) -> String {
         format!("{}:{}", self.protocol, self.number)
     }
@@ -50,7 +51,7 @@ impl Mutant {
 /// The source files of a crate, keyed by relative path.
 pub type Files = BTreeMap<String, String>;
 
-struct Function<'a> {
+struct ParsedFunction<'a> {
     file: &'a str,
     signature: &'a Signature,
     body: &'a Block,
@@ -66,7 +67,7 @@ pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String>
             .map_err(|error| format!("{protocol}/{file}:{}: {error}", error.span().start().line))?;
         parsed.push((file.as_str(), syntax));
     }
-    let functions: Vec<Function<'_>> =
+    let functions: Vec<ParsedFunction<'_>> =
         parsed.iter().flat_map(|(file, syntax)| functions(file, syntax)).collect();
     let constants = constants(&functions);
     let changes: Vec<MutationFinder<'_>> = functions
@@ -77,30 +78,33 @@ pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String>
     let mut mutants: Vec<Mutant> = Vec::new();
     let mut edits: BTreeMap<&str, Vec<(Range<usize>, String)>> = BTreeMap::new();
     let mut repeats: BTreeMap<(&str, String), usize> = BTreeMap::new();
-    let called = called(&functions, &changes);
-    let switched = switched(&functions, &changes, &called);
-    for (index, (Function { file, signature, .. }, found)) in
+    let reachable = reachable(&functions, &changes);
+    let no_longer_const = no_longer_const(&functions, &changes, &reachable);
+    for (index, (ParsedFunction { file, signature, .. }, found)) in
         functions.iter().zip(&changes).enumerate()
     {
         let edits = edits.entry(file).or_default();
-        if let Some(word) = signature.constness.as_ref().filter(|_| switched.contains(&index)) {
+        if let Some(word) =
+            signature.constness.as_ref().filter(|_| no_longer_const.contains(&index))
+        {
             edits.push((word.span.byte_range(), String::new()));
         }
-        if !called.contains(&index) {
+        if !reachable.contains(&index) {
             continue;
         }
         edits.extend(found.edits.iter().map(|edit| {
             (edit.bytes.clone(), edit.text.replace('#', &(mutants.len() + edit.change).to_string()))
         }));
         for change in &found.changes {
-            let words = format!("{}: {}", signature.ident, change.words);
-            let nth = repeats.entry((file, words.clone())).and_modify(|nth| *nth += 1).or_insert(1);
+            let description = format!("{}: {}", signature.ident, change.description);
+            let nth =
+                repeats.entry((file, description.clone())).and_modify(|nth| *nth += 1).or_insert(1);
             mutants.push(Mutant {
                 protocol: protocol.to_owned(),
                 number: mutants.len(),
                 file: (*file).to_owned(),
                 line: change.line,
-                change: if *nth == 1 { words } else { format!("{words} ({nth})") },
+                change: if *nth == 1 { description } else { format!("{description} ({nth})") },
             });
         }
     }
@@ -123,12 +127,12 @@ fn is_node_code(file: &str) -> bool {
 
 /// Collects a file's free functions and methods. Trait methods are only included if they are handlers, which excludes
 /// `Debug` and `Hash`.
-fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<Function<'a>> {
+fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<ParsedFunction<'a>> {
     let mut found = Vec::new();
     for item in &syntax.items {
         match item {
             Item::Fn(free) => {
-                found.push(Function {
+                found.push(ParsedFunction {
                     file,
                     signature: &free.sig,
                     body: &free.block,
@@ -150,7 +154,7 @@ fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<Function<'a>> {
                         }
                         Some(_) => continue,
                     };
-                    found.push(Function {
+                    found.push(ParsedFunction {
                         file,
                         signature: &method.sig,
                         body: &method.block,
@@ -165,8 +169,8 @@ fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<Function<'a>> {
 }
 
 /// Finds the functions that only test whether a flaw is enabled.
-fn constants(functions: &[Function<'_>]) -> Constants {
-    let constant = |function: &Function<'_>| {
+fn constants(functions: &[ParsedFunction<'_>]) -> Constants {
+    let constant = |function: &ParsedFunction<'_>| {
         let [Stmt::Expr(only, None)] = &function.body.stmts[..] else { return None };
         let value = correct::constant(only, &Constants::new())?;
         Some((format!("{}()", function.signature.ident), value))
@@ -175,39 +179,41 @@ fn constants(functions: &[Function<'_>]) -> Constants {
 }
 
 /// The indices of the handlers, and of the functions that they may call.
-fn called(functions: &[Function<'_>], changes: &[MutationFinder<'_>]) -> BTreeSet<usize> {
+fn reachable(functions: &[ParsedFunction<'_>], changes: &[MutationFinder<'_>]) -> BTreeSet<usize> {
     let names: Vec<String> = functions.iter().map(|it| it.signature.ident.to_string()).collect();
     let mut open: Vec<usize> =
         (0..functions.len()).filter(|&it| functions[it].is_handler).collect();
-    let mut called = BTreeSet::new();
+    let mut reachable = BTreeSet::new();
     while let Some(caller) = open.pop() {
-        if called.insert(caller) {
+        if reachable.insert(caller) {
             open.extend(
                 (0..names.len()).filter(|&it| changes[caller].mentions.contains(&names[it])),
             );
         }
     }
-    called
+    reachable
 }
 
-/// Returns the indices of the `const fn`s that may reach a switch, and so must lose their `const`.
-fn switched(
-    functions: &[Function<'_>],
+/// Returns the indices of the `const fn`s that contain a mutation or call such a function. They must lose their
+/// `const`, because mutations are enabled at run time.
+fn no_longer_const(
+    functions: &[ParsedFunction<'_>],
     changes: &[MutationFinder<'_>],
-    called: &BTreeSet<usize>,
+    reachable: &BTreeSet<usize>,
 ) -> BTreeSet<usize> {
     let constant =
         || (0..functions.len()).filter(|&it| functions[it].signature.constness.is_some());
-    let mut open: Vec<usize> =
-        constant().filter(|it| called.contains(it) && !changes[*it].changes.is_empty()).collect();
-    let mut switched = BTreeSet::new();
+    let mut open: Vec<usize> = constant()
+        .filter(|it| reachable.contains(it) && !changes[*it].changes.is_empty())
+        .collect();
+    let mut no_longer_const = BTreeSet::new();
     while let Some(callee) = open.pop() {
-        if switched.insert(callee) {
+        if no_longer_const.insert(callee) {
             let name = functions[callee].signature.ident.to_string();
             open.extend(constant().filter(|&it| changes[it].mentions.contains(&name)));
         }
     }
-    switched
+    no_longer_const
 }
 
 fn edited(source: &str, edits: &[(Range<usize>, String)]) -> String {

@@ -1,15 +1,16 @@
-//! Reads the lists of explained survivors, and formats the report.
+//! Reads the lists of mutants that are expected to go undetected ("survivors"), and formats the mutation score report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::rewrite::Mutant;
-use crate::trials::Verdict;
+use crate::trials::MutantVerdict;
 
-/// The index of the column for unexplained survivors.
-const OPEN: usize = 3;
+/// The index of the report column that counts the undetected mutants that are not listed as equivalent or harmless.
+const UNEXPLAINED: usize = 3;
 
-/// Parses a list of survivors. It has one name per line, and each group of names is followed by an indented reason.
-pub fn listed(list: &str, mutants: &[Mutant]) -> Result<BTreeSet<String>, String> {
+/// Parses a list of mutants that are expected to go undetected. It has one name per line, and each group of names is
+/// followed by an indented reason.
+pub fn parse_survivors(list: &str, mutants: &[Mutant]) -> Result<BTreeSet<String>, String> {
     let known: BTreeSet<String> = mutants.iter().map(Mutant::name).collect();
     let (mut names, mut without_reason) = (BTreeSet::new(), None);
     for (line, number) in
@@ -33,13 +34,13 @@ pub fn listed(list: &str, mutants: &[Mutant]) -> Result<BTreeSet<String>, String
     Ok(names)
 }
 
-impl Verdict {
-    pub const fn is_found(&self) -> bool {
+impl MutantVerdict {
+    pub const fn is_detected(&self) -> bool {
         matches!(self, Self::Violation(_) | Self::Expectation(_) | Self::Bound(_))
     }
 
     /// Returns the kind and details of the verdict, as written to `verdicts.tsv`.
-    pub fn words(&self) -> (&'static str, &str) {
+    pub fn kind_and_details(&self) -> (&'static str, &str) {
         match self {
             Self::Violation(by) => ("violation", by),
             Self::Expectation(by) => ("expectation", by),
@@ -51,9 +52,9 @@ impl Verdict {
     }
 }
 
-/// Formats the unexplained survivors and a table of scores as Markdown.
+/// Formats a Markdown report with the undetected mutants that are in neither list, and a table of scores per protocol.
 pub fn report(
-    verdicts: &[(Mutant, Verdict)],
+    verdicts: &[(Mutant, MutantVerdict)],
     equivalent: &BTreeSet<String>,
     harmless: &BTreeSet<String>,
 ) -> String {
@@ -63,14 +64,14 @@ pub fn report(
     let mut all = [0; 4];
     for (mutant, verdict) in verdicts {
         let Mutant { protocol, file, line, change, .. } = mutant;
-        let (kind, how) = verdict.words();
+        let (kind, how) = verdict.kind_and_details();
         *kinds.entry(kind).or_default() += 1;
         let name = mutant.name();
-        let classes = [verdict.is_found(), equivalent.contains(&name), harmless.contains(&name)];
-        let class = classes.iter().position(|is_of_it| *is_of_it).unwrap_or(OPEN);
+        let classes = [verdict.is_detected(), equivalent.contains(&name), harmless.contains(&name)];
+        let class = classes.iter().position(|is_of_it| *is_of_it).unwrap_or(UNEXPLAINED);
         rows.entry(protocol).or_default()[class] += 1;
         all[class] += 1;
-        if class == OPEN {
+        if class == UNEXPLAINED {
             text += &format!("- protocols/crates/{protocol}/src/{file}:{line} {change}: {how}\n");
         }
     }
@@ -78,7 +79,7 @@ pub fn report(
     text += "|---|--:|--:|--:|--:|--:|--:|--:|\n";
     for (protocol, [found, equivalent, harmless, open]) in rows.into_iter().chain([("all", all)]) {
         let missed = [equivalent + harmless + open, harmless + open, open];
-        let scores = missed.map(|missed| share(found, found + missed)).join(" | ");
+        let scores = missed.map(|missed| percentage(found, found + missed)).join(" | ");
         text +=
             &format!("| {protocol} | {found} | {equivalent} | {harmless} | {open} | {scores} |\n");
     }
@@ -87,8 +88,10 @@ pub fn report(
 }
 
 /// Formats a percentage, rounding down so that a score never appears to reach a target that it misses.
-fn share(part: usize, whole: usize) -> String {
-    (100 * part).checked_div(whole).map_or_else(|| "none".to_owned(), |share| format!("{share} %"))
+fn percentage(part: usize, whole: usize) -> String {
+    (100 * part)
+        .checked_div(whole)
+        .map_or_else(|| "none".to_owned(), |percentage| format!("{percentage} %"))
 }
 
 #[cfg(test)]
@@ -102,7 +105,8 @@ mod tests {
 
     #[test]
     fn an_entry_needs_a_reason_and_a_mutant() {
-        let read = |list| listed(list, &[mutant("a"), mutant("b")]).map(|names| names.len());
+        let read =
+            |list| parse_survivors(list, &[mutant("a"), mutant("b")]).map(|names| names.len());
         assert_eq!(read("# A list.\n\ntoy/lib.rs a\ntoy/lib.rs b\n    Both are idle.\n"), Ok(2));
         assert!(read("toy/lib.rs a\n").unwrap_err().starts_with("line 1 has no reason"));
         assert!(
@@ -113,10 +117,10 @@ mod tests {
     #[test]
     fn each_list_has_a_score_without_it() {
         let verdicts = [
-            (mutant("a"), Verdict::Violation(String::new())),
-            (mutant("b"), Verdict::SameRuns),
-            (mutant("c"), Verdict::OtherRuns),
-            (mutant("d"), Verdict::OtherRuns),
+            (mutant("a"), MutantVerdict::Violation(String::new())),
+            (mutant("b"), MutantVerdict::SameRuns),
+            (mutant("c"), MutantVerdict::OtherRuns),
+            (mutant("d"), MutantVerdict::OtherRuns),
         ];
         let list = |change| BTreeSet::from([mutant(change).name()]);
         let report = report(&verdicts, &list("b"), &list("d"));

@@ -19,20 +19,20 @@ pub struct SimBinary {
     pub out: PathBuf,
 }
 
-/// The arguments of a sweep.
-pub struct Sweep<'a> {
+/// The arguments and limits of one `sim run` invocation.
+pub struct SweepOptions<'a> {
     pub scenario: &'a Path,
     pub seeds: Range<u64>,
     /// The CPU time limit.
     pub seconds: u64,
     /// The environment variable to set, either `MUTANT` or `REACHED`, and its value.
     pub variable: (&'a str, &'a str),
-    pub more: &'a [&'a str],
+    pub extra_args: &'a [&'a str],
 }
 
-/// The result of a sweep, over all cells of a grid.
+/// The result of one `sim run` invocation. If the scenario has a `matrix`, this combines all of its configurations.
 #[derive(Default)]
-pub struct Outcome {
+pub struct SweepResult {
     /// The exit code, or `None` if the process was killed for exceeding a limit.
     pub code: Option<i32>,
     /// The first property that was violated unexpectedly.
@@ -41,15 +41,16 @@ pub struct Outcome {
     pub why: Option<String>,
     pub events: u64,
     pub fingerprints: String,
-    /// The number of runs that reached each expected coverage point or violation. The key combines its name with the
-    /// cell of the scenario's matrix.
+    /// The number of runs that reached each expected coverage point or violation. Each key consists of the matrix
+    /// configuration and the name.
     pub reached: BTreeMap<String, u64>,
-    /// The confidence interval of each measurement that has a theoretical or expected value, by cell and name.
+    /// The confidence interval of each measurement that has a theoretical or expected value, keyed by matrix
+    /// configuration and name.
     pub figures: BTreeMap<String, (f64, f64)>,
 }
 
 impl SimBinary {
-    pub fn run(&self, sweep: &Sweep<'_>) -> Result<Outcome, String> {
+    pub fn run(&self, sweep: &SweepOptions<'_>) -> Result<SweepResult, String> {
         if self.out.exists() {
             fs::remove_dir_all(&self.out).map_err(at(&self.out))?;
         }
@@ -65,13 +66,13 @@ impl SimBinary {
             .args(["--seeds", &format!("{}..{}", sweep.seeds.start, sweep.seeds.end)])
             .args(["--jobs", "1", "--fail-fast", "--max-failures", "0", "--quiet", "--out"])
             .arg(&self.out)
-            .args(sweep.more)
+            .args(sweep.extra_args)
             .env(sweep.variable.0, sweep.variable.1)
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .status()
             .map_err(|error| format!("sh: {error}"))?;
-        let mut outcome = Outcome { code: status.code(), ..Outcome::default() };
+        let mut outcome = SweepResult { code: status.code(), ..SweepResult::default() };
         for path in files_below(&self.out)?.iter().filter(|path| path.ends_with("summary.json")) {
             let text = fs::read(path).map_err(at(path))?;
             outcome.add(&serde_json::from_slice(&text).map_err(at(path))?);
@@ -80,7 +81,7 @@ impl SimBinary {
     }
 }
 
-impl Outcome {
+impl SweepResult {
     fn add(&mut self, summary: &Value) {
         let list = |key: &str| summary[key].as_array().into_iter().flatten();
         let text = |value: &Value| value.as_str().map(str::to_owned);
@@ -113,9 +114,10 @@ impl Outcome {
         }
     }
 
-    /// Whether this partial sweep suggests that the full sweep would fail. `sim` only checks coverage points and
+    /// Whether this result, from a subset of the seeds, differs enough from the unmutated result `correct` to suggest
+    /// that running all seeds would fail. This estimate is needed because `sim` only enforces coverage points and
     /// measurements once all seeds have run.
-    pub fn departs_from(&self, correct: &Self) -> bool {
+    pub fn deviates_from(&self, correct: &Self) -> bool {
         let is_lost =
             |(name, runs): (&String, &u64)| *runs >= 3 && self.reached.get(name) == Some(&0);
         let has_moved = |(name, (low, high)): (&String, &(f64, f64))| {

@@ -1,7 +1,7 @@
 //! Selects a mutant at run time. This file is copied into each instrumented protocol as the module `mutant`.
 //!
-//! `MUTANT=raft:17` enables one mutant. With `REACHED=FILE`, a line in the same format is appended to the file for each
-//! mutant that would have changed an expression or statement.
+//! Setting the environment variable `MUTANT=raft:17` enables mutant 17 of Raft. Setting `REACHED=FILE` instead lists in
+//! that file every mutant that would have affected the execution, one per line in the same format.
 
 use std::cmp::Ordering;
 use std::io::Write as _;
@@ -55,8 +55,20 @@ where
 #[inline]
 pub(crate) fn extreme<T: PartialOrd>(number: usize, greater: bool, a: T, b: T) -> T {
     match a.partial_cmp(&b) {
-        Some(Ordering::Equal) | None => if greater { b } else { a },
-        Some(order) => if (order == Ordering::Less) == (greater != on(number)) { b } else { a },
+        Some(Ordering::Equal) | None => {
+            if greater {
+                b
+            } else {
+                a
+            }
+        }
+        Some(order) => {
+            if (order == Ordering::Less) == (greater != on(number)) {
+                b
+            } else {
+                a
+            }
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Chooses the sweeps for each protocol, and runs its mutants against them.
+//! Chooses the scenarios and seeds that test each protocol, and runs the protocol's mutants against them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,22 +8,22 @@ use std::time::Instant;
 
 use crate::build::{at, files_below};
 use crate::rewrite::Mutant;
-use crate::sweep::{Outcome, SimBinary, Sweep};
+use crate::sweep::{SimBinary, SweepOptions, SweepResult};
 
-/// A swarm's event budget, as a multiple of an ordinary scenario's.
+/// A scenario with random faults (a swarm) may use this many times as many events as an ordinary scenario.
 const SWARM_FACTOR: u64 = 20;
 /// The approximate cost of setting up a run, in events.
 const SETUP_EVENTS: u64 = 200;
 
-/// The verdict on a mutant.
-pub enum Verdict {
+/// How a mutant was detected, or why it survived.
+pub enum MutantVerdict {
     /// A run violated a property. Holds the names of the scenario and the property.
     Violation(String),
-    /// A full sweep missed an expected coverage point or measurement, or was inconclusive.
+    /// Running all of a scenario's seeds missed an expected coverage point or measurement, or was inconclusive.
     Expectation(String),
     /// A sweep exceeded its time or memory limit.
     Bound(String),
-    /// No sweep reached the mutation with values for which it makes a difference.
+    /// The mutated code was never executed with values for which the mutation makes a difference.
     Unreached,
     /// Every run was identical to that of the unmutated protocol.
     SameRuns,
@@ -32,11 +32,11 @@ pub enum Verdict {
 }
 
 /// A range of seeds for one scenario, and the unmutated protocol's results on them.
-struct Trial {
+struct ScenarioTrial {
     scenario: PathBuf,
     seeds: Range<u64>,
-    shipped: Range<u64>,
-    correct: Outcome,
+    all_seeds: Range<u64>,
+    correct: SweepResult,
     seconds: f64,
     reaches: BTreeSet<String>,
     /// The number of mutants that this trial has run, and how many of them it detected.
@@ -44,20 +44,20 @@ struct Trial {
     found: u32,
 }
 
-/// The trials of one protocol.
-pub struct Trials<'a> {
+/// All scenarios and seed ranges against which one protocol's mutants are tested.
+pub struct TrialSuite<'a> {
     sim: &'a SimBinary,
-    trials: Vec<Trial>,
+    trials: Vec<ScenarioTrial>,
 }
 
-impl<'a> Trials<'a> {
-    /// Gives each scenario enough seeds for about `events` events. The selection does not depend on the machine's
-    /// speed.
+impl<'a> TrialSuite<'a> {
+    /// Selects the protocol's scenarios, and gives each enough seeds to simulate about `events` events. Counting events
+    /// instead of time makes the selection independent of the machine's speed.
     pub fn of(protocol: &str, sim: &'a SimBinary, events: u64) -> Result<Self, String> {
         let mut trials = Self { sim, trials: Vec::new() };
         for scenario in files_below(Path::new("scenarios"))? {
-            // Skip the scenarios in `flaws`. They fail if their flaw is not found, which does not mean that the mutant
-            // was detected.
+            // Skip the scenarios in `flaws` folders. They expect a deliberate bug to cause a violation, so they also
+            // fail if a mutant merely hides that bug.
             if scenario.extension().is_none_or(|it| it != "yaml")
                 || scenario.iter().any(|it| it == "flaws")
             {
@@ -67,69 +67,72 @@ impl<'a> Trials<'a> {
             if value(&text, "protocol") != Some(protocol) {
                 continue;
             }
-            let shipped =
-                shipped_seeds(&text).ok_or_else(|| at(&scenario)("its seeds are not A..B"))?;
+            let all_seeds =
+                seed_range(&text).ok_or_else(|| at(&scenario)("its seeds are not A..B"))?;
             let is_swarm = value(&text, "swarm").is_some();
-            let Some(count) = trials.affordable(&scenario, &shipped, events, is_swarm)? else {
+            let Some(count) =
+                trials.seeds_within_budget(&scenario, &all_seeds, events, is_swarm)?
+            else {
                 continue;
             };
-            // Most mutants fail in the first few seeds of some scenario, so a swarm's other seeds can wait.
+            // Split a swarm's many seeds into a short trial and a long one. Most mutants fail within the first few
+            // seeds of some scenario, so the long trial is rarely needed.
             let first = if is_swarm { count.div_ceil(SWARM_FACTOR) } else { count };
             for seeds in [0..first, first..count].into_iter().filter(|seeds| !seeds.is_empty()) {
                 trials.add(
                     &scenario,
-                    shipped.start + seeds.start..shipped.start + seeds.end,
-                    &shipped,
+                    all_seeds.start + seeds.start..all_seeds.start + seeds.end,
+                    &all_seeds,
                 )?;
             }
         }
         Ok(trials)
     }
 
-    /// Returns how many seeds fit the budget, or `None` if even one is too long.
-    fn affordable(
+    /// Returns how many seeds of the scenario fit in the event budget, or `None` if even a single run is too long.
+    fn seeds_within_budget(
         &self,
         scenario: &Path,
-        shipped: &Range<u64>,
+        all_seeds: &Range<u64>,
         events: u64,
         is_swarm: bool,
     ) -> Result<Option<u64>, String> {
-        // Swarm runs vary widely in length, so probe several.
+        // Runs with random faults vary widely in length, so estimate their cost from ten seeds instead of one.
         let (events, probes) = if is_swarm { (events * SWARM_FACTOR, 10) } else { (events, 1) };
         let longest = 4 * events;
-        let more = ["--set", &format!("limits.events={longest}")];
-        let seeds = shipped.start..shipped.start + probes;
-        let probe = self.sim.run(&Sweep {
+        let extra_args = ["--set", &format!("limits.events={longest}")];
+        let seeds = all_seeds.start..all_seeds.start + probes;
+        let probe = self.sim.run(&SweepOptions {
             scenario,
             seeds,
             seconds: 60,
             variable: ("MUTANT", ""),
-            more: &more,
+            extra_args: &extra_args,
         })?;
         let each = probe.events / probes + SETUP_EVENTS;
         Ok((probe.code.is_some() && each < longest)
-            .then(|| (events / each).clamp(1, shipped.end - shipped.start)))
+            .then(|| (events / each).clamp(1, all_seeds.end - all_seeds.start)))
     }
 
     fn add(
         &mut self,
         scenario: &Path,
         seeds: Range<u64>,
-        shipped: &Range<u64>,
+        all_seeds: &Range<u64>,
     ) -> Result<(), String> {
         let list = self.sim.out.join("reached");
         let variable = ("REACHED", &*list.to_string_lossy());
         #[expect(clippy::disallowed_methods, reason = "real time orders and bounds the trials")]
         let began = Instant::now();
-        let correct = self.sim.run(&Sweep {
+        let correct = self.sim.run(&SweepOptions {
             scenario,
             seeds: seeds.clone(),
             seconds: 600,
             variable,
-            more: &[],
+            extra_args: &[],
         })?;
         let seconds = began.elapsed().as_secs_f64();
-        let must_pass = seeds == *shipped
+        let must_pass = seeds == *all_seeds
             || correct.violated.is_some()
             || matches!(correct.code, None | Some(2));
         if must_pass && correct.code != Some(0) {
@@ -137,11 +140,11 @@ impl<'a> Trials<'a> {
         }
         let reaches =
             fs::read_to_string(&list).unwrap_or_default().lines().map(str::to_owned).collect();
-        let (scenario, shipped) = (scenario.to_owned(), shipped.clone());
-        self.trials.push(Trial {
+        let (scenario, all_seeds) = (scenario.to_owned(), all_seeds.clone());
+        self.trials.push(ScenarioTrial {
             scenario,
             seeds,
-            shipped,
+            all_seeds,
             correct,
             seconds,
             reaches,
@@ -157,13 +160,13 @@ impl<'a> Trials<'a> {
     }
 
     /// Runs a mutant until a trial fails, starting with the trials that have detected the most mutants per second.
-    pub fn judge(&mut self, mutant: &Mutant) -> Result<Verdict, String> {
+    pub fn test_mutant(&mut self, mutant: &Mutant) -> Result<MutantVerdict, String> {
         let switch = mutant.switch();
-        let detection_rate = |trial: &Trial| {
+        let detection_rate = |trial: &ScenarioTrial| {
             f64::from(trial.found + 1) / f64::from(trial.tested + 2) / trial.seconds
         };
         self.trials.sort_by(|a, b| detection_rate(b).total_cmp(&detection_rate(a)));
-        let mut verdict = Verdict::Unreached;
+        let mut verdict = MutantVerdict::Unreached;
         let mut suspects = Vec::new();
         for (index, trial) in self.trials.iter_mut().enumerate() {
             if !trial.reaches.contains(&switch) {
@@ -175,51 +178,56 @@ impl<'a> Trials<'a> {
                 trial.found += 1;
                 return Ok(found);
             }
-            if outcome.departs_from(&trial.correct) && trial.seeds != trial.shipped {
+            if outcome.deviates_from(&trial.correct) && trial.seeds != trial.all_seeds {
                 suspects.push(index);
             }
             if outcome.fingerprints != trial.correct.fingerprints {
-                verdict = Verdict::OtherRuns;
-            } else if matches!(verdict, Verdict::Unreached) {
-                verdict = Verdict::SameRuns;
+                verdict = MutantVerdict::OtherRuns;
+            } else if matches!(verdict, MutantVerdict::Unreached) {
+                verdict = MutantVerdict::SameRuns;
             }
         }
         let suspects = suspects.into_iter().map(|index| &self.trials[index]);
         let Some(trial) =
-            suspects.min_by_key(|trial| trial.correct.events * trial.times(&trial.shipped))
+            suspects.min_by_key(|trial| trial.correct.events * trial.times(&trial.all_seeds))
         else {
             return Ok(verdict);
         };
-        let outcome = trial.run(self.sim, &switch, &trial.shipped)?;
-        Ok(trial.failure(&outcome, &trial.shipped).unwrap_or(verdict))
+        let outcome = trial.run(self.sim, &switch, &trial.all_seeds)?;
+        Ok(trial.failure(&outcome, &trial.all_seeds).unwrap_or(verdict))
     }
 }
 
-impl Trial {
+impl ScenarioTrial {
     /// Returns the size of `seeds` as a multiple of this trial's own range, rounded up.
     fn times(&self, seeds: &Range<u64>) -> u64 {
         (seeds.end - seeds.start).div_ceil(self.seeds.end - self.seeds.start)
     }
 
-    fn run(&self, sim: &SimBinary, switch: &str, seeds: &Range<u64>) -> Result<Outcome, String> {
+    fn run(
+        &self,
+        sim: &SimBinary,
+        switch: &str,
+        seeds: &Range<u64>,
+    ) -> Result<SweepResult, String> {
         let seconds = 3 + (5.0 * self.seconds * self.times(seeds) as f64) as u64;
         let variable = ("MUTANT", switch);
-        sim.run(&Sweep {
+        sim.run(&SweepOptions {
             scenario: &self.scenario,
             seeds: seeds.clone(),
             seconds,
             variable,
-            more: &[],
+            extra_args: &[],
         })
     }
 
-    fn failure(&self, outcome: &Outcome, seeds: &Range<u64>) -> Option<Verdict> {
+    fn failure(&self, outcome: &SweepResult, seeds: &Range<u64>) -> Option<MutantVerdict> {
         let by = |what: &str| format!("{}: {what}", self.scenario.display());
         match (outcome.code, &outcome.violated) {
-            (_, Some(property)) => Some(Verdict::Violation(by(property))),
-            (None, _) => Some(Verdict::Bound(by("time or memory"))),
-            (Some(1..), _) if *seeds == self.shipped => {
-                Some(Verdict::Expectation(by(outcome.why.as_deref().unwrap_or("no result"))))
+            (_, Some(property)) => Some(MutantVerdict::Violation(by(property))),
+            (None, _) => Some(MutantVerdict::Bound(by("time or memory"))),
+            (Some(1..), _) if *seeds == self.all_seeds => {
+                Some(MutantVerdict::Expectation(by(outcome.why.as_deref().unwrap_or("no result"))))
             }
             _ => None,
         }
@@ -232,7 +240,7 @@ fn value<'a>(scenario: &'a str, key: &str) -> Option<&'a str> {
     rest.split('#').next().map(str::trim)
 }
 
-fn shipped_seeds(scenario: &str) -> Option<Range<u64>> {
+fn seed_range(scenario: &str) -> Option<Range<u64>> {
     let Some((_, rest)) = scenario.split_once("\nrun:")?.1.split_once("seeds: ") else {
         return Some(0..1_000);
     };
@@ -247,7 +255,7 @@ mod tests {
 
     #[test]
     fn seeds_are_read_in_each_form() {
-        let seeds = |run| shipped_seeds(&format!("about: 3 seeds: few\nrun:{run}\n"));
+        let seeds = |run| seed_range(&format!("about: 3 seeds: few\nrun:{run}\n"));
         assert_eq!(seeds(" { for: 2s, seeds: 5..1_000 }"), Some(5..1_000));
         assert_eq!(seeds("\n  seeds: 20"), Some(0..20));
         assert_eq!(seeds(" { for: 2s }"), Some(0..1_000));
