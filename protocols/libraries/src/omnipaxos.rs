@@ -1,8 +1,8 @@
 //! A key-value store replicated with `omnipaxos` (Ng, Haridi and Carbone 2023).
 //!
-//! The library keeps its state on a [`StorageAdapter`] and returns messages to send. After each call, the adapter writes all
-//! changes to the simulated disk and waits for them to be durable before sending messages or replies. The library
-//! assumes reliable connections, which [`Connection`] provides.
+//! The library keeps its state on a [`StorageAdapter`] and returns messages to send. After each call, the adapter
+//! writes all changes to the simulated disk and waits for them to be durable before sending messages or replies. The
+//! library assumes reliable connections, which [`Connection`] provides.
 
 mod disk;
 mod messages;

@@ -124,8 +124,8 @@ fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> a
     })
 }
 
-/// Loads the run to replay from a scenario or a saved failure. For a scenario, `default_seed` chooses the seed if `seed` is
-/// `None`.
+/// Loads the run to replay from a scenario or a saved failure. For a scenario, `default_seed` chooses the seed if
+/// `seed` is `None`.
 pub(super) fn find_run(
     catalogue: &Catalogue,
     given: &ScenarioArgs,

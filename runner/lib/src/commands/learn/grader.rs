@@ -75,8 +75,8 @@ impl Grader<'_> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 
-    /// Runs a scenario's seeds until one fails or `should_continue` returns false. `should_continue` receives the number of runs so
-    /// far.
+    /// Runs a scenario's seeds until one fails or `should_continue` returns false. `should_continue` receives the
+    /// number of runs so far.
     pub(super) fn sweep(
         &self,
         (name, source): (&str, Source),
