@@ -109,7 +109,7 @@ impl VerdictPrinter {
                     writeln!(self.out, "{}", refused.json())?;
                 }
                 self.out.flush()?;
-                super::print_error(self.color, &refused.errors().into());
+                super::report_error(self.color, &refused.errors().into());
                 super::EXIT_ERROR
             }
         };

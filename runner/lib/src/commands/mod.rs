@@ -66,7 +66,7 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
 /// Converts a command's result into an exit code, printing any error.
 fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     done.unwrap_or_else(|error| {
-        print_error(color, &error);
+        report_error(color, &error);
         EXIT_ERROR
     })
 }
@@ -166,7 +166,7 @@ fn check_files<F>(exports: &[FormatArg<F>]) -> anyhow::Result<()> {
 }
 
 /// Prints an error. Scenario errors include their source positions.
-fn print_error(color: Color, error: &anyhow::Error) {
+fn report_error(color: Color, error: &anyhow::Error) {
     match error.downcast_ref::<ScenarioErrors>() {
         Some(errors) => complain(color, &errors.to_string()),
         None => complain(color, &format!("{BAD}error:{BAD:#} {error:#}")),

@@ -7,7 +7,7 @@ use anyhow::{Context as _, bail};
 use sim_core::subject::Flaw;
 
 use super::run::seeds;
-use super::{apply_overrides, print_error};
+use super::{apply_overrides, report_error};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
@@ -78,7 +78,7 @@ pub(super) fn all(
             Ok(scenario) => planned.push(scenario),
             Err(errors) => {
                 wrong += 1;
-                print_error(color, &errors.into());
+                report_error(color, &errors.into());
             }
         }
     }

@@ -6,7 +6,7 @@ use std::io::Write as _;
 
 use anyhow::Context as _;
 
-use super::{EXIT_ERROR, check_files, print, print_error};
+use super::{EXIT_ERROR, check_files, print, report_error};
 use crate::commands::args::FormatArg;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_search::sweep::SummaryDetail;
@@ -119,7 +119,7 @@ impl<'a> ReportWriter<'a> {
             }
         }
         let deferred_errors = self.deferred_errors.borrow();
-        deferred_errors.iter().for_each(|error| print_error(self.color, error));
+        deferred_errors.iter().for_each(|error| report_error(self.color, error));
         printed?;
         let word = suite.ending().word;
         Ok(if !deferred_errors.is_empty() && word != VerdictKind::Interrupted {
