@@ -1,8 +1,9 @@
 //! The command line, the scenarios and the measurement.
 
 use std::process::ExitCode;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use cpu_time::ProcessTime;
 use sim_runner::Catalogue;
 use sim_runner::outcome::{Outcome, Verdict};
 use sim_runner::scenario::Source;
@@ -12,36 +13,35 @@ use crate::subject::NodeCounts;
 #[expect(clippy::print_stdout, clippy::print_stderr, reason = "printing one line is its purpose")]
 pub(crate) fn main(catalogue: &Catalogue) -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let number = |position: usize, otherwise: u64| match arguments.get(position) {
-        None => Some(otherwise),
+    let number = |position: usize, default: u64| match arguments.get(position) {
+        None => Some(default),
         Some(text) => text.parse().ok(),
     };
-    let asked = arguments.first().and_then(|name| Workload::named(name));
-    let (Some(workload), Some(n @ 1..), Some(seed)) = (asked, number(1, 1_000), number(2, 1))
+    let workload = arguments.first().and_then(|name| Workload::named(name));
+    let (Some(workload), Some(n @ 1..), Some(seed)) = (workload, number(1, 1_000), number(2, 1))
     else {
         eprintln!("usage: peer w1|w2|w3|w4|w5 [N] [SEED]");
         return ExitCode::from(2);
     };
-    let (wall, cpu) = (Stopwatch::start(), processor_nanos());
+    #[expect(clippy::disallowed_methods, reason = "a benchmark measures real time")]
+    let (wall, cpu) = (Instant::now(), ProcessTime::now());
     let counts = workload.run(catalogue, n, seed);
-    let wall = wall.nanos();
-    let cpu = cpu.zip(processor_nanos()).map_or(wall, |(before, after)| after - before);
-    println!("{}", line(workload, n, seed, &counts, wall, cpu));
+    println!("{}", json_line(workload, n, seed, &counts, wall.elapsed(), cpu.elapsed()));
     ExitCode::SUCCESS
 }
 
 /// A workload, and the meaning of `N` for it.
 #[derive(Clone, Copy)]
 enum Workload {
-    /// Messages of two nodes that play ping-pong.
+    /// Two nodes play ping-pong for `N` messages.
     W1,
-    /// Messages of a hundred nodes that each send to ten others every 10 ms.
+    /// Each of a hundred nodes sends to ten others every 10 ms, for about `N` messages in all.
     W2,
-    /// Simulated seconds of a leader with four followers.
+    /// A leader sends heartbeats to four followers for `N` simulated seconds.
     W3,
-    /// One-second simulations of W3, each with its own seed.
+    /// `N` one-second simulations of W3, each with its own seed.
     W4,
-    /// Nodes that each send to ten others every 10 ms, about two million messages in all.
+    /// Each of `N` nodes sends to ten others every 10 ms, about two million messages in all.
     W5,
 }
 
@@ -132,38 +132,21 @@ fn scenario(protocol: &str, nodes: u64, messages: u64, latency: &str, length: &s
 }
 
 #[expect(clippy::float_arithmetic, reason = "the speed is not part of a run")]
-fn line(workload: Workload, n: u64, seed: u64, counts: &Counts, wall: u64, cpu: u64) -> String {
+fn json_line(
+    workload: Workload,
+    n: u64,
+    seed: u64,
+    counts: &Counts,
+    wall: Duration,
+    cpu: Duration,
+) -> String {
     let (name, delivered, fired) = (workload.name(), counts.delivered, counts.fired);
     let (resets, simulated) = (counts.seen.resets, counts.simulated_ns as f64 / 1e9);
-    let seconds = |nanos: u64| nanos as f64 / 1e9;
-    let (wall, cpu) = (seconds(wall), seconds(cpu.max(1)));
+    let (wall, cpu) = (wall.as_secs_f64(), cpu.as_secs_f64());
     let rate = delivered as f64 / cpu;
     format!(
         "{{\"peer\":\"ours\",\"work\":\"{name}\",\"n\":{n},\"seed\":{seed},\"delivered\":{delivered},\
          \"fired\":{fired},\"resets\":{resets},\"sim_s\":{simulated:.3},\"wall_s\":{wall:.6},\
          \"cpu_s\":{cpu:.6},\"msgs_per_s\":{rate:.0}}}"
     )
-}
-
-/// Measures real time since its creation.
-struct Stopwatch(Instant);
-
-impl Stopwatch {
-    #[expect(clippy::disallowed_methods, reason = "a benchmark is about real time")]
-    fn start() -> Self {
-        Self(Instant::now())
-    }
-
-    fn nanos(&self) -> u64 {
-        u64::try_from(self.0.elapsed().as_nanos()).unwrap_or(u64::MAX)
-    }
-}
-
-/// Processor time of this process. Unlike real time, it does not grow while other programs use the core. Linux counts
-/// it to a tick of the scheduler; elsewhere it is not known without `unsafe`.
-fn processor_nanos() -> Option<u64> {
-    // `utime` and `stime` cover all threads, in units of 10 ms.
-    let text = std::fs::read_to_string("/proc/self/stat").ok()?;
-    let times = text.rsplit_once(')')?.1.split_whitespace().skip(11).take(2);
-    times.map(|ticks| Some(ticks.parse::<u64>().ok()? * 10_000_000)).sum()
 }
