@@ -9,8 +9,8 @@ use sim_core::client::{OneReply, Scripted};
 use sim_core::protocol::{Cluster, Protocol};
 use sim_core::world::World;
 use sim_core::{Duration, NodeId, Seat, Setup, Simulation, Time};
-use sim_protocols::nakamoto::laws::{self, Race};
-use sim_protocols::nakamoto::{Block, Coin, Config, Nakamoto, Payment, Request, Strategy};
+use sim_protocols::nakamoto::laws::{self, AttackModel};
+use sim_protocols::nakamoto::{Block, Coin, Config, MiningStrategy, Nakamoto, Payment, Request};
 
 const ATTACKER: NodeId = NodeId(0);
 const MERCHANT: NodeId = NodeId(1);
@@ -20,10 +20,10 @@ type Run = Simulation<Nakamoto, OneReply<Nakamoto>>;
 /// Sets up two nodes with zero latency. The first is an attacker with `percent` percent of the hash power.
 fn run(seed: u64, percent: u32, config: &Config) -> Run {
     let of = |percent| Config { hash_power: Chance::from_percent(percent), ..config.clone() };
-    let honest = Config { strategy: Strategy::Honest, ..of(100 - percent) };
+    let honest = Config { strategy: MiningStrategy::Honest, ..of(100 - percent) };
     let end = Time::ZERO + Duration::from_secs(5_000 * 3_600);
     let mut setup = Setup::new(seed, World::calm(2, end), Cluster::new(vec![of(percent), honest]));
-    if config.strategy == Strategy::DoubleSpend {
+    if config.strategy == MiningStrategy::DoubleSpend {
         let task = Request(Payment { coin: Coin(7), to: MERCHANT });
         setup.script = vec![Scripted { at: Time::ZERO, through: ATTACKER, task, expect: None }];
     }
@@ -71,10 +71,11 @@ fn assert_about(share: f64, expected: f64, runs: f64, what: &str) {
 fn payments_are_reversed_as_often_as_computed() {
     const RUNS: u32 = 1_000;
     for (percent, confirmations) in [(10, 1), (30, 1), (30, 3), (40, 6)] {
-        let (strategy, gives_up) = (Strategy::DoubleSpend, 12);
+        let (strategy, gives_up) = (MiningStrategy::DoubleSpend, 12);
         let withdrawal = Duration::ZERO;
         let config = Config { strategy, confirmations, gives_up, withdrawal, ..Config::default() };
-        let (q, race) = (f64::from(percent) / 100.0, Race { lead: 1, gives_up: Some(gives_up) });
+        let (q, race) =
+            (f64::from(percent) / 100.0, AttackModel { lead: 1, gives_up: Some(gives_up) });
         let what = format!("{percent} %, {confirmations} confirmations");
         let mut by_distance: BTreeMap<i32, (f64, f64)> = BTreeMap::new();
         for seed in 0..u64::from(RUNS) {
@@ -96,7 +97,7 @@ fn payments_are_reversed_as_often_as_computed() {
 #[test]
 fn selfish_mining_earns_the_computed_share() {
     for percent in [20, 33, 45] {
-        let config = Config { strategy: Strategy::Selfish, ..Config::default() };
+        let config = Config { strategy: MiningStrategy::Selfish, ..Config::default() };
         let mut run = run(1, percent, &config);
         run.run();
         let miners: Vec<NodeId> = chain(&run, MERCHANT).map(|block| block.header().miner).collect();

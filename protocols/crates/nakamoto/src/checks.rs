@@ -5,11 +5,11 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::block::{Block, BlockId, Coin, Payment};
 use super::wire::{Record, Timer};
-use super::{Config, Nakamoto, Strategy, TieBreakRule};
+use super::{Config, MiningStrategy, Nakamoto, TieBreakRule};
 
 /// Returns the state of a node after a step, if the node is honest.
 fn honest<'a>(step: &Step<'a, Nakamoto>) -> Option<&'a Nakamoto> {
-    step.state.filter(|state| state.config().strategy == Strategy::Honest)
+    step.state.filter(|state| state.config().strategy == MiningStrategy::Honest)
 }
 
 /// Returns the blocks that a node accepted in a step, parents first.

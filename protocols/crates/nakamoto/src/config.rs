@@ -24,7 +24,7 @@ pub struct Config {
     /// the other.
     pub peers: Option<BTreeSet<u32>>,
     /// The node's mining strategy.
-    pub strategy: Strategy,
+    pub strategy: MiningStrategy,
     /// An attacker gives up once it is this many blocks behind the public chain.
     pub gives_up: u32,
     /// How long an attacker waits for the payee to ship the goods before it reverses the payment.
@@ -46,7 +46,7 @@ pub enum TieBreakRule {
 /// How a node mines: honestly, or as one of two kinds of attacker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Strategy {
+pub enum MiningStrategy {
     /// The node follows the protocol.
     Honest,
     /// The node tries to reverse its clients' payments once the goods are shipped.
@@ -65,7 +65,7 @@ impl Default for Config {
             most_payments: None,
             ties: TieBreakRule::FirstSeen,
             peers: None,
-            strategy: Strategy::Honest,
+            strategy: MiningStrategy::Honest,
             gives_up: 20,
             withdrawal: Duration::from_secs(60),
             flaw: None,

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::block::Payment;
 use super::secret::PrivateChain;
 use super::wire::Timer;
-use super::{Nakamoto, Strategy};
+use super::{MiningStrategy, Nakamoto};
 
 /// A double-spend attack in progress: the payment to reverse, and whether the goods that it bought have arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -29,7 +29,7 @@ enum DeliveryState {
 impl Nakamoto {
     /// Starts a secret chain that forks off before the block that will include the payment.
     pub(super) fn start_attack(&mut self, cx: &mut Context<Self>, paid: Payment) {
-        let is_free = self.config.strategy == Strategy::DoubleSpend && self.attack.is_none();
+        let is_free = self.config.strategy == MiningStrategy::DoubleSpend && self.attack.is_none();
         if !is_free || self.tree.spent(paid.coin, self.tree.tip()).is_some() {
             return;
         }
@@ -87,7 +87,7 @@ mod tests {
 
     /// Returns an attacker that has paid node 1.
     fn attacker() -> Node {
-        let strategy = Strategy::DoubleSpend;
+        let strategy = MiningStrategy::DoubleSpend;
         let mut node =
             node(Config { strategy, confirmations: 1, gives_up: 2, ..Config::default() });
         node.call_handler(|node, cx| node.on_payment_request(cx, request(1), pay(7, 1)));

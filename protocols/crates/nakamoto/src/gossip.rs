@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{Nakamoto, Strategy};
+use super::{MiningStrategy, Nakamoto};
 
 impl Nakamoto {
     pub(super) fn on_block(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) {
@@ -59,7 +59,7 @@ impl Nakamoto {
             self.tree.insert(block.clone());
             cx.persist(Record::Block(block.clone()));
             // A selfish miner does not forward the blocks of others.
-            if self.config.strategy != Strategy::Selfish {
+            if self.config.strategy != MiningStrategy::Selfish {
                 cx.multicast(others.clone(), Message::Block(block));
             }
             if self.prefers(cx, id, tip) {

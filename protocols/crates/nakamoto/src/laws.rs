@@ -10,18 +10,21 @@ use sim_core::world::{Endpoint, World};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, ProofOfWork, Strategy, TieBreakRule};
+use super::{Config, MiningStrategy, ProofOfWork, TieBreakRule};
 
 /// The conditions under which an attacker wins or abandons its race against the honest miners.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Race {
+pub struct AttackModel {
     /// The lead in blocks that the attacker needs, counting from the payment.
     pub lead: u32,
     /// The deficit in blocks at which the attacker gives up, or `None` if it never does.
     pub gives_up: Option<u32>,
 }
 
-impl Race {
+/// The former name of [`AttackModel`], kept for backward compatibility.
+pub use self::AttackModel as Race;
+
+impl AttackModel {
     /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and only needs to catch up with
     /// the public chain. Equivalently, it mined one block before paying.
     pub const CLASSIC: Self = Self { lead: 0, gives_up: None };
@@ -30,7 +33,7 @@ impl Race {
 /// Returns the probability that an attacker with a share `q` of the hash power wins from a deficit of `behind` blocks.
 /// This is the gambler's ruin problem (Feller 1968, XIV.2; Nakamoto 2008, §11).
 #[must_use]
-pub fn catches_up(q: f64, behind: i32, race: Race) -> f64 {
+pub fn catches_up(q: f64, behind: i32, race: AttackModel) -> f64 {
     let to_go = f64::from(behind) + f64::from(race.lead);
     let odds = (1.0 - q) / q;
     match race.gives_up.map(f64::from) {
@@ -54,7 +57,7 @@ pub fn catches_up(q: f64, behind: i32, race: Race) -> f64 {
 /// mines in the meantime has a negative binomial distribution (Rosenfeld 2012, §4), and the attacker then has to catch
 /// up.
 #[must_use]
-pub fn double_spend(q: f64, z: u32, race: Race) -> f64 {
+pub fn double_spend(q: f64, z: u32, race: AttackModel) -> f64 {
     let (mut finds, mut fails) = (libm::pow(1.0 - q, f64::from(z)), 0.0);
     for m in 0..z + race.lead {
         fails += finds * (1.0 - catches_up(q, behind(z, m), race));
@@ -71,7 +74,7 @@ pub fn double_spend_by_poisson(q: f64, z: u32) -> f64 {
     let mean = f64::from(z) * q / (1.0 - q);
     let (mut finds, mut fails) = (libm::exp(-mean), 0.0);
     for m in 0..z {
-        fails += finds * (1.0 - catches_up(q, behind(z, m), Race::CLASSIC));
+        fails += finds * (1.0 - catches_up(q, behind(z, m), AttackModel::CLASSIC));
         finds *= mean / f64::from(m + 1);
     }
     1.0 - fails
@@ -108,11 +111,11 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
         of: "payment_reversed",
         source: "Rosenfeld 2012",
         says: |world, cluster| {
-            let (attacker, _) = dishonest(world, cluster, Strategy::DoubleSpend)?;
+            let (attacker, _) = dishonest(world, cluster, MiningStrategy::DoubleSpend)?;
             let formula_applies =
                 attacker.withdrawal.is_zero() && attacker.gives_up > attacker.confirmations;
             let alike = |node: &Config| node.confirmations == attacker.confirmations;
-            let race = Race { lead: 1, gives_up: Some(attacker.gives_up) };
+            let race = AttackModel { lead: 1, gives_up: Some(attacker.gives_up) };
             (formula_applies && nodes(cluster).all(alike))
                 .then(|| double_spend(share(attacker), attacker.confirmations, race))
         },
@@ -121,7 +124,7 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
         of: "revenue",
         source: "Eyal and Sirer 2014",
         says: |world, cluster| {
-            let (selfish, me) = dishonest(world, cluster, Strategy::Selfish)?;
+            let (selfish, me) = dishonest(world, cluster, MiningStrategy::Selfish)?;
             Some(selfish_revenue(share(selfish), tie_share(world, cluster, me)?))
         },
     },
@@ -131,7 +134,7 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
         says: |world, cluster| {
             let [one, other] = [0, 1].map(|node| cluster.config(NodeId(node)));
             let alike = cluster.size() == 2 && one.hash_power == other.hash_power;
-            let honest = nodes(cluster).all(|node| node.strategy == Strategy::Honest);
+            let honest = nodes(cluster).all(|node| node.strategy == MiningStrategy::Honest);
             let latency = world.network.link.latency;
             let is_fixed = latency.shortest() == latency.longest();
             let formula_applies = alike && honest && is_fixed && matches_model(world, cluster);
@@ -171,9 +174,9 @@ fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
 fn dishonest<'a>(
     world: &World,
     cluster: &'a Cluster<Config>,
-    how: Strategy,
+    how: MiningStrategy,
 ) -> Option<(&'a Config, NodeId)> {
-    let is_dishonest = |(_, node): &(u32, &Config)| node.strategy != Strategy::Honest;
+    let is_dishonest = |(_, node): &(u32, &Config)| node.strategy != MiningStrategy::Honest;
     let mut all_dishonest = (0..).zip(nodes(cluster)).filter(is_dishonest);
     let (place, dishonest) = all_dishonest.next().filter(|(_, node)| node.strategy == how)?;
     let latency = seconds(world.network.link.latency.longest());
@@ -224,7 +227,7 @@ mod tests {
             (0.3, 6, 15.645),
             (0.4, 10, 37.218),
         ] {
-            assert_close(double_spend(q, z, Race::CLASSIC) * 100.0, percent, 0.001);
+            assert_close(double_spend(q, z, AttackModel::CLASSIC) * 100.0, percent, 0.001);
         }
         // The expected values are from Nakamoto (2008), §11.
         for (q, z, chance) in
@@ -232,12 +235,12 @@ mod tests {
         {
             assert_close(double_spend_by_poisson(q, z), chance, 1e-7);
         }
-        assert_close(double_spend(0.5, 6, Race::CLASSIC), 1.0, 1e-12);
+        assert_close(double_spend(0.5, 6, AttackModel::CLASSIC), 1.0, 1e-12);
     }
 
     #[test]
     fn giving_up_far_behind_hardly_lowers_the_chance() {
-        let race = |gives_up| Race { lead: 1, gives_up };
+        let race = |gives_up| AttackModel { lead: 1, gives_up };
         assert_close(catches_up(0.3, 2, race(Some(60))), catches_up(0.3, 2, race(None)), 1e-12);
         assert_close(catches_up(0.5, 0, race(Some(9))), 0.9, 1e-12);
         assert_close(catches_up(0.3, 9, race(Some(9))), 0.0, 1e-12);

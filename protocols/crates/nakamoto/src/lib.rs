@@ -76,10 +76,10 @@ pub use self::checks::{
     ChainConvergence, FirstSeenRule, HeaviestChainRule, MiningFairness, NoDoubleSpend,
     NoUnconfirmedShipments, PaymentFinality,
 };
-pub use self::config::{Config, Strategy, TieBreakRule};
+pub use self::config::{Config, MiningStrategy, TieBreakRule};
 pub use self::released::{
     FairShare, FirstSeenKept, Flaw, Header, MostWork, OneChain, ShippedGoodsStayPaid,
-    ShipsWhenConfirmed, SpentOnce, Ties, Tree,
+    ShipsWhenConfirmed, SpentOnce, Strategy, Ties, Tree,
 };
 pub use self::subject::ProofOfWork;
 pub use self::tree::BlockTree;
@@ -149,7 +149,7 @@ impl Protocol for Nakamoto {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        if self.config.strategy == Strategy::Selfish {
+        if self.config.strategy == MiningStrategy::Selfish {
             self.secret = Some(PrivateChain::on(self.tree.tip()));
         }
         self.settle(cx, |_| true);
@@ -181,8 +181,8 @@ impl Protocol for Nakamoto {
 
     fn role(&self) -> &'static str {
         match self.config.strategy {
-            Strategy::Selfish => "selfish",
-            Strategy::DoubleSpend if self.attack.is_some() => "thief",
+            MiningStrategy::Selfish => "selfish",
+            MiningStrategy::DoubleSpend if self.attack.is_some() => "thief",
             _ if self.config.hash_power.is_never() => "node",
             _ => "miner",
         }

@@ -6,7 +6,7 @@ use super::block::{Block, BlockHeader, BlockId, Payment};
 use super::secret::PrivateChain;
 use super::validation::INITIAL_DIFFICULTY;
 use super::wire::{Message, Record, Timer};
-use super::{Nakamoto, Strategy};
+use super::{MiningStrategy, Nakamoto};
 
 impl Nakamoto {
     /// Sets a random timer for finding the next block. Mining is memoryless, so a miner loses nothing by restarting on
@@ -52,7 +52,7 @@ impl Nakamoto {
     /// Selects the payments for the next block.
     fn chosen_payments(&self, parent: BlockId) -> Vec<Payment> {
         let most = self.config.most_payments.unwrap_or(usize::MAX);
-        if self.config.strategy == Strategy::Honest {
+        if self.config.strategy == MiningStrategy::Honest {
             return self.mempool.values().take(most).copied().collect();
         }
         // Filter out coins that are already spent on this branch. The mempool reflects the public chain, but an

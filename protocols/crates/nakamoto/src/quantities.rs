@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Block, BlockTree, Nakamoto, ProofOfWork, Strategy};
+use super::{Block, BlockTree, MiningStrategy, Nakamoto, ProofOfWork};
 
 pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
     Quantity {
@@ -34,7 +34,7 @@ fn chain(run: &Run) -> impl Iterator<Item = &Block> {
 }
 
 fn revenue(run: &Run) -> (u64, u64) {
-    let selfish = run.processes().filter(|node| node.config.strategy == Strategy::Selfish);
+    let selfish = run.processes().filter(|node| node.config.strategy == MiningStrategy::Selfish);
     let selfish: BTreeSet<NodeId> = selfish.map(|node| node.me).collect();
     let own = chain(run).filter(|block| selfish.contains(&block.header().miner));
     (own.count() as u64, chain(run).count() as u64)

@@ -12,6 +12,8 @@ pub use crate::FirstSeenRule as FirstSeenKept;
 pub use crate::HeaviestChainRule as MostWork;
 /// The former name of [`MiningFairness`](crate::MiningFairness), kept for backward compatibility.
 pub use crate::MiningFairness as FairShare;
+/// The former name of [`MiningStrategy`](crate::MiningStrategy), kept for backward compatibility.
+pub use crate::MiningStrategy as Strategy;
 /// The former name of [`NoDoubleSpend`](crate::NoDoubleSpend), kept for backward compatibility.
 pub use crate::NoDoubleSpend as SpentOnce;
 /// The former name of [`NoUnconfirmedShipments`](crate::NoUnconfirmedShipments), kept for backward compatibility.

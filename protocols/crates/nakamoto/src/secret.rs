@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{Nakamoto, Strategy};
+use super::{MiningStrategy, Nakamoto};
 
 /// An attacker's chain, whose newest blocks have not been published.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -41,7 +41,7 @@ impl Nakamoto {
         secret.tip = block.id();
         secret.blocks.push_back(block);
         match self.config.strategy {
-            Strategy::Selfish if is_race => self.publish(cx, u32::MAX),
+            MiningStrategy::Selfish if is_race => self.publish(cx, u32::MAX),
             _ => self.advance_attack(cx),
         }
     }
@@ -49,9 +49,9 @@ impl Nakamoto {
     /// Reacts to a new tip of the public chain.
     pub(super) fn on_public_tip(&mut self, cx: &mut Context<Self>) {
         match self.config.strategy {
-            Strategy::Honest => {}
-            Strategy::DoubleSpend => self.advance_attack(cx),
-            Strategy::Selfish => self.answer_public_block(cx),
+            MiningStrategy::Honest => {}
+            MiningStrategy::DoubleSpend => self.advance_attack(cx),
+            MiningStrategy::Selfish => self.answer_public_block(cx),
         }
     }
 

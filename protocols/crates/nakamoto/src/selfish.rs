@@ -27,11 +27,11 @@ impl Nakamoto {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{Node, grow, node};
-    use super::super::{BlockId, Config, Strategy};
+    use super::super::{BlockId, Config, MiningStrategy};
     use super::*;
 
     fn selfish(found: u32) -> Node {
-        let mut node = node(Config { strategy: Strategy::Selfish, ..Config::default() });
+        let mut node = node(Config { strategy: MiningStrategy::Selfish, ..Config::default() });
         node.boot();
         for _ in 0..found {
             finds(&mut node);

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Coin, Payment};
 use super::wire::{Message, Record, Reply};
-use super::{Nakamoto, Strategy};
+use super::{MiningStrategy, Nakamoto};
 
 /// The payments that a node is waiting to see confirmed, and those for which it has shipped goods as the payee.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -59,7 +59,7 @@ impl Nakamoto {
     /// Starts tracking a payment to this node, unless the goods have already been shipped. Attackers never ship goods,
     /// because their double-spends are payments to themselves.
     pub(super) fn expect_payment(&mut self, payment: Payment) {
-        let sells = payment.to == self.me && self.config.strategy == Strategy::Honest;
+        let sells = payment.to == self.me && self.config.strategy == MiningStrategy::Honest;
         if sells && !self.wallet.shipped.contains(&payment.coin) {
             self.wallet.due.insert(payment);
         }
