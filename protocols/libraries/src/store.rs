@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::subject::{Property, Subject};
 use sim_core::{Context, Protocol, RequestId};
 use sim_protocol_parts::kv::{Command, Kv, Output};
-use sim_protocol_parts::replica::{Replica, SameLog, StableLeader};
+use sim_protocol_parts::replica::{LogConvergence, Replica, StableLeader};
 use sim_protocol_parts::sessions::Sessions;
 use sim_raft::{
     AcknowledgedIsCommitted, CommitMonotone, LeaderAppendOnly, LeaderCompleteness, LogMatching,
@@ -110,7 +110,7 @@ where
             "stable_leader",
             "there is exactly one leader, and it does not change",
         ),
-        Property::eventually::<SameLog<Term>>(
+        Property::eventually::<LogConvergence<Term>>(
             "same_log",
             "all members that are up have the same log and commit index",
         ),

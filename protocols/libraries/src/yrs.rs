@@ -21,7 +21,7 @@ use sim_core::protocol::{Cluster, Kind, Recovered};
 use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::copies::{HasCopy, SameCopies};
+use sim_protocol_parts::copies::{ConvergentReplica, EventualReplicaEquality};
 use sim_protocol_parts::tables::point;
 use sim_shared_text::{
     AnsweredIsKept, CollaborativeText, Command, Editor, Reply, SameEditsSameText, Spread,
@@ -219,7 +219,7 @@ fn client(node: NodeId) -> ClientID {
     ClientID::new(u64::from(node.0) + 1)
 }
 
-impl HasCopy for EditorNode {
+impl ConvergentReplica for EditorNode {
     type Copy = String;
 
     fn copy(&self) -> String {
@@ -299,7 +299,7 @@ impl Subject for YrsSubject {
             "answered_is_kept",
             "after a crash, a node still has every edit that it confirmed to its users",
         ),
-        Property::eventually::<SameCopies<String>>(
+        Property::eventually::<EventualReplicaEquality<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),

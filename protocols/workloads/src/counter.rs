@@ -9,7 +9,7 @@ use sim_core::check::{Judge, Judgement};
 use sim_core::history::{History, Outcome};
 use sim_core::subject::{Operations, Property, Subject};
 use sim_core::{Protocol, RequestId};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 
 use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
@@ -157,7 +157,7 @@ impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> AcknowledgedUpdates<P>
     }
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         *self == Self::Read
     }

@@ -9,7 +9,7 @@ use sim_core::check::Judge;
 use sim_core::check::consistency::{Level, ListAppend, RequiredOrder};
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::{Operations, Property};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
 
 use crate::WorkloadSubject;
@@ -114,7 +114,7 @@ fn reading(request: Request, reply: Option<&Reply>) -> Reading {
     }
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         *self == Self::Read
     }

@@ -6,7 +6,7 @@ use sim_core::RequestId;
 use sim_core::check::linearizable::{Model, judge};
 use sim_core::history::Reading;
 use sim_core::subject::{Operations, Property};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_value, value_of};
 
 use crate::WorkloadSubject;
@@ -118,7 +118,7 @@ fn reading(request: Request, reply: Option<&Reply>) -> Reading {
     kv::reading(&command, output.as_ref())
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         *self == Self::Read
     }

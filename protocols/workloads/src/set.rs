@@ -7,7 +7,7 @@ use sim_core::check::{Judge, Judgement};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::subject::{Operations, Property, Subject};
 use sim_core::{Protocol, RequestId};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{parse_value, value_of};
 
 use crate::WorkloadSubject;
@@ -153,7 +153,7 @@ impl<P: Replica<Value = BTreeSet<u64>> + Protocol<Reply = Reply>> AcknowledgedUp
     }
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         *self == Self::Read
     }

@@ -1,7 +1,7 @@
 //! The invariants and the liveness property of consensus.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::wire::{BinaryValue, Message};
 use super::{BenOr, Timer};
@@ -80,7 +80,7 @@ impl Invariant<BenOr> for OneVotedValuePerRound {
 /// `decides`: every node that is up has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Termination {
-    undecided: Waiting<()>,
+    undecided: BlockedNodeTracker<()>,
     has_proposal: bool,
 }
 

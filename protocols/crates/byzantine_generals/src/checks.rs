@@ -2,7 +2,7 @@
 //! decide.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::{COMMANDER, General, Message, Order};
 
@@ -65,7 +65,7 @@ fn obeyed(step: &Step<'_, General>) -> Option<Order> {
 /// `decided`: every loyal general attacks or retreats.
 #[derive(Clone, Default, Debug, Described)]
 pub struct Termination {
-    undecided: Waiting<()>,
+    undecided: BlockedNodeTracker<()>,
 }
 
 impl Goal<General> for Termination {

@@ -1,7 +1,7 @@
 //! The coordinator, which reads from a majority of the replicas or from the database, and then fills or invalidates the
 //! replicas.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 

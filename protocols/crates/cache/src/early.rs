@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::Cache;
 
-impl Durable for Cache {
+impl DurableProtocol for Cache {
     fn must_survive(&self, state: &mut DurableState) {
         if let Self::Database(database) = self {
             state.part("rows", &database.rows);

@@ -7,7 +7,7 @@ use sim_core::check::consistency::{
     Access, Fate, Finding, Level, RequiredOrder, Transactions, Verdict,
 };
 use sim_core::history::Outcome;
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 use super::{OperationResult, Request};

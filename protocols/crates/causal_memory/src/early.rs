@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::CausalMemory;
 
-impl Durable for CausalMemory {
+impl DurableProtocol for CausalMemory {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("version vector", &self.known);
         state.part("copies", &self.copies);

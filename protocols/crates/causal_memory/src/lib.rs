@@ -69,8 +69,8 @@ mod testing;
 mod wire;
 
 use sim_causal_store::VersionVector;
-use sim_protocol_parts::copies::HasCopy;
-use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::copies::ConvergentReplica;
+use sim_protocol_parts::measured::UnhashedMetrics;
 use sim_protocol_parts::prelude::*;
 
 use self::quantities::WriteMetrics;
@@ -117,7 +117,7 @@ pub struct CausalMemory {
     retirement: RetirementStatus,
     /// The nodes that are known to be leaving the cluster.
     retiring: NodeSet,
-    metrics: Measured<WriteMetrics>,
+    metrics: UnhashedMetrics<WriteMetrics>,
 }
 
 impl CausalMemory {
@@ -165,7 +165,7 @@ impl CausalMemory {
     }
 }
 
-impl HasCopy for CausalMemory {
+impl ConvergentReplica for CausalMemory {
     type Copy = BTreeMap<Key, Siblings>;
 
     fn copy(&self) -> BTreeMap<Key, Siblings> {
@@ -195,7 +195,7 @@ impl Protocol for CausalMemory {
             hidden: 0,
             retirement: RetirementStatus::Member,
             retiring: NodeSet::new(),
-            metrics: Measured::default(),
+            metrics: UnhashedMetrics::default(),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Handles client requests. A node serves a request locally as soon as it has every write that the client has seen.
 
 use sim_causal_store::Dot;
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;

@@ -3,12 +3,12 @@
 use sim_causal_store::CausalKv;
 use sim_core::check::consistency::Level;
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::client::{MayBeRead as _, StickyClient};
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
+use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::consistency::checker_for;
 use super::flaw::Flaw;
@@ -102,7 +102,7 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
     Property::invariant::<AtMostOnceWrites>(),
     Property::invariant::<WriteDurability>(),
     Property::invariant::<HandoffCompleteness>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the stored writes of the key: all values, their sum, or the last one",
     ),
@@ -132,8 +132,8 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
          that causally precedes it, across all keys",
         || checker_for(Level::Causal),
     ),
-    Property::goal::<SameCopies<_>>(),
-    Property::invariant::<StateIsDurable<CausalMemory>>(),
+    Property::goal::<EventualReplicaEquality<_>>(),
+    Property::invariant::<StateDurability<CausalMemory>>(),
 ];
 
 #[cfg(test)]

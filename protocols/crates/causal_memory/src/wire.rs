@@ -1,7 +1,7 @@
 //! Requests and replies, messages between nodes, and records on disk.
 
 use sim_causal_store::{Dot, VersionVector};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
 
@@ -28,7 +28,7 @@ impl Command {
     }
 }
 
-impl MayBeRead for Command {
+impl ReadWriteRequest for Command {
     fn is_read(&self) -> bool {
         matches!(self, Self::Store(command) if command.is_read())
     }

@@ -2,7 +2,7 @@
 //! examine the client history.
 
 use sim_core::history::Outcome;
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 use super::{

@@ -1,4 +1,4 @@
-//! An incremental version of [`SameCopies`](sim_protocol_parts::copies::SameCopies), which copies and compares only the
+//! An incremental version of [`EventualReplicaEquality`](sim_protocol_parts::copies::EventualReplicaEquality), which copies and compares only the
 //! keys that a step wrote.
 
 use sim_protocol_parts::prelude::*;

@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::CausalStore;
 
-impl Durable for CausalStore {
+impl DurableProtocol for CausalStore {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("copies", &self.copies);
         state.part("client sessions", &self.written);

@@ -68,8 +68,8 @@ mod testing;
 mod tree;
 mod wire;
 
-use sim_protocol_parts::copies::HasCopy;
-use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::copies::ConvergentReplica;
+use sim_protocol_parts::measured::UnhashedMetrics;
 use sim_protocol_parts::prelude::*;
 
 use self::quantities::AntiEntropyMetrics;
@@ -106,7 +106,7 @@ pub struct CausalStore {
     written: SortedMap<ClientId, (Key, WriteMetadata)>,
     /// Reads that are waiting for this node to receive writes that the client has already seen.
     waiting: SortedMap<RequestId, (Key, VersionVector)>,
-    metrics: Measured<AntiEntropyMetrics>,
+    metrics: UnhashedMetrics<AntiEntropyMetrics>,
 }
 
 impl CausalStore {
@@ -122,7 +122,7 @@ impl CausalStore {
     }
 }
 
-impl HasCopy for CausalStore {
+impl ConvergentReplica for CausalStore {
     type Copy = BTreeMap<Key, Siblings>;
 
     fn copy(&self) -> BTreeMap<Key, Siblings> {
@@ -148,7 +148,7 @@ impl Protocol for CausalStore {
             tree: MerkleTree::default(),
             written: SortedMap::new(),
             waiting: SortedMap::new(),
-            metrics: Measured::default(),
+            metrics: UnhashedMetrics::default(),
         }
     }
 

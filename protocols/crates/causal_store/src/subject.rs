@@ -1,8 +1,8 @@
 //! Declares the operations, properties and fault model that `causal_store` scenarios can use.
 
 use sim_core::history::{Reading, Value};
-use sim_protocol_parts::client::{MayBeRead, StickyClient};
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::client::{ReadWriteRequest, StickyClient};
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 
@@ -127,7 +127,7 @@ const PROPERTIES: &[Property<CausalKv>] = &[
         || Box::new(SessionGuarantees),
     ),
     Property::goal::<Convergence>(),
-    Property::invariant::<StateIsDurable<CausalStore>>(),
+    Property::invariant::<StateDurability<CausalStore>>(),
 ];
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! A caller, which calls the service through a circuit breaker on behalf of clients.
 
-use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::measured::UnhashedMetrics;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
@@ -17,7 +17,7 @@ pub struct Caller {
     calls: SortedMap<RequestId, PendingCall>,
     /// The last reply to each client, for answering retries.
     replies: Sessions<PaymentOutcome>,
-    retry_delays: Measured<RetryDelays>,
+    retry_delays: UnhashedMetrics<RetryDelays>,
 }
 
 /// Measurements of the delay between a failed call and the next attempt.
@@ -40,7 +40,7 @@ impl Caller {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
         let breaker = CircuitBreaker::new(config, flaw);
         let (calls, replies, retry_delays) =
-            (SortedMap::new(), Sessions::default(), Measured::default());
+            (SortedMap::new(), Sessions::default(), UnhashedMetrics::default());
         Self { config, breaker, calls, replies, retry_delays }
     }
 

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `circuit_breaker` scenarios can use.
 
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -112,7 +112,7 @@ const PROPERTIES: &[Property<CircuitBreakerSubject>] = &[
     Property::invariant::<ExponentialBackoffCheck>(),
     Property::invariant::<ReplyAccuracy>(),
     Property::goal::<EventualRecovery>(),
-    Property::invariant::<StateIsDurable<PaymentNode>>(),
+    Property::invariant::<StateDurability<PaymentNode>>(),
 ];
 
 #[cfg(test)]

@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::ClockNode;
 
-impl Durable for ClockNode {
+impl DurableProtocol for ClockNode {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("clocks", &self.clocks);
         state.part("number of events", &self.journal.len());

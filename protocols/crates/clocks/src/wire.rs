@@ -1,6 +1,6 @@
 //! Events, timestamps, messages and requests.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 use super::{HybridTimestamp, LamportTimestamp, VectorTimestamp};
@@ -81,7 +81,7 @@ pub enum Request {
     Send(NodeId),
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         false
     }

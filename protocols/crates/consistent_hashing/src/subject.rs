@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::wire::{Request, Weight};
 use super::{
@@ -65,7 +65,7 @@ const PROPERTIES: &[Property<ConsistentHashing>] = &[
     Property::invariant::<AccurateMovedKeyCount>(),
     Property::invariant::<AtMostOnceChanges>(),
     Property::invariant::<MembershipDurability>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the state of the ring",
     ),

@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::Replica;
 
-impl Durable for Replica {
+impl DurableProtocol for Replica {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("state", &self.state);
         state.part("client sessions", &self.done);

@@ -70,7 +70,7 @@ mod testing;
 mod updating;
 mod wire;
 
-use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::measured::UnhashedMetrics;
 use sim_protocol_parts::prelude::*;
 
 use self::anti_entropy::DeltaBuffer;
@@ -93,7 +93,7 @@ pub use self::set::OrSet;
 pub use self::state::CrdtState;
 pub use self::subject::CrdtSubject;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
-pub use sim_protocol_parts::dots::{Dot, Dots};
+pub use sim_protocol_parts::dots::{Dot, DotSet, Dots};
 
 sim_protocol_parts::engine!(CrdtSubject);
 
@@ -107,7 +107,7 @@ pub struct Replica {
     /// For each client, the request number of the last update applied at this replica.
     done: SortedMap<ClientId, u32>,
     changes: DeltaBuffer,
-    metrics: Measured<NodeMetrics>,
+    metrics: UnhashedMetrics<NodeMetrics>,
 }
 
 impl Replica {
@@ -133,7 +133,7 @@ impl Protocol for Replica {
             state: CrdtState::default(),
             done: SortedMap::new(),
             changes: DeltaBuffer::default(),
-            metrics: Measured::default(),
+            metrics: UnhashedMetrics::default(),
         }
     }
 

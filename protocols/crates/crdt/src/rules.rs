@@ -6,7 +6,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::register::RegisterWrite;
-use super::{CounterEntry, CrdtState, Dot, Dots, Flaw, Replica};
+use super::{CounterEntry, CrdtState, Dot, DotSet, Flaw, Replica};
 
 /// Merges two copies of a node's counter entry by taking the maximum of each total, which makes reordered and
 /// duplicated messages harmless.
@@ -26,7 +26,7 @@ pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw
 
 /// Returns whether a set addition is new to a replica. One that the replica already knows must be ignored, because it
 /// may have been removed since.
-pub(super) fn is_new(addition: Dot, known: &Dots, flaw: Option<Flaw>) -> bool {
+pub(super) fn is_new(addition: Dot, known: &DotSet, flaw: Option<Flaw>) -> bool {
     !known.contains(addition) || flaw == Some(Flaw::RemovedComesBack)
 }
 

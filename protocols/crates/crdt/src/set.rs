@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Dot, Dots, Flaw, rules};
+use super::{Dot, DotSet, Flaw, rules};
 
 /// An observed-remove set, which stores each element with the additions that no removal has cancelled.
 ///
@@ -55,9 +55,9 @@ impl OrSet {
     /// this set gained and those that it lost.
     pub(super) fn join(
         &mut self,
-        known: &Dots,
+        known: &DotSet,
         other: &Self,
-        other_known: &Dots,
+        other_known: &DotSet,
         flaw: Option<Flaw>,
     ) -> (Self, Vec<Dot>) {
         let (mut unseen, mut gone) = (Self::default(), Vec::new());
@@ -83,7 +83,7 @@ impl OrSet {
     }
 
     /// Returns whether an element that `other` has removed will survive the merge because of a concurrent addition.
-    pub(super) fn has_surviving_addition(&self, other: &Self, other_known: &Dots) -> bool {
+    pub(super) fn has_surviving_addition(&self, other: &Self, other_known: &DotSet) -> bool {
         self.elements.iter().any(|(element, additions)| {
             let seen = additions.iter().filter(|addition| other_known.contains(**addition)).count();
             0 < seen && seen < additions.len() && !other.contains(*element)

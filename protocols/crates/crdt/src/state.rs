@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Counter, Dots, Flaw, OrSet, Register};
+use super::{Counter, DotSet, Flaw, OrSet, Register};
 
 /// A replica's full state, or a fragment of it called a *delta*. Both are merged (*joined*) in the same way.
 ///
@@ -11,7 +11,7 @@ use super::{Counter, Dots, Flaw, OrSet, Register};
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct CrdtState {
     /// The causal context: the updates that this state reflects.
-    pub known: Dots,
+    pub known: DotSet,
     /// The counter, which supports increments and decrements.
     pub counter: Counter,
     /// The observed-remove set.
@@ -28,7 +28,7 @@ impl CrdtState {
         let register = self.register.join(other.register, flaw);
         // A delta expresses a removal by listing the removed additions in its causal context, so include those even
         // though they were already known.
-        let known: Dots = other.known.missing_in(&self.known).chain(gone).collect();
+        let known: DotSet = other.known.missing_in(&self.known).chain(gone).collect();
         self.known.join(&known);
         let unseen = Self { known, counter, set, register };
         (unseen != Self::default()).then_some(unseen)

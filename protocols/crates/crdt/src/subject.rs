@@ -2,11 +2,11 @@
 
 use sim_core::history::{Access, Reading, Value};
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{parse_key, value_of};
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::checks::counter_bounds_checker;
 use super::flaw::Flaw;
@@ -174,7 +174,7 @@ const PROPERTIES: &[Property<CrdtSubject>] = &[
     Property::invariant::<LastWriteWins>(),
     Property::invariant::<LocalWriteVisibility>(),
     Property::invariant::<StrongEventualConsistency>(),
-    Property::always::<ReplyIsConsistent<Command>>(
+    Property::always::<ReplyConsistency<Command>>(
         "reply_fits",
         "every reply matches the state of the replica",
     ),
@@ -185,7 +185,7 @@ const PROPERTIES: &[Property<CrdtSubject>] = &[
         counter_bounds_checker,
     ),
     Property::goal::<ReplicaConvergence>(),
-    Property::invariant::<StateIsDurable<Replica>>(),
+    Property::invariant::<StateDurability<Replica>>(),
 ];
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use sim_protocol_parts::replies::ReplyOracle;
 use super::register::RegisterWrite;
 use super::set::OrSet;
 use super::wire::{Command, Record, Reply, Update};
-use super::{Counter, CounterEntry, CrdtState, Dot, Dots, Register, Replica};
+use super::{Counter, CounterEntry, CrdtState, Dot, DotSet, Register, Replica};
 
 impl Replica {
     /// Handles a client's request.
@@ -60,7 +60,7 @@ impl Replica {
 
     /// Returns the minimal delta that expresses an update.
     fn delta(&self, cx: &mut Context<Self>, dot: Dot, command: Command) -> CrdtState {
-        let mut delta = CrdtState { known: Dots::from_iter([dot]), ..CrdtState::default() };
+        let mut delta = CrdtState { known: DotSet::from_iter([dot]), ..CrdtState::default() };
         match command {
             Command::Increment(amount) => {
                 let CounterEntry { up, down } = self.state.counter.tally(dot.by);

@@ -1,6 +1,6 @@
 //! Requests and replies, the messages between replicas, and the records on disk.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 use super::{CrdtState, Dot};
@@ -117,7 +117,7 @@ impl Command {
     }
 }
 
-impl MayBeRead for Command {
+impl ReadWriteRequest for Command {
     fn is_read(&self) -> bool {
         matches!(self, Self::Count | Self::Members | Self::Read)
     }

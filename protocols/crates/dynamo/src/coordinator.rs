@@ -1,7 +1,7 @@
 //! The coordinator, which forwards a request to the replicas and replies once enough of them have the result to satisfy
 //! the consistency level.
 
-use sim_protocol_parts::dots::Dots;
+use sim_protocol_parts::dots::DotSet;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
@@ -58,7 +58,7 @@ impl Dynamo {
         id: RequestId,
         command: Command,
         level: ConsistencyLevel,
-        seen: Dots,
+        seen: DotSet,
     ) {
         let latest = self.clients.get(&id.client).map_or(0, |client| client.latest);
         if id.number < latest {
@@ -136,7 +136,7 @@ impl Dynamo {
         id: RequestId,
         key: Key,
         level: ConsistencyLevel,
-        seen: Dots,
+        seen: DotSet,
         value: Option<u64>,
     ) {
         let (dot, over) = (self.next_version(key), self.replaced(seen));
@@ -415,7 +415,7 @@ mod tests {
     }
 
     fn value(by: u32, number: u32, value: u64) -> Siblings {
-        Siblings::written(Dot { by: NodeId(by), number }, &Dots::default(), Some(value))
+        Siblings::written(Dot { by: NodeId(by), number }, &DotSet::default(), Some(value))
     }
 
     #[test]

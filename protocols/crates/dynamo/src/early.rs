@@ -1,13 +1,15 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and how replies
 //! are counted towards a quorum.
 
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RoundMessageKind,
+};
 use sim_protocol_parts::prelude::*;
 
 use super::Dynamo;
 use super::wire::{Message, Record};
 
-impl Durable for Dynamo {
+impl DurableProtocol for Dynamo {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("ring", &self.placement.epoch());
         state.part("copies", &self.copies);
@@ -21,20 +23,20 @@ impl Durable for Dynamo {
     }
 }
 
-impl Quorums for Dynamo {
+impl QuorumProtocol for Dynamo {
     /// The ring's epoch, which determines the nodes that form a quorum.
     type Round = u64;
 
-    fn exchange(message: &Message) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Message) -> Option<RoundMessageKind<Self::Round>> {
         match *message {
-            Message::Read { epoch, .. } => Some(Exchange::Request(epoch)),
-            Message::Value { .. } => Some(Exchange::Reply),
+            Message::Read { epoch, .. } => Some(RoundMessageKind::Request(epoch)),
+            Message::Value { .. } => Some(RoundMessageKind::Reply),
             _ => None,
         }
     }
 
-    fn tally(&self, _: NodeId, reply: &Message) -> Option<Tally<Self::Round>> {
+    fn tally(&self, _: NodeId, reply: &Message) -> Option<ReplyTally<Self::Round>> {
         let Message::Value { id, .. } = reply else { return None };
-        Some(Tally::new(self.placement.epoch(), self.open.get(id)?.reported()?))
+        Some(ReplyTally::new(self.placement.epoch(), self.open.get(id)?.reported()?))
     }
 }

@@ -242,7 +242,7 @@ mod tests {
     use super::super::placement::position_of;
     use super::super::testing::{X, request_for};
     use super::*;
-    use sim_protocol_parts::dots::Dots;
+    use sim_protocol_parts::dots::DotSet;
 
     #[test]
     fn an_update_is_lost_if_its_client_had_not_read_the_one_before() {
@@ -254,7 +254,7 @@ mod tests {
                     sim_protocol_parts::kv::parse_command(command).expect("the command is valid");
                 history.invoke(
                     id,
-                    request_for(command, ConsistencyLevel::One, &Dots::default()),
+                    request_for(command, ConsistencyLevel::One, &DotSet::default()),
                     Time::ZERO,
                 );
                 let result = OperationResult::parse(result).map_or(Outcome::Unknown, Outcome::Ok);

@@ -3,7 +3,7 @@
 //! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
 //! get the decision wrong: known bugs that a scenario can enable.
 
-use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
@@ -108,8 +108,8 @@ impl Dynamo {
     }
 
     /// Returns the writes that a new write replaces, which are those that its client had seen.
-    pub(super) fn replaced(&self, seen: Dots) -> Dots {
-        if !self.has_flaw(Flaw::IgnoresContext) { seen } else { Dots::default() }
+    pub(super) fn replaced(&self, seen: DotSet) -> DotSet {
+        if !self.has_flaw(Flaw::IgnoresContext) { seen } else { DotSet::default() }
     }
 
     /// Returns the version for a new write. The version includes this node's ID, because other coordinators may use the

@@ -1,7 +1,7 @@
 //! The client session, which tracks the writes that a client has seen so that its next write can replace them.
 
 use sim_protocol_parts::client::Session;
-use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
@@ -9,7 +9,7 @@ use super::{ClientOperation, Dynamo, Reply, Request, Siblings};
 
 /// For each key, the writes that a client has seen.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct CausalContext(BTreeMap<Key, Dots>);
+pub struct CausalContext(BTreeMap<Key, DotSet>);
 
 impl Session<Dynamo, ClientOperation> for CausalContext {
     type Told = OperationResult;
@@ -87,7 +87,7 @@ impl OperationResult {
                 for (value, number) in values.split(" and ").zip(1..) {
                     let value = value.trim().parse().map_err(|_| HELP)?;
                     let dot = Dot { by: NodeId(0), number };
-                    copy.merge(&Siblings::written(dot, &Dots::default(), Some(value)));
+                    copy.merge(&Siblings::written(dot, &DotSet::default(), Some(value)));
                 }
             }
         }

@@ -3,20 +3,20 @@
 //! The causal context is an explicit set of write IDs (*dots*), rather than a version vector as in `causal_store`,
 //! because it can have gaps: a coordinator that is not a replica may have dropped its own earlier writes to the key.
 
-use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
 
 /// The current values of a key. Concurrent writes leave more than one.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
-    seen: Dots,
+    seen: DotSet,
     values: BTreeMap<Dot, u64>,
 }
 
 impl Siblings {
     /// Creates the state that results from a single write with version `dot`, which replaces the writes in `over`.
     #[must_use]
-    pub fn written(dot: Dot, over: &Dots, value: Option<u64>) -> Self {
+    pub fn written(dot: Dot, over: &DotSet, value: Option<u64>) -> Self {
         let mut copy = Self { seen: over.clone(), values: BTreeMap::new() };
         copy.seen.insert(dot);
         copy.values.extend(value.map(|value| (dot, value)));
@@ -25,7 +25,7 @@ impl Siblings {
 
     /// Returns the causal context. A write that is in the context but has no value here has been overwritten.
     #[must_use]
-    pub const fn seen(&self) -> &Dots {
+    pub const fn seen(&self) -> &DotSet {
         &self.seen
     }
 
@@ -93,10 +93,10 @@ mod tests {
     #[test]
     fn a_write_replaces_only_the_values_that_were_seen_whatever_else_its_coordinator_wrote() {
         let dot = |number| Dot { by: NodeId(0), number };
-        let mut replica = Siblings::written(dot(1), &Dots::default(), Some(7));
+        let mut replica = Siblings::written(dot(1), &DotSet::default(), Some(7));
         // The second write does not know of the first, as when a coordinator that is not a replica has dropped the key
         // in between.
-        replica.merge(&Siblings::written(dot(2), &Dots::default(), Some(8)));
+        replica.merge(&Siblings::written(dot(2), &DotSet::default(), Some(8)));
         assert_eq!(format!("{replica:?}"), "7 (1/n0), 8 (2/n0)");
         let over = [dot(2)].into_iter().collect();
         let third = Siblings::written(dot(3), &over, Some(9));

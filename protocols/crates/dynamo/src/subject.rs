@@ -2,7 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
+use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -178,8 +178,8 @@ const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::invariant::<WeightedPlacement>(),
     Property::goal::<FullReplication>(),
     Property::goal::<NoDeadMembers>(),
-    Property::invariant::<StateIsDurable<Dynamo>>(),
-    Property::invariant::<RepliesAreFresh<Dynamo>>(),
+    Property::invariant::<StateDurability<Dynamo>>(),
+    Property::invariant::<NoStaleQuorumReplies<Dynamo>>(),
 ];
 
 #[cfg(test)]

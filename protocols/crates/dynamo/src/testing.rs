@@ -1,6 +1,6 @@
 //! Helpers for the tests.
 
-use sim_protocol_parts::dots::Dots;
+use sim_protocol_parts::dots::DotSet;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
@@ -35,15 +35,15 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     node
 }
 
-pub(super) fn request_for(command: Command, level: ConsistencyLevel, seen: &Dots) -> Request {
+pub(super) fn request_for(command: Command, level: ConsistencyLevel, seen: &DotSet) -> Request {
     Request { ask: ClientOperation::Command { command, level }, seen: seen.clone() }
 }
 
 /// Builds a write to key `x` with an empty causal context.
 pub(super) fn put(value: u64, level: ConsistencyLevel) -> Request {
-    request_for(Command::Put { key: X, value }, level, &Dots::default())
+    request_for(Command::Put { key: X, value }, level, &DotSet::default())
 }
 
 pub(super) fn get(level: ConsistencyLevel) -> Request {
-    request_for(Command::Get { key: X }, level, &Dots::default())
+    request_for(Command::Get { key: X }, level, &DotSet::default())
 }

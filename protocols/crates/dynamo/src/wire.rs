@@ -1,7 +1,7 @@
 //! Client requests, messages and disk records.
 
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::client::ReadWriteRequest;
+use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
@@ -35,7 +35,7 @@ pub struct Request {
     /// The operation to execute.
     pub ask: ClientOperation,
     /// The writes to this key that the client has seen.
-    pub seen: Dots,
+    pub seen: DotSet,
 }
 
 /// A reply to a client or an administrator.
@@ -60,7 +60,7 @@ pub struct WriteMetadata {
     /// The version assigned to the write.
     pub dot: Dot,
     /// The writes that the client had seen, which this write replaces.
-    pub over: Dots,
+    pub over: DotSet,
     /// The requested consistency level.
     pub level: ConsistencyLevel,
 }
@@ -186,7 +186,7 @@ pub enum Record {
     Dropped(Key),
 }
 
-impl MayBeRead for ClientOperation {
+impl ReadWriteRequest for ClientOperation {
     /// Treats membership changes like reads, so that clients may retry them at any node. This is safe because they are
     /// all forwarded to the membership manager, which executes each only once.
     fn is_read(&self) -> bool {

@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::{Record, StorageNode};
 
-impl Durable for StorageNode {
+impl DurableProtocol for StorageNode {
     fn must_survive(&self, state: &mut DurableState) {
         // An object without shards is equivalent to a missing object.
         for object in self.objects.iter().filter(|(_, object)| !object.shards.is_empty()) {

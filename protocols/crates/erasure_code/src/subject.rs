@@ -1,8 +1,8 @@
 //! Declares the operations, properties and fault model that `erasure_code` scenarios can use.
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -57,9 +57,9 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<ErasureCodedStore>] = &[
     Property::invariant::<ObjectRecoverability>(),
     kv::linearizability(Kv::linearizable),
-    Property::eventually::<SameCopies<_>>(
+    Property::eventually::<EventualReplicaEquality<_>>(
         "healed",
         "every running disk has its shard of the newest version of each object",
     ),
-    Property::invariant::<StateIsDurable<StorageNode>>(),
+    Property::invariant::<StateDurability<StorageNode>>(),
 ];

@@ -3,7 +3,7 @@
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::GossipNode;
 use super::wire::{ItemKey, Message, Version, VersionedValue};
@@ -191,7 +191,7 @@ impl Goal<GossipNode> for ReplicaConvergence {
 /// `rumours_end`: every node has stopped spreading rumours.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RumourTermination {
-    spreading: Waiting<()>,
+    spreading: BlockedNodeTracker<()>,
 }
 
 impl Goal<GossipNode> for RumourTermination {

@@ -2,11 +2,11 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::flaw::Flaw;
 use super::laws::LAWS;
@@ -105,14 +105,14 @@ const PROPERTIES: &[Property<GossipMap>] = &[
     Property::invariant::<OneValuePerVersion>(),
     Property::invariant::<AtMostOnceWrites>(),
     Property::invariant::<WriteDurability>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the node's copy of the key",
     ),
     Property::invariant::<NoSelfGossip>(),
     Property::goal::<ReplicaConvergence>(),
     Property::goal::<RumourTermination>(),
-    Property::invariant::<StateIsDurable<GossipNode>>(),
+    Property::invariant::<StateDurability<GossipNode>>(),
 ];
 
 #[cfg(test)]

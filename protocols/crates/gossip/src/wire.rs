@@ -1,6 +1,6 @@
 //! Requests, messages, timers and records.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
@@ -18,7 +18,7 @@ pub enum Request {
     Remove(NodeId),
 }
 
-impl MayBeRead for Request {
+impl ReadWriteRequest for Request {
     fn is_read(&self) -> bool {
         matches!(self, Self::Command(command) if command.is_read())
     }

@@ -1,7 +1,7 @@
 //! Invariants and a liveness property for membership changes.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::wire::Record;
 use super::{HashRingNode, KEEPER, RingView};
@@ -113,7 +113,7 @@ impl Invariant<HashRingNode> for MinimalKeyMovement {
 
 /// `settled`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RebalanceCompletion(Waiting<NodeSet>);
+pub struct RebalanceCompletion(BlockedNodeTracker<NodeSet>);
 
 impl Goal<HashRingNode> for RebalanceCompletion {
     fn observe(&mut self, step: &Step<'_, HashRingNode>) {

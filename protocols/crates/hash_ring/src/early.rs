@@ -1,10 +1,10 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::HashRingNode;
 
-impl Durable for HashRingNode {
+impl DurableProtocol for HashRingNode {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Keeper(keeper) => state.part("ring", &keeper.change),

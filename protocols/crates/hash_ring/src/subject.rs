@@ -1,11 +1,11 @@
 //! Declares the operations, properties and fault model that `hash_ring` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::operations::node_after;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::request::{self, Store};
+use sim_protocol_parts::request::{self, KvStoreModel};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -83,9 +83,9 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<ShardedKv>] = &[
     Property::invariant::<OneOwnerPerKey>(),
     Property::invariant::<MinimalKeyMovement>(),
-    kv::linearizability(Store::linearizable),
+    kv::linearizability(KvStoreModel::linearizable),
     Property::goal::<RebalanceCompletion>(),
-    Property::invariant::<StateIsDurable<HashRingNode>>(),
+    Property::invariant::<StateDurability<HashRingNode>>(),
 ];
 
 #[cfg(test)]

@@ -1,14 +1,16 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash, how replies are
 //! counted towards a quorum and which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+};
 use sim_protocol_parts::embed::Host;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
 use super::{Kraft, Record, Timer};
 
-impl Durable for Kraft {
+impl DurableProtocol for Kraft {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Controller(controller) => controller.raft.must_survive(state),
@@ -24,20 +26,20 @@ impl Durable for Kraft {
     }
 }
 
-impl Quorums for Kraft {
+impl QuorumProtocol for Kraft {
     type Round = (Term, u64);
 
-    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
         Raft::exchange(Self::unwrap_message(message)?.1)
     }
 
-    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>> {
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<ReplyTally<Self::Round>> {
         let (guest, reply) = Self::unwrap_message(reply)?;
         self.guests().nth(guest)?.tally(from, reply)
     }
 }
 
-impl Timers for Kraft {
+impl RequiredTimers for Kraft {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Controller(controller) => {

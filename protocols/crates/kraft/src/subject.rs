@@ -1,13 +1,13 @@
 //! Declares the operations, properties and fault model that `kraft` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replica::{LogConvergence, StableLeader};
+use sim_protocol_parts::replies::ReplyConsistency;
 use sim_replicated_log::{
-    AcknowledgedRecordsSurvive, AppendedOnce, ConsumedRecordsSurvive, Epoch, OneLeaderPerEpoch,
-    PartitionLog, SameBelowHighWatermark,
+    CommittedPrefixAgreement, Epoch, NoDuplicateRecords, NoLostAcknowledgedRecords,
+    NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLogSubject,
 };
 
 use super::checks::NoLeftoverLogs;
@@ -74,8 +74,8 @@ impl Subject for KraftSubject {
 
 /// Generates a random request. Reassignments pick up to three brokers, assuming the default number of controllers.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
-    if operation < PartitionLog::OPERATIONS.names.len() {
-        return Request::Log((PartitionLog::OPERATIONS.draw)(operation, scope, id, draw));
+    if operation < ReplicatedLogSubject::OPERATIONS.names.len() {
+        return Request::Log((ReplicatedLogSubject::OPERATIONS.draw)(operation, scope, id, draw));
     }
     let first = Config::default().controllers.get().min(scope.nodes - 1);
     let mut broker = || {
@@ -90,7 +90,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     let text = text.trim();
     match text.split_once(' ').unwrap_or((text, "")) {
         ("produce" | "consume", _) => {
-            (PartitionLog::OPERATIONS.parse)(text, node).map(Request::Log)
+            (ReplicatedLogSubject::OPERATIONS.parse)(text, node).map(Request::Log)
         }
         ("reassign", names) if !names.is_empty() => {
             names.split(',').map(one).collect::<Result<_, _>>().map(Request::Reassign)
@@ -104,7 +104,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
         "moved" => Ok(Reply::Moved),
         "superseded" => Ok(Reply::Superseded),
         "invalid" => Ok(Reply::Invalid),
-        _ => (PartitionLog::OPERATIONS.parse_told)(text).map(Reply::Log).map_err(|_| {
+        _ => (ReplicatedLogSubject::OPERATIONS.parse_told)(text).map(Reply::Log).map_err(|_| {
             "write `offset 3`, `7 at 3`, `nothing`, `moved`, `superseded` or `invalid`".into()
         }),
     }
@@ -125,12 +125,12 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
 const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
     super::Metadata;
     Property::invariant::<BrokerInvariant<OneLeaderPerEpoch>>(),
-    Property::invariant::<BrokerInvariant<AcknowledgedRecordsSurvive>>(),
-    Property::invariant::<BrokerInvariant<ConsumedRecordsSurvive>>(),
-    Property::invariant::<BrokerInvariant<SameBelowHighWatermark>>(),
-    Property::invariant::<BrokerInvariant<AppendedOnce>>(),
+    Property::invariant::<BrokerInvariant<NoLostAcknowledgedRecords>>(),
+    Property::invariant::<BrokerInvariant<NoLostConsumedRecords>>(),
+    Property::invariant::<BrokerInvariant<CommittedPrefixAgreement>>(),
+    Property::invariant::<BrokerInvariant<NoDuplicateRecords>>(),
     Property::invariant::<NoLeftoverLogs>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the leader's log or the metadata",
     ),
@@ -138,14 +138,14 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
         "stable_leader",
         "there is exactly one leader, and it does not change",
     ),
-    Property::eventually::<SameLog<Epoch>>(
+    Property::eventually::<LogConvergence<Epoch>>(
         "same_log",
         "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<AllReplicasInSync>(),
-    Property::invariant::<StateIsDurable<Kraft>>(),
-    Property::invariant::<RepliesAreFresh<Kraft>>(),
-    Property::invariant::<TimersAreSet<Kraft>>(),
+    Property::invariant::<StateDurability<Kraft>>(),
+    Property::invariant::<NoStaleQuorumReplies<Kraft>>(),
+    Property::invariant::<NoMissingTimers<Kraft>>(),
 ];
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! The lock manager's invariants and liveness property. Serializability is checked on the history.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::queues::InOrder;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::queues::ArrivalOrderTracker;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::wire::{FencingToken, LockOwner, Record};
 use super::{LockManager, Manager};
@@ -69,7 +69,7 @@ impl QueueLengths {
 /// `first_come_first_served`: each lock is granted in the order in which it was requested.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
-    waiting: InOrder<Key, LockOwner>,
+    waiting: ArrivalOrderTracker<Key, LockOwner>,
     queues: QueueLengths,
 }
 
@@ -117,7 +117,7 @@ impl Invariant<LockManager> for NoDeadlock {
 /// `unlocked`: eventually there is a moment when no lock is held.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
-    waiting: Waiting<(Key, LockOwner)>,
+    waiting: BlockedNodeTracker<(Key, LockOwner)>,
 }
 
 impl Goal<LockManager> for EventualLockRelease {

@@ -1,11 +1,11 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and which timers
 //! must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::{LockManager, Record, Timer};
 
-impl Durable for LockManager {
+impl DurableProtocol for LockManager {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Manager(manager) => {
@@ -27,7 +27,7 @@ impl Durable for LockManager {
     }
 }
 
-impl Timers for LockManager {
+impl RequiredTimers for LockManager {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Manager(manager) => {

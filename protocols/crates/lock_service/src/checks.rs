@@ -2,7 +2,7 @@
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::LastSeen;
+use sim_protocol_parts::replica::ObservationTable;
 
 use super::wire::{FencingToken, Record, Reply, Request};
 use super::{LockService, Manager, Operation};
@@ -20,7 +20,7 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 pub struct LockTableAgreement {
     /// The digest of the log up to each entry.
     digests: SortedMap<u64, u64>,
-    seen: LastSeen<(u32, u64)>,
+    seen: ObservationTable<(u32, u64)>,
 }
 
 impl Invariant<LockService> for LockTableAgreement {

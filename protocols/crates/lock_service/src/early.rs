@@ -1,14 +1,16 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash, how replies are
 //! counted towards a quorum and which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+};
 use sim_protocol_parts::embed::Host;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
 use super::{LockService, Timer};
 
-impl Durable for LockService {
+impl DurableProtocol for LockService {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Store(store) => state.part("tokens", &store.written),
@@ -17,20 +19,20 @@ impl Durable for LockService {
     }
 }
 
-impl Quorums for LockService {
+impl QuorumProtocol for LockService {
     type Round = (Term, u64);
 
-    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
         Raft::exchange(Self::unwrap_message(message)?.1)
     }
 
-    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>> {
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<ReplyTally<Self::Round>> {
         let (guest, reply) = Self::unwrap_message(reply)?;
         self.guests().nth(guest)?.tally(from, reply)
     }
 }
 
-impl Timers for LockService {
+impl RequiredTimers for LockService {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         let Self::Manager(manager) = self else { return };
         manager.raft.needed_timers(&mut |timer| needs(Timer::Raft(timer)));

@@ -4,7 +4,7 @@
 use sim_core::history::Outcome;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::queues::InOrder;
+use sim_protocol_parts::queues::ArrivalOrderTracker;
 use sim_protocol_parts::replies::ReplyOracle;
 use sim_raft::{Action, Index};
 
@@ -108,7 +108,7 @@ impl Invariant<LockService> for LockSpecConformance {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     committed: TableReplay,
-    waiting: InOrder<Key, RequestId>,
+    waiting: ArrivalOrderTracker<Key, RequestId>,
 }
 
 impl Invariant<LockService> for FirstComeFirstServed {

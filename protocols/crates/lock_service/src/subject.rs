@@ -1,8 +1,8 @@
 //! Declares the operations, properties and fault model that `lock_service` scenarios can use.
 
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 use sim_raft::RaftKv;
 
 use super::client::{LockClient, OPERATIONS};
@@ -64,7 +64,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
     Property::invariant::<NoAbandonedGrants>(),
     Property::invariant::<FirstComeFirstServed>(),
     Property::invariant::<LockSpecConformance>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the lock table or the state of the store",
     ),
@@ -79,7 +79,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
         || Box::new(HoldCountChecker),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateIsDurable<LockService>>(),
-    Property::invariant::<RepliesAreFresh<LockService>>(),
-    Property::invariant::<TimersAreSet<LockService>>(),
+    Property::invariant::<StateDurability<LockService>>(),
+    Property::invariant::<NoStaleQuorumReplies<LockService>>(),
+    Property::invariant::<NoMissingTimers<LockService>>(),
 ];

@@ -4,7 +4,7 @@
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::LastSeen;
+use sim_protocol_parts::replica::ObservationTable;
 use sim_protocol_parts::rows::grow_to;
 
 use super::wire::{Message, Proposal, Record, Slot};
@@ -27,7 +27,7 @@ struct AcceptanceTracker<C> {
     majority: usize,
     slots: Vec<Vec<(Proposal<C>, NodeSet)>>,
     /// Each process's incarnation (restart count) when it was last observed.
-    incarnations: LastSeen<u32>,
+    incarnations: ObservationTable<u32>,
 }
 
 impl<C: Clone + Eq> AcceptanceTracker<C> {
@@ -35,7 +35,7 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
         Self {
             majority: cluster.len() / 2 + 1,
             slots: Vec::new(),
-            incarnations: LastSeen::default(),
+            incarnations: ObservationTable::default(),
         }
     }
 
@@ -115,7 +115,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
 pub struct LogAgreement {
     /// The digest of the log up to each slot, from the first node that applied it.
     digests: Vec<u64>,
-    seen: LastSeen<(u32, Slot)>,
+    seen: ObservationTable<(u32, Slot)>,
 }
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for LogAgreement {

@@ -2,14 +2,16 @@
 //! counted towards a quorum and which timers must be running.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Timer};
 use super::{MultiPaxos, Role};
 
-impl<M: Machine> Durable for MultiPaxos<M> {
+impl<M: Machine> DurableProtocol for MultiPaxos<M> {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("promise", &self.promised);
         state.part("chosen log", &self.digests.last());
@@ -42,24 +44,24 @@ impl<M: Machine> Durable for MultiPaxos<M> {
     }
 }
 
-impl<M: Machine> Quorums for MultiPaxos<M> {
+impl<M: Machine> QuorumProtocol for MultiPaxos<M> {
     type Round = Ballot;
 
-    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
         match *message {
-            Message::Prepare { ballot, .. } => Some(Exchange::Request(ballot)),
-            Message::Promise { .. } => Some(Exchange::Reply),
+            Message::Prepare { ballot, .. } => Some(RoundMessageKind::Request(ballot)),
+            Message::Promise { .. } => Some(RoundMessageKind::Reply),
             _ => None,
         }
     }
 
-    fn tally(&self, _: NodeId, _: &Self::Message) -> Option<Tally<Self::Round>> {
+    fn tally(&self, _: NodeId, _: &Self::Message) -> Option<ReplyTally<Self::Round>> {
         let Role::Candidate(candidacy) = &self.role else { return None };
-        Some(Tally::new(self.promised?, candidacy.promises.len()))
+        Some(ReplyTally::new(self.promised?, candidacy.promises.len()))
     }
 }
 
-impl<M: Machine> Timers for MultiPaxos<M> {
+impl<M: Machine> RequiredTimers for MultiPaxos<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         needs(if matches!(self.role, Role::Leader(_)) {
             Timer::Heartbeat

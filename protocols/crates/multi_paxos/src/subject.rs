@@ -1,10 +1,10 @@
 //! Declares the operations, properties and fault model that `multi_paxos` scenarios can use.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{SameLog, StableLeader};
+use sim_protocol_parts::replica::{LogConvergence, StableLeader};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -81,11 +81,11 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
         "stable_leader",
         "there is exactly one leader, and it does not change",
     ),
-    Property::eventually::<SameLog<Option<Ballot>>>(
+    Property::eventually::<LogConvergence<Option<Ballot>>>(
         "same_log",
         "all running nodes have applied the same log",
     ),
-    Property::invariant::<StateIsDurable<MultiPaxos<Kv>>>(),
-    Property::invariant::<RepliesAreFresh<MultiPaxos<Kv>>>(),
-    Property::invariant::<TimersAreSet<MultiPaxos<Kv>>>(),
+    Property::invariant::<StateDurability<MultiPaxos<Kv>>>(),
+    Property::invariant::<NoStaleQuorumReplies<MultiPaxos<Kv>>>(),
+    Property::invariant::<NoMissingTimers<MultiPaxos<Kv>>>(),
 ];

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::Mvcc;
 use super::versions::VersionLookup;
@@ -187,7 +187,7 @@ impl ReplyOracle for Mvcc {
 /// From some point on, no node holds unneeded versions or tombstones, or delays a read that it could answer.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualGarbageCollection {
-    waiting: Waiting<()>,
+    waiting: BlockedNodeTracker<()>,
     /// Each node's incarnation (restart count), last commit and oldest readable snapshot. A node's versions need to be
     /// checked again only when one of these changes.
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,

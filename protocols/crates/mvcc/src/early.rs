@@ -1,11 +1,11 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and which timers
 //! must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::{Mvcc, Timer};
 
-impl Durable for Mvcc {
+impl DurableProtocol for Mvcc {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Primary(primary) => {
@@ -22,7 +22,7 @@ impl Durable for Mvcc {
     }
 }
 
-impl Timers for Mvcc {
+impl RequiredTimers for Mvcc {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Primary(primary) => {

@@ -1,8 +1,8 @@
 //! Declares the operations, properties and fault model that `mvcc` scenarios can use.
 
-use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::client::{ClientSession, OPERATIONS};
 use super::flaw::Flaw;
@@ -66,11 +66,11 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
     Property::invariant::<FirstCommitterWins>(),
     Property::invariant::<NoFalseConflict>(),
     Property::invariant::<OpenSnapshotRetention>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::goal::<EventualGarbageCollection>(),
-    Property::invariant::<StateIsDurable<Mvcc>>(),
-    Property::invariant::<TimersAreSet<Mvcc>>(),
+    Property::invariant::<StateDurability<Mvcc>>(),
+    Property::invariant::<NoMissingTimers<Mvcc>>(),
 ];

@@ -3,7 +3,7 @@
 use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{LastSeen, Replica};
+use sim_protocol_parts::replica::{ObservationTable, Replica};
 use sim_protocol_parts::rows::grow_to;
 
 use super::Pbft;
@@ -15,7 +15,7 @@ use super::wire::{Message, Timer};
 /// Tracks which executions have already been checked. For each replica, it holds the incarnation, the starting sequence
 /// number and the number of batches executed since.
 #[derive(Clone, Default, Hash, Debug)]
-struct ExecutionCursor(LastSeen<(u32, SequenceNumber, usize)>);
+struct ExecutionCursor(ObservationTable<(u32, SequenceNumber, usize)>);
 
 impl ExecutionCursor {
     /// Returns the number of batches that the replica had executed since it started or adopted a checkpoint, and the
@@ -198,7 +198,7 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarkBounds {
 /// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
 /// slow down the recovery from the next.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TimeoutResetCheck(LastSeen<(View, Option<AwaitedEvent>)>);
+pub struct TimeoutResetCheck(ObservationTable<(View, Option<AwaitedEvent>)>);
 
 impl<M: Machine> Invariant<Pbft<M>> for TimeoutResetCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::SameLog;
+use sim_protocol_parts::replica::LogConvergence;
 
 use super::checks::{NoStaleViewVotes, ViewChangeTimerCheck, VoteDurability};
 use super::flaw::Flaw;
@@ -130,7 +130,7 @@ const PROPERTIES: &[Property<PbftKv>] = &[
     Property::invariant::<NoStaleViewVotes>(),
     Property::invariant::<VoteDurability<Kv>>(),
     linearizability(Kv::linearizable),
-    Property::eventually::<SameLog<View>>(
+    Property::eventually::<LogConvergence<View>>(
         "same_log",
         "all honest replicas that are up have executed the same batches",
     ),

@@ -2,7 +2,7 @@
 //! [`ListAppend`](sim_core::check::consistency::ListAppend).
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::Percolator;
 use super::wire::{Record, Reply, Timestamp, TransactionOutcome};
@@ -140,7 +140,7 @@ impl Invariant<Percolator> for FirstCommitterWins {
 /// `unlocked`: at some point, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
-    waiting: Waiting<Timestamp>,
+    waiting: BlockedNodeTracker<Timestamp>,
 }
 
 impl Goal<Percolator> for EventualLockRelease {

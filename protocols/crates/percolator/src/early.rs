@@ -1,10 +1,10 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::Percolator;
 
-impl Durable for Percolator {
+impl DurableProtocol for Percolator {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("timestamp limit", &self.oracle.limit);
         state.part("locks", &self.locks);

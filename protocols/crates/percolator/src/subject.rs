@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `percolator` scenarios can use.
 
 use sim_core::check::consistency::{Level, RequiredOrder};
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -88,5 +88,5 @@ const PROPERTIES: &[Property<PercolatorSubject>] = &[
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateIsDurable<Percolator>>(),
+    Property::invariant::<StateDurability<Percolator>>(),
 ];

@@ -1,12 +1,12 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 use sim_protocol_parts::machine::Machine;
 
 use super::{PrimaryBackup, Timer};
 
-impl<M: Machine> Durable for PrimaryBackup<M> {
+impl<M: Machine> DurableProtocol for PrimaryBackup<M> {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::ViewService(service) => state.part("view", &service.view),
@@ -18,7 +18,7 @@ impl<M: Machine> Durable for PrimaryBackup<M> {
     }
 }
 
-impl<M: Machine> Timers for PrimaryBackup<M> {
+impl<M: Machine> RequiredTimers for PrimaryBackup<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::ViewService(service) => service.alive.iter().map(Timer::Silence).for_each(needs),

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `primary_backup` scenarios can use.
 
-use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::StableLeader;
@@ -63,6 +63,6 @@ const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
         "there is exactly one primary, and it does not change",
     ),
     Property::goal::<BackupConvergence>(),
-    Property::invariant::<StateIsDurable<PrimaryBackup<Kv>>>(),
-    Property::invariant::<TimersAreSet<PrimaryBackup<Kv>>>(),
+    Property::invariant::<StateDurability<PrimaryBackup<Kv>>>(),
+    Property::invariant::<NoMissingTimers<PrimaryBackup<Kv>>>(),
 ];

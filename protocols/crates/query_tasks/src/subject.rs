@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `query_tasks` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
@@ -79,7 +79,7 @@ const PROPERTIES: &[Property<QueryTasksSubject>] = &[
         "a result counts each row of its query exactly once",
         || Box::new(ExactlyOnceChecker),
     ),
-    Property::invariant::<StateIsDurable<Node>>(),
+    Property::invariant::<StateDurability<Node>>(),
 ];
 
 #[cfg(test)]

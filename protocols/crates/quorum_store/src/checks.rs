@@ -178,7 +178,7 @@ mod tests {
 
     use super::super::testing::{GET, X, node, stored};
     use super::*;
-    use sim_protocol_parts::copies::SameCopies;
+    use sim_protocol_parts::copies::EventualReplicaEquality;
     use sim_protocol_parts::kv::Output;
     use sim_protocol_parts::testing::{request, step};
 
@@ -258,7 +258,7 @@ mod tests {
     #[test]
     fn the_goal_is_met_when_all_replicas_are_equal() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        let goal: &mut dyn Goal<QuorumStore> = &mut SameCopies::default();
+        let goal: &mut dyn Goal<QuorumStore> = &mut EventualReplicaEquality::default();
         for (me, node) in (0..).zip(&nodes) {
             goal.observe(&step(me, node, &[]));
         }

@@ -68,7 +68,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::copies::ConvergentReplica;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
@@ -108,7 +108,7 @@ impl QuorumStore {
     }
 }
 
-impl HasCopy for QuorumStore {
+impl ConvergentReplica for QuorumStore {
     type Copy = BTreeMap<Key, Version>;
 
     fn copy(&self) -> BTreeMap<Key, Version> {

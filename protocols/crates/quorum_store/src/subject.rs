@@ -3,8 +3,8 @@
 use std::num::NonZeroUsize;
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
+use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -90,7 +90,7 @@ const PROPERTIES: &[Property<QuorumKv>] = &[
     Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
-    Property::goal::<SameCopies<_>>(),
-    Property::invariant::<StateIsDurable<QuorumStore>>(),
-    Property::invariant::<RepliesAreFresh<QuorumStore>>(),
+    Property::goal::<EventualReplicaEquality<_>>(),
+    Property::invariant::<StateDurability<QuorumStore>>(),
+    Property::invariant::<NoStaleQuorumReplies<QuorumStore>>(),
 ];

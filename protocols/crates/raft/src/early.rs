@@ -1,13 +1,15 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart,
 //! how replies count towards a quorum, and which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::{Message, Raft, Record, Role, Snapshot, Term, Timer};
 
-impl<M: Machine> Durable for Raft<M> {
+impl<M: Machine> DurableProtocol for Raft<M> {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("term", &self.term);
         state.part("vote", &self.vote);
@@ -31,41 +33,41 @@ impl<M: Machine> Durable for Raft<M> {
     }
 }
 
-impl<M: Machine> Quorums for Raft<M> {
+impl<M: Machine> QuorumProtocol for Raft<M> {
     /// The term and the number of the read confirmation round within it. Elections use round 0.
     type Round = (Term, u64);
 
-    fn exchange(message: &Message<M>) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Message<M>) -> Option<RoundMessageKind<Self::Round>> {
         match *message {
             Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
-                Some(Exchange::Request((term, 0)))
+                Some(RoundMessageKind::Request((term, 0)))
             }
-            Message::Confirm { term, round } => Some(Exchange::Request((term, round))),
+            Message::Confirm { term, round } => Some(RoundMessageKind::Request((term, round))),
             Message::Vote { granted: true, .. }
             | Message::PreVoted { granted: true, .. }
-            | Message::Confirmed { .. } => Some(Exchange::Reply),
+            | Message::Confirmed { .. } => Some(RoundMessageKind::Reply),
             _ => None,
         }
     }
 
-    fn tally(&self, from: NodeId, reply: &Message<M>) -> Option<Tally<Self::Round>> {
+    fn tally(&self, from: NodeId, reply: &Message<M>) -> Option<ReplyTally<Self::Round>> {
         match (&self.role, reply) {
             _ if reply.term() > self.term => None,
             (Role::Candidate { votes }, Message::Vote { .. })
             | (Role::PreCandidate { votes }, Message::PreVoted { .. }) => {
-                Some(Tally::new((self.term, 0), votes.len()))
+                Some(ReplyTally::new((self.term, 0), votes.len()))
             }
             (Role::Leader(_), Message::Confirmed { .. }) => {
                 // Track each member separately. Only a reply to a round later than the last one that it confirmed may
                 // change its confirmed round.
-                Some(Tally::new((self.term, self.reads.confirmed_by(from) + 1), 0))
+                Some(ReplyTally::new((self.term, self.reads.confirmed_by(from) + 1), 0))
             }
             _ => None,
         }
     }
 }
 
-impl<M: Machine> Timers for Raft<M> {
+impl<M: Machine> RequiredTimers for Raft<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if !self.is_leader() {
             // A non-voter needs no timer, because it waits for a leader to promote it.

@@ -1,11 +1,11 @@
 //! Makes a Raft-replicated key-value store available to scenarios.
 
 use sim_core::engine::{self, Tracer};
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::request::{self, Store};
+use sim_protocol_parts::replica::{LogConvergence, StableLeader};
+use sim_protocol_parts::request::{self, KvStoreModel};
 
 use super::checks::NoPendingReconfiguration;
 use super::flaw::Flaw;
@@ -198,17 +198,17 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::invariant::<NoStaleTermReplies>(),
     Property::invariant::<LeaseExclusivity>(),
     Property::invariant::<SnapshotConsistency<Kv>>(),
-    linearizability(Store::linearizable),
+    linearizability(KvStoreModel::linearizable),
     Property::eventually::<StableLeader<Term>>(
         "stable_leader",
         "there is exactly one leader, and it does not change",
     ),
-    Property::eventually::<SameLog<Term>>(
+    Property::eventually::<LogConvergence<Term>>(
         "same_log",
         "all members that are up have the same log and commit index",
     ),
     Property::goal::<NoPendingReconfiguration>(),
-    Property::invariant::<StateIsDurable<Raft<Kv>>>(),
-    Property::invariant::<RepliesAreFresh<Raft<Kv>>>(),
-    Property::invariant::<TimersAreSet<Raft<Kv>>>(),
+    Property::invariant::<StateDurability<Raft<Kv>>>(),
+    Property::invariant::<NoStaleQuorumReplies<Raft<Kv>>>(),
+    Property::invariant::<NoMissingTimers<Raft<Kv>>>(),
 ];

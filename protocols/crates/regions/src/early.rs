@@ -1,12 +1,14 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! how replies count towards a quorum.
 
-use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
+use sim_protocol_parts::early::{
+    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RoundMessageKind,
+};
 use sim_protocol_parts::prelude::*;
 
 use super::{Epoch, Message, Server};
 
-impl Durable for Server {
+impl DurableProtocol for Server {
     fn must_survive(&self, state: &mut DurableState) {
         for (shard, replica) in &self.replicas {
             state.part("promised epoch", &(shard, replica.promised));
@@ -15,20 +17,20 @@ impl Durable for Server {
     }
 }
 
-impl Quorums for Server {
+impl QuorumProtocol for Server {
     type Round = Epoch;
 
-    fn exchange(message: &Message) -> Option<Exchange<Self::Round>> {
+    fn exchange(message: &Message) -> Option<RoundMessageKind<Self::Round>> {
         match *message {
-            Message::Claim(_, claim) => Some(Exchange::Request(claim.epoch)),
-            Message::Promise(..) => Some(Exchange::Reply),
+            Message::Claim(_, claim) => Some(RoundMessageKind::Request(claim.epoch)),
+            Message::Promise(..) => Some(RoundMessageKind::Reply),
             _ => None,
         }
     }
 
-    fn tally(&self, _: NodeId, reply: &Message) -> Option<Tally<Self::Round>> {
+    fn tally(&self, _: NodeId, reply: &Message) -> Option<ReplyTally<Self::Round>> {
         let Message::Promise(shard, ..) = reply else { return None };
         let (claim, promises) = self.replicas.get(shard)?.claim.as_ref()?;
-        Some(Tally::new(claim.epoch, promises.len()))
+        Some(ReplyTally::new(claim.epoch, promises.len()))
     }
 }

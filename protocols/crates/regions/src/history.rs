@@ -1,7 +1,7 @@
 //! Consistency checks on the history of client operations.
 
 use sim_core::history::{Operation, Outcome};
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::prelude::*;
 

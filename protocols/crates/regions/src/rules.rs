@@ -3,7 +3,7 @@
 //! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
 //! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;

@@ -1,6 +1,6 @@
 //! Request handling. A request is forwarded to its row's leaseholder unless the local replica can serve it.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 

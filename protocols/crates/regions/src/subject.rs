@@ -3,7 +3,7 @@
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
+use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -218,6 +218,6 @@ const PROPERTIES: &[Property<RegionsSubject>] = &[
         || Box::new(ReadYourWrites),
     ),
     Property::goal::<EventualReplication>(),
-    Property::invariant::<StateIsDurable<Server>>(),
-    Property::invariant::<RepliesAreFresh<Server>>(),
+    Property::invariant::<StateDurability<Server>>(),
+    Property::invariant::<NoStaleQuorumReplies<Server>>(),
 ];

@@ -1,6 +1,6 @@
 //! Requests, messages, and records on disk.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
@@ -68,7 +68,7 @@ impl ClientOperation {
     }
 }
 
-impl MayBeRead for ClientOperation {
+impl ReadWriteRequest for ClientOperation {
     fn is_read(&self) -> bool {
         matches!(self, Self::Get(_) | Self::GetWithin(..))
     }

@@ -1,11 +1,11 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::{DiscoveryNode, Timer};
 
-impl Durable for DiscoveryNode {
+impl DurableProtocol for DiscoveryNode {
     fn must_survive(&self, state: &mut DurableState) {
         if let Self::Registry(registry) = self {
             state.part("list of services", registry.list());
@@ -13,7 +13,7 @@ impl Durable for DiscoveryNode {
     }
 }
 
-impl Timers for DiscoveryNode {
+impl RequiredTimers for DiscoveryNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Registry(registry) => {

@@ -97,9 +97,9 @@ impl ConfirmedRecords {
 
 /// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedRecordsSurvive(ConfirmedRecords);
+pub struct NoLostAcknowledgedRecords(ConfirmedRecords);
 
-impl Invariant<ReplicatedLog> for AcknowledgedRecordsSurvive {
+impl Invariant<ReplicatedLog> for NoLostAcknowledgedRecords {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Offset(offset) => Some(*offset),
@@ -110,9 +110,9 @@ impl Invariant<ReplicatedLog> for AcknowledgedRecordsSurvive {
 
 /// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ConsumedRecordsSurvive(ConfirmedRecords);
+pub struct NoLostConsumedRecords(ConfirmedRecords);
 
-impl Invariant<ReplicatedLog> for ConsumedRecordsSurvive {
+impl Invariant<ReplicatedLog> for NoLostConsumedRecords {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Record { offset, .. } => Some(*offset),
@@ -287,7 +287,7 @@ mod tests {
     fn a_later_leader_has_all_acknowledged_records_also_those_of_a_deposed_one() {
         let acknowledges =
             |offset| [Effect::Reply { request: request(1), reply: Reply::Offset(offset) }];
-        let mut check = AcknowledgedRecordsSurvive::default();
+        let mut check = NoLostAcknowledgedRecords::default();
         let (first, next) = (leader(1, 1, &[1, 1]), leader(2, 2, &[1]));
         assert_eq!(check.observe(&step(1, &first, &acknowledges(0))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
@@ -298,7 +298,7 @@ mod tests {
         assert_eq!(error, expected);
         let reads =
             [Effect::Reply { request: request(1), reply: Reply::Record { value: 2, offset: 1 } }];
-        let mut check = ConsumedRecordsSurvive::default();
+        let mut check = NoLostConsumedRecords::default();
         assert_eq!(check.observe(&step(1, &first, &acknowledges(1))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "no consumer has read it");
         assert_eq!(check.observe(&step(1, &first, &reads)), Ok(()));

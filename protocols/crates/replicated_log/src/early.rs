@@ -1,11 +1,11 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::{DiskRecord, ReplicatedLog, Timer};
 
-impl Durable for ReplicatedLog {
+impl DurableProtocol for ReplicatedLog {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Controller(controller) => {
@@ -26,7 +26,7 @@ impl Durable for ReplicatedLog {
     }
 }
 
-impl Timers for ReplicatedLog {
+impl RequiredTimers for ReplicatedLog {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Controller(controller) => {

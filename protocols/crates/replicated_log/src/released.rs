@@ -1,11 +1,7 @@
 //! Items kept for compatibility with version 0.1.0.
 
-/// The former name of `AcknowledgedRecordsSurvive`, kept for backward compatibility.
-pub use crate::AcknowledgedRecordsSurvive as AcknowledgedIsKept;
 /// The former name of `CommittedPrefixAgreement`, kept for backward compatibility.
 pub use crate::CommittedPrefixAgreement as SameBelowHighWatermark;
-/// The former name of `ConsumedRecordsSurvive`, kept for backward compatibility.
-pub use crate::ConsumedRecordsSurvive as ReadIsKept;
 /// The former name of `ContiguousOffsets`, kept for backward compatibility.
 pub use crate::ContiguousOffsets as NoGaps;
 /// The former name of `DiskRecord`, kept for backward compatibility.
@@ -16,6 +12,10 @@ pub use crate::IsrConvergence as AllInSync;
 pub use crate::LogEnd as End;
 /// The former name of `NoDuplicateRecords`, kept for backward compatibility.
 pub use crate::NoDuplicateRecords as AppendedOnce;
+/// The former name of `NoLostAcknowledgedRecords`, kept for backward compatibility.
+pub use crate::NoLostAcknowledgedRecords as AcknowledgedIsKept;
+/// The former name of `NoLostConsumedRecords`, kept for backward compatibility.
+pub use crate::NoLostConsumedRecords as ReadIsKept;
 /// The former name of `ReplicatedLogSubject`, kept for backward compatibility.
 pub use crate::ReplicatedLogSubject as PartitionLog;
 

@@ -1,9 +1,9 @@
 //! Makes `replicated_log` available to scenarios.
 
-use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replica::{LogConvergence, StableLeader};
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::flaw::Flaw;
 use super::operations::OPERATIONS;
@@ -11,9 +11,8 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
-    AcknowledgedRecordsSurvive, CommittedPrefixAgreement, Config, ConsumedRecordsSurvive,
-    ContiguousOffsets, IsrConvergence, NoDuplicateRecords, OneLeaderPerEpoch, ReplicatedLog,
-    Request,
+    CommittedPrefixAgreement, Config, ContiguousOffsets, IsrConvergence, NoDuplicateRecords,
+    NoLostAcknowledgedRecords, NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLog, Request,
 };
 
 /// The `replicated_log` protocol: the log of a single Kafka partition.
@@ -74,12 +73,12 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
     Property::invariant::<OneLeaderPerEpoch>(),
-    Property::invariant::<AcknowledgedRecordsSurvive>(),
-    Property::invariant::<ConsumedRecordsSurvive>(),
+    Property::invariant::<NoLostAcknowledgedRecords>(),
+    Property::invariant::<NoLostConsumedRecords>(),
     Property::invariant::<CommittedPrefixAgreement>(),
     Property::invariant::<ContiguousOffsets>(),
     Property::invariant::<NoDuplicateRecords>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "each reply matches the leader's log",
     ),
@@ -87,11 +86,11 @@ const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
         "stable_leader",
         "there is exactly one leader, and it does not change",
     ),
-    Property::eventually::<SameLog<Epoch>>(
+    Property::eventually::<LogConvergence<Epoch>>(
         "same_log",
         "all brokers that are up have the same log and the same high watermark",
     ),
     Property::of::<IsrConvergence>(Check::Goal(|cluster| Box::new(IsrConvergence::new(cluster)))),
-    Property::invariant::<StateIsDurable<ReplicatedLog>>(),
-    Property::invariant::<TimersAreSet<ReplicatedLog>>(),
+    Property::invariant::<StateDurability<ReplicatedLog>>(),
+    Property::invariant::<NoMissingTimers<ReplicatedLog>>(),
 ];

@@ -1,12 +1,12 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::definitions::NamedSagaNode;
 use super::{Saga, Timer};
 
-impl Durable for Saga {
+impl DurableProtocol for Saga {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Coordinator(coordinator) => {
@@ -25,13 +25,13 @@ impl Durable for Saga {
     }
 }
 
-impl Durable for NamedSagaNode {
+impl DurableProtocol for NamedSagaNode {
     fn must_survive(&self, state: &mut DurableState) {
         self.0.must_survive(state);
     }
 }
 
-impl Timers for Saga {
+impl RequiredTimers for Saga {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if let Self::Coordinator(coordinator) = self {
             coordinator.trips.keys().for_each(|id| needs(Timer::Silence(*id)));
@@ -39,7 +39,7 @@ impl Timers for Saga {
     }
 }
 
-impl Timers for NamedSagaNode {
+impl RequiredTimers for NamedSagaNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         self.0.needed_timers(needs);
     }

@@ -1,7 +1,9 @@
 //! Declares the operations, properties and fault model that `saga` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::{Durable, StateIsDurable, Timers, TimersAreSet};
+use sim_protocol_parts::early::{
+    DurableProtocol, NoMissingTimers, RequiredTimers, StateDurability,
+};
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -200,7 +202,7 @@ const POINTS: &[Point] = &[
 
 const fn properties<S, G>() -> [Property<S>; 7]
 where
-    S: Subject<Protocol: SagaProtocol + Durable + Timers>,
+    S: Subject<Protocol: SagaProtocol + DurableProtocol + RequiredTimers>,
     G: Goal<S::Protocol> + Default + 'static,
 {
     [
@@ -213,8 +215,8 @@ where
             "at some point, every trip has a reservation at either all of the services or \
              none of them",
         ),
-        Property::invariant::<StateIsDurable<S::Protocol>>(),
-        Property::invariant::<TimersAreSet<S::Protocol>>(),
+        Property::invariant::<StateDurability<S::Protocol>>(),
+        Property::invariant::<NoMissingTimers<S::Protocol>>(),
     ]
 }
 

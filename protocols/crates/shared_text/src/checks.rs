@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
-use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::copies::ConvergentReplica;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::edit_map::EditMap;
 use super::wire::{Edit, Reply, TextChange};
@@ -12,7 +12,7 @@ use super::{NodeConfig, SharedText};
 
 /// The view of a collaborative editor that the generic invariants need, so that they can also check other
 /// implementations.
-pub trait CollaborativeEditor: HasCopy<Copy = String> {
+pub trait CollaborativeEditor: ConvergentReplica<Copy = String> {
     /// Returns a version vector, which is equal on two nodes exactly when they have received the same edits.
     fn knows(&self) -> Cow<'_, [u32]>;
     /// Returns the number of edits that must survive a crash once this node confirms an edit.
@@ -211,7 +211,7 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for NoInterleaving {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BoundedTombstones {
     /// The nodes with too many tombstones, each with its counts of erased and visible letters.
-    many: Waiting<(usize, usize)>,
+    many: BlockedNodeTracker<(usize, usize)>,
 }
 
 impl<C: NodeConfig> Goal<SharedText<C>> for BoundedTombstones {

@@ -64,7 +64,7 @@ mod testing;
 mod text;
 mod wire;
 
-use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::copies::ConvergentReplica;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
@@ -121,7 +121,7 @@ impl<C: NodeConfig> SharedText<C> {
     }
 }
 
-impl<C: NodeConfig> HasCopy for SharedText<C> {
+impl<C: NodeConfig> ConvergentReplica for SharedText<C> {
     type Copy = String;
 
     fn copy(&self) -> String {

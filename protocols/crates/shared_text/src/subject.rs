@@ -1,7 +1,7 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::copies::EventualReplicaEquality;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
@@ -127,7 +127,7 @@ const fn properties<C: NodeConfig, S: Subject<Protocol = SharedText<C>>>() -> [P
         Property::invariant::<NoInterleaving>(),
         Property::invariant::<UniqueEditIds>(),
         Property::invariant::<NoLostEdits>(),
-        Property::eventually::<SameCopies<String>>(
+        Property::eventually::<EventualReplicaEquality<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),

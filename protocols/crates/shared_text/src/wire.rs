@@ -1,6 +1,6 @@
 //! Requests, messages, timers and records.
 
-use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
 /// The unique ID of an edit, which also identifies the letter that the edit inserts.
@@ -116,7 +116,7 @@ pub struct Record {
     pub asked: Option<RequestId>,
 }
 
-impl MayBeRead for Command {
+impl ReadWriteRequest for Command {
     fn is_read(&self) -> bool {
         *self == Self::Read
     }

@@ -1,10 +1,10 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart.
 
-use sim_protocol_parts::early::{Durable, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableState};
 
 use super::{Node, Record};
 
-impl Durable for Node {
+impl DurableProtocol for Node {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Catalogue(catalogue) => {

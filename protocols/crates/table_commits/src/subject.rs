@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
 use sim_core::check::consistency::{Level, RequiredOrder};
-use sim_protocol_parts::early::StateIsDurable;
+use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -69,5 +69,5 @@ const PROPERTIES: &[Property<TableCommitsSubject>] = &[
         "transactions appear to run one at a time, each between its request and its reply",
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
-    Property::invariant::<StateIsDurable<Node>>(),
+    Property::invariant::<StateDurability<Node>>(),
 ];

@@ -1,9 +1,9 @@
 //! Makes `transfers` available to scenarios.
 
-use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyIsConsistent;
+use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::wire::{Message, Reply, Request, Timer};
 use super::{BankModel, BankNode, Config, EventualSettlement, Flaw, NoOverdrafts};
@@ -103,7 +103,7 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
 const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants![
     super::Ledger;
     Property::invariant::<NoOverdrafts>(),
-    Property::always::<ReplyIsConsistent<Request>>(
+    Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "each reply matches the committed outcome",
     ),
@@ -114,9 +114,9 @@ const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants
         || kv::linearizable::<BankModel>(),
     ),
     Property::goal::<EventualSettlement>(),
-    Property::invariant::<StateIsDurable<BankNode>>(),
-    Property::invariant::<RepliesAreFresh<BankNode>>(),
-    Property::invariant::<TimersAreSet<BankNode>>(),
+    Property::invariant::<StateDurability<BankNode>>(),
+    Property::invariant::<NoStaleQuorumReplies<BankNode>>(),
+    Property::invariant::<NoMissingTimers<BankNode>>(),
 ];
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use sim_core::hash::Unordered;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::waiting::Waiting;
+use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::TwoPhaseCommit;
 use super::wire::{Message, Outcome, Record};
@@ -159,7 +159,7 @@ impl Invariant<TwoPhaseCommit> for ReplyAccuracy {
 /// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TransactionTermination {
-    in_doubt: Waiting<RequestId>,
+    in_doubt: BlockedNodeTracker<RequestId>,
 }
 
 impl Goal<TwoPhaseCommit> for TransactionTermination {

@@ -1,12 +1,12 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{Durable, DurableState, Timers};
+use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
 
 use super::coordinator::TransactionPhase;
 use super::{Outcome, Record, Timer, TwoPhaseCommit};
 
-impl Durable for TwoPhaseCommit {
+impl DurableProtocol for TwoPhaseCommit {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Coordinator(coordinator) => {
@@ -30,7 +30,7 @@ impl Durable for TwoPhaseCommit {
     }
 }
 
-impl Timers for TwoPhaseCommit {
+impl RequiredTimers for TwoPhaseCommit {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Coordinator(coordinator) => {

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `two_phase_commit` scenarios can use.
 
-use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
+use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -91,8 +91,8 @@ const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[
     Property::invariant::<VoteDurability>(),
     Property::invariant::<ReplyAccuracy>(),
     Property::goal::<TransactionTermination>(),
-    Property::invariant::<StateIsDurable<TwoPhaseCommit>>(),
-    Property::invariant::<TimersAreSet<TwoPhaseCommit>>(),
+    Property::invariant::<StateDurability<TwoPhaseCommit>>(),
+    Property::invariant::<NoMissingTimers<TwoPhaseCommit>>(),
 ];
 
 #[cfg(test)]

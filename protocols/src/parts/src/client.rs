@@ -8,7 +8,7 @@ use sim_core::history::Outcome;
 use crate::prelude::*;
 
 /// A request that may be read-only.
-pub trait MayBeRead: Clone + Hash + Debug + 'static {
+pub trait ReadWriteRequest: Clone + Hash + Debug + 'static {
     /// Returns whether the request is read-only, and therefore safe to execute on several nodes.
     fn is_read(&self) -> bool;
 }
@@ -26,7 +26,7 @@ pub trait Session<P: Protocol, C>: Clone + Default + Hash + Debug + 'static {
     fn hear(&mut self, command: &C, reply: P::Reply) -> Self::Told;
 }
 
-impl<P: Protocol<Request = C, Reply: PartialEq>, C: MayBeRead> Session<P, C> for () {
+impl<P: Protocol<Request = C, Reply: PartialEq>, C: ReadWriteRequest> Session<P, C> for () {
     type Told = P::Reply;
 
     fn ask(&self, command: &C) -> C {
@@ -62,7 +62,7 @@ struct PendingRequest<C> {
     deadline: Time,
 }
 
-impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StickyClient<C, S> {
+impl<P: Protocol, C: ReadWriteRequest, S: Session<P, C>> Client<P> for StickyClient<C, S> {
     type Task = C;
     type Asked = P::Request;
     type Told = S::Told;
@@ -119,7 +119,7 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StickyClient<C, 
     }
 }
 
-impl<C: MayBeRead, S> StickyClient<C, S> {
+impl<C: ReadWriteRequest, S> StickyClient<C, S> {
     fn ask<P: Protocol>(&self, cx: &mut ClientContext<P, Self>)
     where
         S: Session<P, C>,
@@ -129,3 +129,6 @@ impl<C: MayBeRead, S> StickyClient<C, S> {
         cx.set_timer(deadline.since(cx.now()).min(cx.setup().retry));
     }
 }
+
+/// The former name of [`ReadWriteRequest`], kept for backward compatibility.
+pub use self::ReadWriteRequest as MayBeRead;

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use crate::prelude::*;
 
 /// A node whose replica should converge with all others. The replica may change only in steps that write to disk.
-pub trait HasCopy: Protocol {
+pub trait ConvergentReplica: Protocol {
     /// The part of the state that is compared between replicas.
     type Copy: PartialEq + Debug + 'static;
 
@@ -15,18 +15,18 @@ pub trait HasCopy: Protocol {
 
 /// `same_copies`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct SameCopies<C> {
+pub struct EventualReplicaEquality<C> {
     nodes: SortedMap<NodeId, C>,
     since: Option<Time>,
 }
 
-impl<C> Default for SameCopies<C> {
+impl<C> Default for EventualReplicaEquality<C> {
     fn default() -> Self {
         Self { nodes: SortedMap::new(), since: None }
     }
 }
 
-impl<C: PartialEq> SameCopies<C> {
+impl<C: PartialEq> EventualReplicaEquality<C> {
     fn reevaluate(&mut self, time: Time) {
         let mut nodes = self.nodes.values();
         let first = nodes.next();
@@ -35,7 +35,7 @@ impl<C: PartialEq> SameCopies<C> {
     }
 }
 
-impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
+impl<P: ConvergentReplica> Goal<P> for EventualReplicaEquality<P::Copy> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         if self.nodes.contains_key(&step.node) && step.records().next().is_none() {
@@ -60,3 +60,9 @@ impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
         descriptions.join("; ")
     }
 }
+
+/// The former name of [`ConvergentReplica`], kept for backward compatibility.
+pub use self::ConvergentReplica as HasCopy;
+
+/// The former name of [`EventualReplicaEquality`], kept for backward compatibility.
+pub use self::EventualReplicaEquality as SameCopies;

@@ -15,7 +15,7 @@ pub struct Dot {
 /// A set of dots, such as the *causal context* of a state or delta. The representation is canonical, so equal sets
 /// compare and hash equal.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Dots {
+pub struct DotSet {
     /// A version vector: the set contains each node's dots up to this number.
     up_to: SortedMap<NodeId, u32>,
     /// The dots that the version vector cannot represent, because an earlier dot from the same node is missing. A full
@@ -23,7 +23,7 @@ pub struct Dots {
     after_gap: SortedSet<Dot>,
 }
 
-impl Dots {
+impl DotSet {
     /// Returns the highest `n` such that the set contains the first `n` dots of `node`.
     #[must_use]
     #[inline]
@@ -104,7 +104,7 @@ impl Dots {
     }
 }
 
-impl Extend<Dot> for Dots {
+impl Extend<Dot> for DotSet {
     fn extend<I: IntoIterator<Item = Dot>>(&mut self, dots: I) {
         for dot in dots {
             self.insert(dot);
@@ -112,7 +112,7 @@ impl Extend<Dot> for Dots {
     }
 }
 
-impl FromIterator<Dot> for Dots {
+impl FromIterator<Dot> for DotSet {
     fn from_iter<I: IntoIterator<Item = Dot>>(dots: I) -> Self {
         let mut set = Self::default();
         set.extend(dots);
@@ -121,13 +121,16 @@ impl FromIterator<Dot> for Dots {
 }
 
 /// Prints `..3/n1 5/n1` for the first three updates of `n1` and its fifth.
-impl fmt::Debug for Dots {
+impl fmt::Debug for DotSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counted = self.up_to.iter().map(|(by, last)| format!("..{last}/{by}"));
         let after_gap = self.after_gap.iter().map(|dot| format!("{dot:?}"));
         f.write_str(&counted.chain(after_gap).join(" "))
     }
 }
+
+/// The former name of [`DotSet`], kept for backward compatibility.
+pub use self::DotSet as Dots;
 
 #[cfg(test)]
 mod tests {
@@ -139,8 +142,8 @@ mod tests {
 
     #[test]
     fn equal_sets_are_equal_values_in_whatever_order_they_came_about() {
-        let one: Dots = [1, 2, 3, 5].map(dot).into_iter().collect();
-        let other: Dots = [5, 3, 2, 1, 3].map(dot).into_iter().collect();
+        let one: DotSet = [1, 2, 3, 5].map(dot).into_iter().collect();
+        let other: DotSet = [5, 3, 2, 1, 3].map(dot).into_iter().collect();
         assert_eq!(one, other);
         assert_eq!(format!("{one:?}"), "..3/n1 5/n1");
         assert_eq!(one.iter().collect::<Vec<_>>(), [1, 2, 3, 5].map(dot));
@@ -153,8 +156,8 @@ mod tests {
         for one in sets {
             for other in sets {
                 let [mut joined, other] =
-                    [one, other].map(|set| set.iter().copied().map(dot).collect::<Dots>());
-                let one_by_one: Dots = joined.iter().chain(other.iter()).collect();
+                    [one, other].map(|set| set.iter().copied().map(dot).collect::<DotSet>());
+                let one_by_one: DotSet = joined.iter().chain(other.iter()).collect();
                 joined.join(&other);
                 assert_eq!(joined, one_by_one);
                 assert!(joined.covers(&other));
@@ -164,8 +167,8 @@ mod tests {
 
     #[test]
     fn one_set_lacks_what_only_the_other_has() {
-        let one: Dots = [1, 2, 3, 6].map(dot).into_iter().collect();
-        let other: Dots = [1, 3].map(dot).into_iter().collect();
+        let one: DotSet = [1, 2, 3, 6].map(dot).into_iter().collect();
+        let other: DotSet = [1, 3].map(dot).into_iter().collect();
         assert_eq!(one.missing_in(&other).collect::<Vec<_>>(), [2, 6].map(dot));
         assert_eq!(other.missing_in(&one).count(), 0);
     }

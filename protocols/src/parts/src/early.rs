@@ -6,11 +6,11 @@
 //!
 //! | invariant | the protocol implements | it finds |
 //! |---|---|---|
-//! | [`StateIsDurable`] | [`Durable`] | a missing write or sync, and a recovery that forgets something |
-//! | [`RepliesAreFresh`] | [`Quorums`] | a reply that is counted for a later request |
-//! | [`TimersAreSet`] | [`Timers`] | a wait that no timer will end |
+//! | [`StateDurability`] | [`DurableProtocol`] | a missing write or sync, and a recovery that forgets something |
+//! | [`NoStaleQuorumReplies`] | [`QuorumProtocol`] | a reply that is counted for a later request |
+//! | [`NoMissingTimers`] | [`RequiredTimers`] | a wait that no timer will end |
 //!
-//! To use one, add it to the protocol's `Subject::PROPERTIES`, as in `Property::invariant::<StateIsDurable<MyNode>>()`.
+//! To use one, add it to the protocol's `Subject::PROPERTIES`, as in `Property::invariant::<StateDurability<MyNode>>()`.
 //! These invariants run in scenarios that list them by name or set `swarm: all`. They are not included in
 //! `always: all`.
 
@@ -20,6 +20,6 @@ mod quorums;
 mod tests;
 mod timers;
 
-pub use self::durability::{Durable, DurableState, StateIsDurable};
-pub use self::quorums::{Exchange, Quorums, RepliesAreFresh, Tally};
-pub use self::timers::{Timers, TimersAreSet};
+pub use self::durability::{DurableProtocol, DurableState, StateDurability};
+pub use self::quorums::{NoStaleQuorumReplies, QuorumProtocol, ReplyTally, RoundMessageKind};
+pub use self::timers::{NoMissingTimers, RequiredTimers};

@@ -11,7 +11,7 @@ use crate::prelude::*;
 pub use sim_core::check::linearizable::judge as linearizable;
 use sim_core::history::{Access, Reading, Value};
 
-use crate::client::MayBeRead;
+use crate::client::ReadWriteRequest;
 use crate::operations::below;
 
 /// A key. Printed `x`, `y`, `z`, then `k3`, `k4` and so on.
@@ -158,7 +158,7 @@ impl Model for Kv {
     }
 
     fn is_read(operation: &Command) -> bool {
-        MayBeRead::is_read(operation)
+        ReadWriteRequest::is_read(operation)
     }
 
     fn overwrites(operation: &Command) -> bool {
@@ -180,7 +180,7 @@ const fn step(value: Option<u64>, command: &Command) -> (Option<u64>, Output) {
     }
 }
 
-impl MayBeRead for Command {
+impl ReadWriteRequest for Command {
     fn is_read(&self) -> bool {
         matches!(self, Self::Get { .. })
     }

@@ -14,21 +14,21 @@ pub fn seconds(length: Duration) -> f64 {
 /// Statistics kept by a node. They never affect its behaviour, so they are ignored by `Eq` and `Hash`.
 #[derive(Clone, Copy, Default, CustomDebug)]
 #[debug("{_0:?}")]
-pub struct Measured<T>(pub T);
+pub struct UnhashedMetrics<T>(pub T);
 
-impl<T> PartialEq for Measured<T> {
+impl<T> PartialEq for UnhashedMetrics<T> {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl<T> Eq for Measured<T> {}
+impl<T> Eq for UnhashedMetrics<T> {}
 
-impl<T> Hash for Measured<T> {
+impl<T> Hash for UnhashedMetrics<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-impl<T> Deref for Measured<T> {
+impl<T> Deref for UnhashedMetrics<T> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -36,11 +36,14 @@ impl<T> Deref for Measured<T> {
     }
 }
 
-impl<T> DerefMut for Measured<T> {
+impl<T> DerefMut for UnhashedMetrics<T> {
     fn deref_mut(&mut self) -> &mut T {
         &mut self.0
     }
 }
+
+/// The former name of [`UnhashedMetrics`], kept for backward compatibility.
+pub use self::UnhashedMetrics as Measured;
 
 #[cfg(test)]
 mod tests {
@@ -50,7 +53,7 @@ mod tests {
 
     #[test]
     fn nodes_that_differ_in_measurements_alone_are_equal() {
-        let (one, mut other) = (Measured(1), Measured(1));
+        let (one, mut other) = (UnhashedMetrics(1), UnhashedMetrics(1));
         *other += 1;
         assert_eq!((one, content(&one)), (other, content(&other)));
         assert_eq!(format!("{other:?}"), "2");

@@ -4,17 +4,17 @@ use crate::prelude::*;
 
 /// The requests waiting for each key, in the order a checker saw them arrive.
 #[derive(Clone, Hash, Debug)]
-pub struct InOrder<K, W> {
+pub struct ArrivalOrderTracker<K, W> {
     waiting: Vec<(K, W)>,
 }
 
-impl<K, W> Default for InOrder<K, W> {
+impl<K, W> Default for ArrivalOrderTracker<K, W> {
     fn default() -> Self {
         Self { waiting: Vec::new() }
     }
 }
 
-impl<K: Copy + Ord, W: Copy + Ord> InOrder<K, W> {
+impl<K: Copy + Ord, W: Copy + Ord> ArrivalOrderTracker<K, W> {
     /// Iterates over the waiting requests and their keys, in order of arrival.
     pub fn iter(&self) -> impl Iterator<Item = (K, W)> + '_ {
         self.waiting.iter().copied()
@@ -46,13 +46,16 @@ impl<K: Copy + Ord, W: Copy + Ord> InOrder<K, W> {
     }
 }
 
+/// The former name of [`ArrivalOrderTracker`], kept for backward compatibility.
+pub use self::ArrivalOrderTracker as InOrder;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn a_request_that_has_waited_longer_is_passed_over() {
-        let mut queues = InOrder::default();
+        let mut queues = ArrivalOrderTracker::default();
         queues.update([('x', 1), ('x', 2), ('y', 3)]);
         queues.update([('x', 1), ('y', 3), ('x', 4)]);
         let still = queues.iter().collect();

@@ -22,21 +22,21 @@ pub trait ReplyOracle: Protocol {
 
 /// `reply_fits`: each reply is consistent with its request and with the state of the replying node.
 #[derive(Clone, Hash, Debug)]
-pub struct ReplyIsConsistent<R> {
+pub struct ReplyConsistency<R> {
     /// The number and contents of each client's latest request.
     latest_requests: SortedMap<ClientId, (u32, R)>,
 }
 
-/// The former name of [`ReplyIsConsistent`], kept for backward compatibility.
-pub use self::ReplyIsConsistent as ReplyFits;
+/// The former name of [`ReplyConsistency`], kept for backward compatibility.
+pub use self::ReplyConsistency as ReplyFits;
 
-impl<R> Default for ReplyIsConsistent<R> {
+impl<R> Default for ReplyConsistency<R> {
     fn default() -> Self {
         Self { latest_requests: SortedMap::new() }
     }
 }
 
-impl<P: ReplyOracle> Invariant<P> for ReplyIsConsistent<P::Request> {
+impl<P: ReplyOracle> Invariant<P> for ReplyConsistency<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
         let latest = self.latest_requests.entry(id.client).and_modify(|latest| {
             // Ignore delayed duplicates of older requests.
@@ -52,7 +52,7 @@ impl<P: ReplyOracle> Invariant<P> for ReplyIsConsistent<P::Request> {
     }
 }
 
-impl<R: fmt::Debug> ReplyIsConsistent<R> {
+impl<R: fmt::Debug> ReplyConsistency<R> {
     #[inline(never)]
     fn check<P: ReplyOracle<Request = R>>(&self, step: &Step<'_, P>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn a_reply_is_compared_with_the_latest_request_of_its_client() {
         let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO; 3]));
-        let mut check = ReplyIsConsistent::default();
+        let mut check = ReplyConsistency::default();
         let reply_to = |number| [Effect::Reply { request: request(number), reply: 7 }];
         assert_eq!(check.observe(&step(0, &node, &reply_to(1))), Ok(()), "an unknown request");
         for number in [2, 1] {

@@ -141,7 +141,7 @@ fn reading(request: &Request<Command>, reply: Option<&Reply<Output>>) -> Option<
 
 /// The sequential model of the store. Keys are checked independently, and administrative commands do not affect them.
 #[derive(Debug)]
-pub struct Store;
+pub struct KvStoreModel;
 
 /// The object that a request operates on.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, CustomDebug)]
@@ -154,7 +154,7 @@ pub enum RequestTarget {
     Cluster,
 }
 
-impl Store {
+impl KvStoreModel {
     /// Creates the [`kv::linearizable`] checker for this store. Not being generic, it is compiled only once for all
     /// protocols.
     #[must_use]
@@ -163,7 +163,7 @@ impl Store {
     }
 }
 
-impl Model for Store {
+impl Model for KvStoreModel {
     type Operation = Request<Command>;
     type Result = Reply<Output>;
     type Key = RequestTarget;
@@ -207,6 +207,9 @@ pub use self::AdminCommand as Order;
 
 /// The former name of [`RequestTarget`], kept for backward compatibility.
 pub use self::RequestTarget as Subject;
+
+/// The former name of [`KvStoreModel`], kept for backward compatibility.
+pub use self::KvStoreModel as Store;
 
 #[cfg(test)]
 mod tests {

@@ -4,18 +4,18 @@ use crate::prelude::*;
 
 /// Tracks which nodes are blocked and what each is waiting for. If none is blocked, it records since when.
 #[derive(Clone, Hash, Debug)]
-pub struct Waiting<W> {
+pub struct BlockedNodeTracker<W> {
     nodes: SortedMap<NodeId, W>,
     since: Option<Time>,
 }
 
-impl<W> Default for Waiting<W> {
+impl<W> Default for BlockedNodeTracker<W> {
     fn default() -> Self {
         Self { nodes: SortedMap::new(), since: None }
     }
 }
 
-impl<W> Waiting<W> {
+impl<W> BlockedNodeTracker<W> {
     /// Records what `node` is waiting for. `None` means that it is not waiting.
     pub fn see(&mut self, time: Time, node: NodeId, awaited: Option<W>) {
         match awaited {
@@ -41,3 +41,6 @@ impl<W> Waiting<W> {
         self.nodes.iter().map(|(node, awaited)| (*node, awaited))
     }
 }
+
+/// The former name of [`BlockedNodeTracker`], kept for backward compatibility.
+pub use self::BlockedNodeTracker as Waiting;

@@ -3,7 +3,7 @@
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
-use crate::{Command, Dot, Dots, Replica, Reply};
+use crate::{Command, Dot, DotSet, Replica, Reply};
 
 /// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
 ///
@@ -52,7 +52,7 @@ impl Invariant<Replica> for AtMostOnceUpdates {
 /// In particular, clients of one replica never see a grow-only counter decrease.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UpdateDurability {
-    replicas: SortedMap<NodeId, (u32, Dots)>,
+    replicas: SortedMap<NodeId, (u32, DotSet)>,
 }
 
 impl Invariant<Replica> for UpdateDurability {

@@ -1,13 +1,13 @@
 //! Invariants of the hash ring, which are checked only when a node switches to a new version (epoch) of the ring.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::LastSeen;
+use sim_protocol_parts::replica::ObservationTable;
 
 use crate::{Dynamo, ReplicaPlacement};
 
 /// Each node's incarnation (restart count) and ring epoch when it was last observed.
 #[derive(Clone, Default, Hash, Debug)]
-struct EpochTracker(LastSeen<(u32, u64)>);
+struct EpochTracker(ObservationTable<(u32, u64)>);
 
 impl EpochTracker {
     /// Returns the node's placement if the node has restarted or changed epoch since its previous step.

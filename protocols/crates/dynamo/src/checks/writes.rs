@@ -1,14 +1,17 @@
 //! Invariants of writes and stored copies. Each one examines only the keys that a step wrote.
 
-use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::LastSeen;
+use sim_protocol_parts::replica::ObservationTable;
 
 use crate::{ConsistencyLevel, Dynamo, Record, ReplicaPlacement, Reply, Siblings, WriteMetadata};
 
 /// Records the node's incarnation (restart count), and returns whether `step` is its first since it started or
 /// restarted.
-fn has_just_started(incarnations: &mut LastSeen<Option<u32>>, step: &Step<'_, Dynamo>) -> bool {
+fn has_just_started(
+    incarnations: &mut ObservationTable<Option<u32>>,
+    step: &Step<'_, Dynamo>,
+) -> bool {
     incarnations.note(step.node.index(), Some(step.incarnation)) != Some(step.incarnation)
 }
 
@@ -20,7 +23,7 @@ fn has_just_started(incarnations: &mut LastSeen<Option<u32>>, step: &Step<'_, Dy
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
     disks: SortedMap<NodeId, DiskModel>,
-    incarnations: LastSeen<Option<u32>>,
+    incarnations: ObservationTable<Option<u32>>,
     /// For each client, the latest write to which a coordinator has assigned a version.
     assigned_versions: SortedMap<ClientId, (Key, WriteMetadata)>,
     /// The key placement of the latest ring. It is tracked because a node with an older ring may not know a key's
@@ -37,7 +40,7 @@ struct DiskModel {
 }
 
 impl WriteDurability {
-    fn has_stored(&self, node: NodeId, key: Key, seen: &Dots) -> bool {
+    fn has_stored(&self, node: NodeId, key: Key, seen: &DotSet) -> bool {
         let copy = self.disks.get(&node).and_then(|disk| disk.durable.get(&key));
         copy.is_some_and(|copy| copy.seen().covers(seen))
     }
@@ -49,7 +52,7 @@ impl WriteDurability {
         placement: &ReplicaPlacement,
         level: ConsistencyLevel,
         key: Key,
-        seen: &Dots,
+        seen: &DotSet,
     ) -> bool {
         if placement.is_sloppy() {
             let holders =
@@ -73,7 +76,7 @@ impl WriteDurability {
     }
 
     /// Returns whether, on at least one ring, every replica of `key` has the writes in `seen` on disk.
-    fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &Dots) -> bool {
+    fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &DotSet) -> bool {
         let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
         lists.any(|list| list.iter().all(|node| self.has_stored(*node, key, seen)))
     }
@@ -176,14 +179,14 @@ impl Invariant<Dynamo> for MonotonicReplicaState {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
-    incarnations: LastSeen<Option<u32>>,
+    incarnations: ObservationTable<Option<u32>>,
 }
 
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
     /// The writes that have been overwritten by a client that had seen them.
-    replaced: Dots,
+    replaced: DotSet,
     /// The writes whose values have not been overwritten.
     live: SortedSet<Dot>,
     /// The request that produced each version. A node that has lost its disk may reuse a version.

@@ -5,7 +5,7 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::LastSeen;
+use super::ObservationTable;
 use super::node::RaftNode;
 use crate::log::{Index, Log, Term};
 use crate::members::Members;
@@ -61,7 +61,7 @@ impl CommittedLog {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StateMachineSafety {
     committed: CommittedLog,
-    seen: Unhashed<LastSeen<(Index, u64)>>,
+    seen: Unhashed<ObservationTable<(Index, u64)>>,
 }
 
 impl<N: RaftNode> Invariant<N> for StateMachineSafety {
@@ -99,7 +99,7 @@ pub struct LeaderCompleteness {
     committed: CommittedLog,
     /// The highest commit index reached in each term, and the first node that reached it.
     by_term: SortedMap<Term, (Index, NodeId)>,
-    seen: LastSeen<(Index, Option<Term>)>,
+    seen: ObservationTable<(Index, Option<Term>)>,
 }
 
 impl<N: RaftNode> Invariant<N> for LeaderCompleteness {
@@ -156,7 +156,7 @@ impl LeaderCompleteness {
 /// restart, except that a non-member may start over at term 0 with an empty disk.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotonicity {
-    seen: LastSeen<MonotonicState>,
+    seen: ObservationTable<MonotonicState>,
     /// The highest commit index of any node, and the members at that index.
     highest: Index,
     members: Option<Members>,
@@ -232,7 +232,7 @@ impl CommitMonotonicity {
 pub struct NoReplyBeforeCommit {
     committed: CommittedLog,
     requests: RequestSet,
-    seen: LastSeen<(Index, Term)>,
+    seen: ObservationTable<(Index, Term)>,
     /// Replies whose entries are not yet known to be committed, because the leader crashed during the step that sent
     /// them. If that step did commit the entry, every later leader must commit it before any entry from its own term.
     unverified_replies: Vec<(RequestId, Term, NodeId)>,

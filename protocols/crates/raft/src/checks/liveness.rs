@@ -92,7 +92,7 @@ mod tests {
     use crate::testing::{committed, in_term, leader, node};
     use crate::{AdminCommand, Config, Message, Request, Timer};
     use sim_protocol_parts::kv::Kv;
-    use sim_protocol_parts::replica::{SameLog, StableLeader};
+    use sim_protocol_parts::replica::{LogConvergence, StableLeader};
     use sim_protocol_parts::testing::{TestNode, request, step};
 
     fn observe<G: Goal<Raft<Kv>> + ?Sized>(
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn liveness_checks_ignore_non_members() {
-        let (mut stable, mut same) = (StableLeader::default(), SameLog::default());
+        let (mut stable, mut same) = (StableLeader::default(), LogConvergence::default());
         let mut alone = committed(1, leader(1, &[1]));
         let members = alone.members.without(NodeId(1)).without(NodeId(2));
         alone.configurations.append(Index(1), Rc::new(members));
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn logs_are_compared_among_nodes_that_are_up() {
-        let mut goal = SameLog::default();
+        let mut goal = LogConvergence::default();
         observe(&mut goal, 1, 0, &node(&[]));
         observe(&mut goal, 1, 1, &node(&[]));
         assert_eq!(met(&goal), None, "no entry is committed yet");

@@ -4,7 +4,7 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::LastSeen;
+use super::ObservationTable;
 use super::node::RaftNode;
 use crate::log::{EntryId, Index, Log, Term};
 
@@ -13,7 +13,7 @@ use crate::log::{EntryId, Index, Log, Term};
 /// See Raft §5.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderAppendOnly {
-    led: LastSeen<Option<LeaderLogSummary>>,
+    led: ObservationTable<Option<LeaderLogSummary>>,
 }
 
 /// A summary of a leader's log after its most recent step.
@@ -67,7 +67,7 @@ impl LeaderAppendOnly {
 /// therefore recorded, along with the digest of the log up to that point.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
-    seen: Unhashed<LastSeen<u64>>,
+    seen: Unhashed<ObservationTable<u64>>,
     /// The term and prefix digest of the first entry seen at each index.
     first: Vec<Option<(Term, u64)>>,
     /// The prefix digests of entries whose index was first seen with a different term.

@@ -3,7 +3,7 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::LastSeen;
+use super::ObservationTable;
 use crate::Raft;
 use crate::log::{Index, Term};
 
@@ -17,7 +17,7 @@ use crate::log::{Index, Term};
 /// may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SerialMembershipChanges {
-    led: LastSeen<Option<LeaderConfiguration>>,
+    led: ObservationTable<Option<LeaderConfiguration>>,
 }
 
 /// The index of a leader's latest configuration after its most recent step.

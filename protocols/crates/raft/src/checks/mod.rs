@@ -26,7 +26,7 @@ pub use self::node::{ClaimedRole, RaftNode};
 pub use self::progress::NoStaleTermReplies;
 pub use self::snapshot::SnapshotConsistency;
 
-use sim_protocol_parts::replica::LastSeen;
+use sim_protocol_parts::replica::ObservationTable;
 
 #[cfg(test)]
 mod testing {

@@ -4,7 +4,7 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::LastSeen;
+use super::ObservationTable;
 use crate::log::{Index, Term};
 use crate::progress::FollowerProgress;
 use crate::wire::Message;
@@ -21,7 +21,7 @@ use crate::{Raft, Role};
 pub struct NoStaleTermReplies {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// Caches the entry of `acknowledged` that each node updated last.
-    latest: Unhashed<LastSeen<Option<(Term, Index)>>>,
+    latest: Unhashed<ObservationTable<Option<(Term, Index)>>>,
 }
 
 impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {

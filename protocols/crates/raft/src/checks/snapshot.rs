@@ -4,7 +4,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::LastSeen;
+use super::ObservationTable;
 use crate::log::{Entry, EntryPayload, Index, Log};
 use crate::{Raft, Snapshot};
 
@@ -18,7 +18,7 @@ use crate::{Raft, Snapshot};
 pub struct SnapshotConsistency<M: Machine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
-    seen: LastSeen<Option<ReplayedState<M>>>,
+    seen: ObservationTable<Option<ReplayedState<M>>>,
 }
 
 /// The state after a prefix of the committed entries.
@@ -34,7 +34,7 @@ struct ReplayedState<M: Machine> {
 
 impl<M: Machine> Default for SnapshotConsistency<M> {
     fn default() -> Self {
-        Self { entries: Vec::new(), seen: LastSeen::default() }
+        Self { entries: Vec::new(), seen: ObservationTable::default() }
     }
 }
 

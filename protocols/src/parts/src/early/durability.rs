@@ -8,12 +8,12 @@ use sim_core::trace::Cause;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that declares which parts of its state must survive a restart, so that [`StateIsDurable`] can check them.
+/// A protocol that declares which parts of its state must survive a restart, so that [`StateDurability`] can check them.
 ///
 /// To avoid rereading the whole disk, the check calls [`Protocol::restore`] repeatedly on the same process, each time
 /// with the records written since the last call. These calls must not panic. If their result differs from that of a
 /// single call, the check is slower but still correct.
-pub trait Durable: Protocol {
+pub trait DurableProtocol: Protocol {
     /// Adds every value that a restart must restore to `state`, always in the same order. For a long log, its length
     /// and a digest are enough.
     fn must_survive(&self, state: &mut DurableState);
@@ -66,13 +66,13 @@ impl DurableState {
     }
 
     /// Returns the hash of the durable state and the number of values hashed.
-    fn hash(process: &impl Durable) -> (u64, u64) {
+    fn hash(process: &impl DurableProtocol) -> (u64, u64) {
         let mut state = Self::default();
         process.must_survive(&mut state);
         (state.hasher.finish(), state.hasher.values)
     }
 
-    fn parts(process: &impl Durable) -> Vec<(&'static str, u64, String)> {
+    fn parts(process: &impl DurableProtocol) -> Vec<(&'static str, u64, String)> {
         let mut state = Self { parts: Some(Vec::new()), ..Self::default() };
         process.must_survive(&mut state);
         state.parts.unwrap_or_default()
@@ -128,12 +128,12 @@ const VALUES_PER_STEP: u64 = 32;
 /// `state_is_durable`: whenever a node sends a message or a reply, a restart would restore the state that must survive.
 ///
 /// Two things are checked: no message or reply is sent while an earlier write is unsynced, and a shadow process
-/// restored from the written records has the same [durable state](Durable::must_survive) as the running one. States of
+/// restored from the written records has the same [durable state](DurableProtocol::must_survive) as the running one. States of
 /// more than 32 values are compared proportionally less often. After a failed sync the contents of the disk are
 /// unknown, so the process is not checked until its next checkpoint.
 #[derive(CustomDebug, Described)]
-#[debug("StateIsDurable")]
-pub struct StateIsDurable<P: Durable> {
+#[debug("StateDurability")]
+pub struct StateDurability<P: DurableProtocol> {
     disks: Vec<Option<DiskModel<P>>>,
 }
 
@@ -163,7 +163,7 @@ struct ShadowProcess<P> {
     hash: u64,
 }
 
-impl<P: Durable> DiskModel<P> {
+impl<P: DurableProtocol> DiskModel<P> {
     fn new(cluster: Cluster<P::Config>, records: Vec<RecoveredEntry<P::Record>>) -> Self {
         let (unsynced, syncs) = (VecDeque::new(), VecDeque::new());
         Self {
@@ -308,7 +308,7 @@ fn excerpts(one: &str, other: &str) -> (String, String) {
     (excerpt(one), excerpt(other))
 }
 
-impl<P: Durable> Invariant<P> for StateIsDurable<P> {
+impl<P: DurableProtocol> Invariant<P> for StateDurability<P> {
     fn observes_inputs(&self) -> bool {
         true
     }
@@ -341,13 +341,13 @@ impl<P: Durable> Invariant<P> for StateIsDurable<P> {
     }
 }
 
-impl<P: Durable> Default for StateIsDurable<P> {
+impl<P: DurableProtocol> Default for StateDurability<P> {
     fn default() -> Self {
         Self { disks: Vec::new() }
     }
 }
 
-impl<P: Durable> Clone for StateIsDurable<P> {
+impl<P: DurableProtocol> Clone for StateDurability<P> {
     fn clone(&self) -> Self {
         // A process need not be `Clone`, so the shadow is dropped and rebuilt on demand.
         let copy = |disk: &DiskModel<P>| DiskModel {
@@ -362,7 +362,7 @@ impl<P: Durable> Clone for StateIsDurable<P> {
     }
 }
 
-impl<P: Durable> Hash for StateIsDurable<P> {
+impl<P: DurableProtocol> Hash for StateDurability<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for disk in self.disks.iter().flatten() {
             (&disk.records, &disk.unsynced, &disk.syncs, disk.is_unknown, disk.debt).hash(state);

@@ -7,23 +7,23 @@ use crate::prelude::*;
 use crate::rows::grow_to;
 
 /// A protocol that sends requests in rounds, and counts the replies.
-pub trait Quorums: Protocol {
+pub trait QuorumProtocol: Protocol {
     /// Identifies a round of requests, as a term or a ballot does. Later rounds are greater.
     type Round: Copy + Ord + Hash + fmt::Debug;
 
     /// Classifies a message as a request or a reply, or returns `None` if it is not part of a round.
-    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>>;
+    fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>>;
 
     /// Returns the current tally that `reply` would count towards, if there is one.
     ///
     /// Return `None` for a reply that may legitimately end the round, such as one with a higher term.
-    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>>;
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<ReplyTally<Self::Round>>;
 }
 
 /// The role of a message in a round.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub enum Exchange<R> {
+pub enum RoundMessageKind<R> {
     /// A request that belongs to the given round.
     Request(R),
     /// A reply that may count towards a quorum.
@@ -32,12 +32,12 @@ pub enum Exchange<R> {
 
 /// The number of replies that a process has counted in its current round.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Tally<R> {
+pub struct ReplyTally<R> {
     round: R,
     count: usize,
 }
 
-impl<R> Tally<R> {
+impl<R> ReplyTally<R> {
     /// Creates a tally of `count` replies. Replies to requests from before `round` must not change it.
     pub const fn new(round: R, count: usize) -> Self {
         Self { round, count }
@@ -49,7 +49,7 @@ impl<R> Tally<R> {
 /// A reply is attributed to the request whose handler sent it, regardless of the round it claims, so this also catches
 /// replies labelled with the wrong round. Replies sent by other handlers are not checked.
 #[derive(CustomDebug, Described)]
-pub struct RepliesAreFresh<P: Quorums> {
+pub struct NoStaleQuorumReplies<P: QuorumProtocol> {
     /// Maps each reply (sender, receiver, hash) to the round of its request, if known. Identical replies cannot be told
     /// apart, so the latest of their rounds is used.
     answered: BTreeMap<(NodeId, NodeId, u64), Option<P::Round>>,
@@ -61,17 +61,17 @@ pub struct RepliesAreFresh<P: Quorums> {
 #[derive(Clone, Hash, Debug)]
 enum PendingInput<M, R> {
     Request { from: NodeId, round: R },
-    StaleReply { from: NodeId, reply: M, answered: R, before: Tally<R> },
+    StaleReply { from: NodeId, reply: M, answered: R, before: ReplyTally<R> },
 }
 
-impl<P: Quorums> RepliesAreFresh<P> {
+impl<P: QuorumProtocol> NoStaleQuorumReplies<P> {
     /// Records the replies that a step sent, and checks that it did not count a stale one.
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(to), message } = effect
-                && P::exchange(message) == Some(Exchange::Reply)
+                && P::exchange(message) == Some(RoundMessageKind::Reply)
             {
                 let round = match input {
                     Some(PendingInput::Request { from, round }) if from == *to => Some(round),
@@ -120,7 +120,7 @@ impl<P: Quorums> RepliesAreFresh<P> {
     }
 }
 
-impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
+impl<P: QuorumProtocol> Invariant<P> for NoStaleQuorumReplies<P> {
     fn observes_inputs(&self) -> bool {
         true
     }
@@ -129,15 +129,15 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
         let Cause::Message { from, message } = step.cause else { return };
         let from = NodeId(from.0);
         let input = match P::exchange(message) {
-            Some(Exchange::Request(round)) => Some(PendingInput::Request { from, round }),
-            Some(Exchange::Reply) => self.stale(step, from, message),
+            Some(RoundMessageKind::Request(round)) => Some(PendingInput::Request { from, round }),
+            Some(RoundMessageKind::Reply) => self.stale(step, from, message),
             None => return,
         };
         *grow_to(&mut self.inputs, step.seat.index()) = input;
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let is_reply = |message| P::exchange(message) == Some(Exchange::Reply);
+        let is_reply = |message| P::exchange(message) == Some(RoundMessageKind::Reply);
         let has_input = matches!(self.inputs.get(step.seat.index()), Some(Some(_)));
         if has_input || step.messages().any(is_reply) { self.check(step) } else { Ok(()) }
     }
@@ -147,19 +147,19 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
     }
 }
 
-impl<P: Quorums> Default for RepliesAreFresh<P> {
+impl<P: QuorumProtocol> Default for NoStaleQuorumReplies<P> {
     fn default() -> Self {
         Self { answered: BTreeMap::new(), inputs: Vec::new() }
     }
 }
 
-impl<P: Quorums> Clone for RepliesAreFresh<P> {
+impl<P: QuorumProtocol> Clone for NoStaleQuorumReplies<P> {
     fn clone(&self) -> Self {
         Self { answered: self.answered.clone(), inputs: self.inputs.clone() }
     }
 }
 
-impl<P: Quorums> Hash for RepliesAreFresh<P> {
+impl<P: QuorumProtocol> Hash for NoStaleQuorumReplies<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (&self.answered, &self.inputs).hash(state);
     }

@@ -90,7 +90,7 @@ impl Protocol for PollingNode {
     }
 }
 
-impl Durable for PollingNode {
+impl DurableProtocol for PollingNode {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("round", &self.round);
     }
@@ -100,22 +100,22 @@ impl Durable for PollingNode {
     }
 }
 
-impl Quorums for PollingNode {
+impl QuorumProtocol for PollingNode {
     type Round = u32;
 
-    fn exchange(message: &Message) -> Option<Exchange<u32>> {
+    fn exchange(message: &Message) -> Option<RoundMessageKind<u32>> {
         Some(match *message {
-            Message::Ask(round) => Exchange::Request(round),
-            Message::Ack(_) => Exchange::Reply,
+            Message::Ask(round) => RoundMessageKind::Request(round),
+            Message::Ack(_) => RoundMessageKind::Reply,
         })
     }
 
-    fn tally(&self, _: NodeId, _: &Message) -> Option<Tally<u32>> {
-        Some(Tally::new(self.round, self.acks))
+    fn tally(&self, _: NodeId, _: &Message) -> Option<ReplyTally<u32>> {
+        Some(ReplyTally::new(self.round, self.acks))
     }
 }
 
-impl Timers for PollingNode {
+impl RequiredTimers for PollingNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(())) {
         needs(());
     }
@@ -126,9 +126,9 @@ fn violation(bug: Bug) -> Option<String> {
     world.network.link.latency = Duration::from_millis(7).into();
     let mut setup = Setup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
     setup.invariants = vec![
-        (StateIsDurable::<PollingNode>::NAME, Box::new(StateIsDurable::default())),
-        (RepliesAreFresh::<PollingNode>::NAME, Box::new(RepliesAreFresh::default())),
-        (TimersAreSet::<PollingNode>::NAME, Box::new(TimersAreSet::default())),
+        (StateDurability::<PollingNode>::NAME, Box::new(StateDurability::default())),
+        (NoStaleQuorumReplies::<PollingNode>::NAME, Box::new(NoStaleQuorumReplies::default())),
+        (NoMissingTimers::<PollingNode>::NAME, Box::new(NoMissingTimers::default())),
     ];
     assert!(setup.invariants.iter().map(|(name, _)| *name).eq(EARLY_WARNINGS));
     let mut run = Simulation::new(setup);

@@ -6,8 +6,8 @@ use sim_core::trace::Cause;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that declares which timers it needs in order to make progress, so that [`TimersAreSet`] can check them.
-pub trait Timers: Protocol {
+/// A protocol that declares which timers it needs in order to make progress, so that [`NoMissingTimers`] can check them.
+pub trait RequiredTimers: Protocol {
     /// Calls `needs` with each timer that must be set while the process is in this state, such as the election timer of
     /// a follower, or the timer of each lease that it has granted.
     fn needed_timers(&self, needs: &mut dyn FnMut(Self::Timer));
@@ -17,12 +17,12 @@ pub trait Timers: Protocol {
 ///
 /// Without this check, a missing timer goes unnoticed whenever a later message happens to set it.
 #[derive(CustomDebug, Described)]
-pub struct TimersAreSet<P: Timers> {
+pub struct NoMissingTimers<P: RequiredTimers> {
     /// The pending timers of each process.
     set: Vec<SortedSet<P::Timer>>,
 }
 
-impl<P: Timers> Invariant<P> for TimersAreSet<P> {
+impl<P: RequiredTimers> Invariant<P> for NoMissingTimers<P> {
     fn observes_inputs(&self) -> bool {
         true
     }
@@ -59,19 +59,19 @@ impl<P: Timers> Invariant<P> for TimersAreSet<P> {
     }
 }
 
-impl<P: Timers> Default for TimersAreSet<P> {
+impl<P: RequiredTimers> Default for NoMissingTimers<P> {
     fn default() -> Self {
         Self { set: Vec::new() }
     }
 }
 
-impl<P: Timers> Clone for TimersAreSet<P> {
+impl<P: RequiredTimers> Clone for NoMissingTimers<P> {
     fn clone(&self) -> Self {
         Self { set: self.set.clone() }
     }
 }
 
-impl<P: Timers> Hash for TimersAreSet<P> {
+impl<P: RequiredTimers> Hash for NoMissingTimers<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.set.hash(state);
     }

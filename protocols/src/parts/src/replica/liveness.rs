@@ -1,13 +1,13 @@
 //! Liveness properties: once the faults end, there is a stable leader and the logs converge.
 
-use super::{LastSeen, LogSummary, Replica};
+use super::{LogSummary, ObservationTable, Replica};
 use crate::prelude::*;
 
 /// `stable_leader`: there is exactly one leader, no member knows of a newer one, and this remains true.
 #[derive(Clone, Hash, Debug)]
 pub struct StableLeader<R> {
     /// For each running node, the latest term or ballot it knows, and whether it is the leader.
-    nodes: LastSeen<Option<(R, bool)>>,
+    nodes: ObservationTable<Option<(R, bool)>>,
     membership: Membership<R>,
     leader: Option<(NodeId, R)>,
     since: Time,
@@ -15,7 +15,7 @@ pub struct StableLeader<R> {
 
 impl<R> Default for StableLeader<R> {
     fn default() -> Self {
-        let (nodes, membership) = (LastSeen::default(), Membership::default());
+        let (nodes, membership) = (ObservationTable::default(), Membership::default());
         Self { nodes, membership, leader: None, since: Time::ZERO }
     }
 }
@@ -92,19 +92,23 @@ impl<R: Copy + Ord> StableLeader<R> {
 /// Logs change far more often than this property is queried, so they are compared only on demand. If they are equal,
 /// they have been since the last change to any of them.
 #[derive(Clone, Hash, Debug)]
-pub struct SameLog<R> {
-    nodes: LastSeen<Option<LogSummary>>,
+pub struct LogConvergence<R> {
+    nodes: ObservationTable<Option<LogSummary>>,
     membership: Membership<R>,
     changed: Time,
 }
 
-impl<R> Default for SameLog<R> {
+impl<R> Default for LogConvergence<R> {
     fn default() -> Self {
-        Self { nodes: LastSeen::default(), membership: Membership::default(), changed: Time::ZERO }
+        Self {
+            nodes: ObservationTable::default(),
+            membership: Membership::default(),
+            changed: Time::ZERO,
+        }
     }
 }
 
-impl<P: Replica> Goal<P> for SameLog<P::Reign> {
+impl<P: Replica> Goal<P> for LogConvergence<P::Reign> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         let held = Some(state.held());
@@ -139,7 +143,7 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
     }
 }
 
-impl<R: Copy + Ord> SameLog<R> {
+impl<R: Copy + Ord> LogConvergence<R> {
     /// The slow path, for a node's first step or a membership change.
     #[inline(never)]
     fn update<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
@@ -182,7 +186,10 @@ impl<R: Copy + Ord> Membership<R> {
 
 impl<R> Membership<R> {
     /// Iterates over the members that are running, each with its last observed value in `nodes`.
-    fn of<'a, T>(&self, nodes: &'a LastSeen<Option<T>>) -> impl Iterator<Item = (NodeId, &'a T)> {
+    fn of<'a, T>(
+        &self,
+        nodes: &'a ObservationTable<Option<T>>,
+    ) -> impl Iterator<Item = (NodeId, &'a T)> {
         let rows = nodes.0.iter().zip((0..).map(NodeId));
         rows.filter_map(|(row, node)| Some((node, row.as_ref()?)))
             .filter(|(node, _)| self.members.as_ref().is_none_or(|all| all.contains(*node)))

@@ -8,7 +8,7 @@ use crate::prelude::*;
 use crate::rows::grow_to;
 
 pub use self::awaited::{Awaited, AwaitedRequests};
-pub use self::liveness::{SameLog, StableLeader};
+pub use self::liveness::{LogConvergence, StableLeader};
 
 /// A log replica's state, as needed by the shared liveness checks.
 pub trait Replica: Protocol {
@@ -51,15 +51,15 @@ pub struct LogSummary {
 /// Checkers run after every step, but most steps change nothing relevant to them. They can use
 /// [`is_last`](Self::is_last) as a fast path, and keep the full check in a separate function.
 #[derive(Clone, Hash, Debug)]
-pub struct LastSeen<T>(pub Vec<T>);
+pub struct ObservationTable<T>(pub Vec<T>);
 
-impl<T> Default for LastSeen<T> {
+impl<T> Default for ObservationTable<T> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<T: Copy + Default + PartialEq> LastSeen<T> {
+impl<T: Copy + Default + PartialEq> ObservationTable<T> {
     /// Returns whether `now` equals the last observation in `row`.
     #[inline]
     pub fn is_last(&self, row: usize, now: T) -> bool {
@@ -78,7 +78,7 @@ impl<T: Copy + Default + PartialEq> LastSeen<T> {
     }
 }
 
-impl<T: Clone + Default> LastSeen<T> {
+impl<T: Clone + Default> ObservationTable<T> {
     /// Returns the last observation in `row`, inserting the default if there is none.
     pub fn row(&mut self, row: usize) -> &mut T {
         grow_to(&mut self.0, row)
@@ -88,5 +88,8 @@ impl<T: Clone + Default> LastSeen<T> {
 /// The former name of [`LogSummary`], kept for backward compatibility.
 pub use self::LogSummary as Held;
 
-/// The former name of [`LastSeen`], kept for backward compatibility.
-pub use self::LastSeen as Seen;
+/// The former name of [`ObservationTable`], kept for backward compatibility.
+pub use self::ObservationTable as Seen;
+
+/// The former name of [`LogConvergence`], kept for backward compatibility.
+pub use self::LogConvergence as SameLog;
