@@ -113,7 +113,7 @@ pub fn other_node(rng: &mut impl Rng, me: usize, nodes: usize) -> usize {
 
 /// The numbers of events in a simulation. Comparing them shows whether two simulators did the same work.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Counts {
+pub struct EventCounts {
     /// Messages that reached a handler.
     pub delivered: u64,
     /// Timers that fired.
@@ -124,7 +124,7 @@ pub struct Counts {
     pub sim_ns: u64,
 }
 
-impl std::ops::AddAssign for Counts {
+impl std::ops::AddAssign for EventCounts {
     fn add_assign(&mut self, other: Self) {
         self.delivered += other.delivered;
         self.fired += other.fired;
@@ -148,7 +148,7 @@ pub enum Workload {
 ///
 /// The extra workload `w4` measures the cost of short runs: for each of many seeds, it creates, runs and drops a
 /// one-second simulation of `w3`.
-pub fn run(simulate: impl Fn(Workload, u64, u64) -> Counts) -> ExitCode {
+pub fn run(simulate: impl Fn(Workload, u64, u64) -> EventCounts) -> ExitCode {
     measure("w1|w2|w3|w4", |name, size, seed| match name {
         "w1" => simulate(Workload::W1, size, seed),
         "w2" => simulate(Workload::W2, size, seed),
@@ -157,21 +157,21 @@ pub fn run(simulate: impl Fn(Workload, u64, u64) -> Counts) -> ExitCode {
     })
 }
 
-fn sweep(runs: u64, first_seed: u64, simulate: impl Fn(u64) -> Counts) -> Counts {
-    let mut counts = Counts::default();
+fn sweep(runs: u64, first_seed: u64, simulate: impl Fn(u64) -> EventCounts) -> EventCounts {
+    let mut counts = EventCounts::default();
     (0..runs).for_each(|run| counts += simulate(first_seed.wrapping_add(run)));
     counts
 }
 
 /// Parses the arguments `WORKLOAD SIZE SEED`, runs the workload, and prints its counts and CPU time as JSON.
-fn measure(names: &str, simulate: impl FnOnce(&str, u64, u64) -> Counts) -> ExitCode {
+fn measure(names: &str, simulate: impl FnOnce(&str, u64, u64) -> EventCounts) -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if let [name, size, seed] = &arguments[..]
         && names.split('|').any(|known| known == name)
         && let (Ok(size @ 1..), Ok(seed)) = (size.parse(), seed.parse())
     {
         let start = ProcessTime::now();
-        let Counts { delivered, fired, resets, sim_ns } = simulate(name, size, seed);
+        let EventCounts { delivered, fired, resets, sim_ns } = simulate(name, size, seed);
         let (cpu, simulated) = (start.elapsed().as_secs_f64(), sim_ns / SEC);
         println!(
             r#"{{"n":{size},"delivered":{delivered},"fired":{fired},"resets":{resets},"sim_s":{simulated},"cpu_s":{cpu:.6}}}"#

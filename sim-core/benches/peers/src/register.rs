@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::process::ExitCode;
 
 pub use crate::w3::{MAX_LATENCY, MIN_LATENCY, NODES};
-use crate::{ChaCha8Rng, Counts, MS, Message, SEC, SeedableRng, other_node, uniform};
+use crate::{ChaCha8Rng, EventCounts, MS, Message, SEC, SeedableRng, other_node, uniform};
 
 /// The duration of a run.
 pub const LENGTH: u64 = 10 * SEC;
@@ -165,7 +165,7 @@ pub fn run(simulate: impl Fn(u64)) -> ExitCode {
             // Expect about 89% of the operations to complete, because about a ninth of them start on an isolated node.
             let percent = completed * 100 / started;
             assert!((80..95).contains(&percent), "{completed} of {started} operations completed");
-            Counts { delivered, fired: started, resets: 0, sim_ns: LENGTH }
+            EventCounts { delivered, fired: started, resets: 0, sim_ns: LENGTH }
         })
     })
 }

@@ -9,7 +9,9 @@ use bach::environment::net::queue::Fixed;
 use bach::ext::*;
 use bach::net::{SocketAddr, UdpSocket, monitor};
 use bach::time::{Instant, sleep, sleep_until, timeout};
-use spec::{ChaCha8Rng, Counts, Message, SeedableRng, Workload, other_node, uniform, w1, w2, w3};
+use spec::{
+    ChaCha8Rng, EventCounts, Message, SeedableRng, Workload, other_node, uniform, w1, w2, w3,
+};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -125,7 +127,7 @@ async fn follower(me: usize, seed: u64, t: Arc<SharedCounts>) {
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let (nodes, lo, hi) = match work {
         Workload::W1 => (2, w1::MIN_LATENCY, w1::MAX_LATENCY),
         Workload::W2 => (w2::NODES, w2::MIN_LATENCY, w2::MAX_LATENCY),
@@ -171,7 +173,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
     });
     let sim = rt.elapsed();
     drop(rt);
-    Counts {
+    EventCounts {
         delivered: t.delivered.load(Relaxed),
         fired: t.fired.load(Relaxed),
         resets: t.resets.load(Relaxed),

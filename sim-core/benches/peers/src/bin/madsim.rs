@@ -13,7 +13,7 @@ use madsim::rand::{Rng, thread_rng};
 use madsim::runtime::Runtime;
 use madsim::time::{Duration, Instant, sleep, sleep_until, timeout};
 use madsim::{Config, task};
-use spec::{Counts, Message, Workload, w1, w2, w3};
+use spec::{EventCounts, Message, Workload, w1, w2, w3};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -135,7 +135,7 @@ async fn follower(me: usize, counts: Arc<SharedCounts>) {
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let (nodes, lo, hi) = match work {
         Workload::W1 => (2, w1::MIN_LATENCY, w1::MAX_LATENCY),
         Workload::W2 => (w2::NODES, w2::MIN_LATENCY, w2::MAX_LATENCY),
@@ -164,7 +164,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         }
         start.elapsed()
     });
-    Counts {
+    EventCounts {
         delivered: counts.delivered.load(Relaxed),
         fired: counts.fired.load(Relaxed),
         resets: counts.resets.load(Relaxed),

@@ -11,7 +11,7 @@ use moonpool_sim::{
     ChaosConfiguration, LatencyDistribution, NetworkConfiguration, NetworkProvider, SimWorld,
     TcpListenerTrait, TimeProvider, reset_sim_rng, set_sim_seed,
 };
-use spec::{ChaCha8Rng, Counts, Message, SeedableRng, Workload, uniform, w1, w3};
+use spec::{ChaCha8Rng, EventCounts, Message, SeedableRng, Workload, uniform, w1, w3};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -29,7 +29,7 @@ fn fixed(d: Duration) -> LatencyDistribution {
     LatencyDistribution::Uniform { start: d, end: d }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     assert!(work != Workload::W2, "W2 is not written for moonpool");
     let (lo, hi) = match work {
         Workload::W1 => (w1::MIN_LATENCY, w1::MAX_LATENCY),
@@ -144,7 +144,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         }
     });
     drop(ex);
-    Counts {
+    EventCounts {
         delivered: t.delivered.load(Relaxed),
         fired: t.fired.load(Relaxed),
         resets: t.resets.load(Relaxed),

@@ -9,7 +9,7 @@ use nexosim::ports::Output;
 use nexosim::simulation::{EventKey, Mailbox, SimInit};
 use nexosim::time::MonotonicTime;
 use serde::{Deserialize, Serialize};
-use spec::{ChaCha8Rng, Counts, SeedableRng, Workload, other_node, uniform, w1, w2, w3};
+use spec::{ChaCha8Rng, EventCounts, SeedableRng, Workload, other_node, uniform, w1, w2, w3};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -142,7 +142,7 @@ impl Node {
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let (kind, nodes, lo, hi) = match work {
         Workload::W1 => (1, 2, w1::MIN_LATENCY, w1::MAX_LATENCY),
         Workload::W2 => (2, w2::NODES, w2::MIN_LATENCY, w2::MAX_LATENCY),
@@ -190,7 +190,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         Workload::W3 => sim.step_until(Duration::from_secs(n)).unwrap(),
     }
     let end = sim.time().duration_since(t0);
-    Counts {
+    EventCounts {
         delivered: t.delivered.load(Relaxed),
         fired: t.fired.load(Relaxed),
         resets: t.resets.load(Relaxed),

@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 use simcore::{Event, EventHandler, EventId, Id, Simulation, SimulationContext, cast};
-use spec::{Counts, Workload, w1, w2, w3};
+use spec::{EventCounts, Workload, w1, w2, w3};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
@@ -143,7 +143,7 @@ impl EventHandler for Node {
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let mut sim = Simulation::new(seed);
     let nodes = match work {
         Workload::W1 => 2,
@@ -197,7 +197,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         }
     }
     std::hint::black_box(refs.iter().map(|r| r.borrow().replies + r.borrow().seq).sum::<u64>());
-    Counts {
+    EventCounts {
         delivered: counts.delivered.get(),
         fired: counts.fired.get(),
         resets: counts.resets.get(),

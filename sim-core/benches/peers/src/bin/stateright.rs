@@ -7,7 +7,7 @@
 //! In the heartbeat workload (W3), election timers fire at random even though heartbeats arrive. Each simulated second
 //! is approximated by 200 steps: 20 heartbeat timers, 80 requests, 80 replies and 20 other events.
 
-use spec::{Counts, Message, Workload, w2, w3};
+use spec::{EventCounts, Message, Workload, w2, w3};
 use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_timeout};
 use stateright::{Checker, Expectation, Model, UniformChooser};
 use std::borrow::Cow;
@@ -108,7 +108,7 @@ impl Ord for OrderedMessage {
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let (nodes, steps) = match work {
         Workload::W1 => (2, n),
         Workload::W2 => (w2::NODES, n),
@@ -129,7 +129,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
         .spawn_simulation(seed, UniformChooser)
         .join();
     std::hint::black_box(c.state_count());
-    Counts {
+    EventCounts {
         delivered: DELIVERED.load(Relaxed) - before.0,
         fired: FIRED.load(Relaxed) - before.1,
         resets: 0,

@@ -6,7 +6,9 @@
 //! Latencies are whole milliseconds from a truncated exponential distribution, tuned to have the same mean as the
 //! uniform latency in the other simulators. Turmoil uses its own `SmallRng`, and the workloads use ChaCha8.
 
-use spec::{ChaCha8Rng, Counts, Message, SeedableRng, Workload, other_node, uniform, w1, w2, w3};
+use spec::{
+    ChaCha8Rng, EventCounts, Message, SeedableRng, Workload, other_node, uniform, w1, w2, w3,
+};
 use std::cell::{Cell, RefCell};
 use std::net::SocketAddr;
 use std::rc::Rc;
@@ -126,7 +128,7 @@ async fn follower(me: usize, seed: u64, counts: Rc<SharedCounts>) -> HostResult 
     }
 }
 
-fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
+fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     let (nodes, lo, hi) = match work {
         Workload::W1 => (2, w1::MIN_LATENCY, w1::MAX_LATENCY),
         Workload::W2 => (w2::NODES, w2::MIN_LATENCY, w2::MAX_LATENCY),
@@ -172,7 +174,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> Counts {
             }
         }
     }
-    Counts {
+    EventCounts {
         delivered: counts.delivered.get(),
         fired: counts.fired.get(),
         resets: counts.resets.get(),
