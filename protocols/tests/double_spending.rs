@@ -5,17 +5,17 @@
 use std::collections::BTreeMap;
 
 use sim_core::chance::Chance;
-use sim_core::client::{OneReply, Scripted};
+use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::protocol::{Cluster, Protocol};
 use sim_core::world::World;
-use sim_core::{Duration, NodeId, Seat, Setup, Simulation, Time};
+use sim_core::{Duration, MachineId, NodeId, Setup, Simulation, Time};
 use sim_protocols::nakamoto::laws::{self, AttackModel};
 use sim_protocols::nakamoto::{Block, Coin, Config, MiningStrategy, Nakamoto, Payment, Request};
 
 const ATTACKER: NodeId = NodeId(0);
 const MERCHANT: NodeId = NodeId(1);
 
-type Run = Simulation<Nakamoto, OneReply<Nakamoto>>;
+type Run = Simulation<Nakamoto, SingleReplyClient<Nakamoto>>;
 
 /// Sets up two nodes with zero latency. The first is an attacker with `percent` percent of the hash power.
 fn run(seed: u64, percent: u32, config: &Config) -> Run {
@@ -25,26 +25,27 @@ fn run(seed: u64, percent: u32, config: &Config) -> Run {
     let mut setup = Setup::new(seed, World::calm(2, end), Cluster::new(vec![of(percent), honest]));
     if config.strategy == MiningStrategy::DoubleSpend {
         let task = Request(Payment { coin: Coin(7), to: MERCHANT });
-        setup.script = vec![Scripted { at: Time::ZERO, through: ATTACKER, task, expect: None }];
+        setup.script = vec![ScriptedTask { at: Time::ZERO, through: ATTACKER, task, expect: None }];
     }
     Simulation::new(setup)
 }
 
 /// Iterates over the chain that `node` is mining on, newest block first.
 fn chain(run: &Run, node: NodeId) -> impl Iterator<Item = &Block> {
-    let tree = run.process(Seat(node.0)).expect("the node is up").tree();
+    let tree = run.process(MachineId(node.0)).expect("the node is up").tree();
     tree.chain(tree.tip()).map(AsRef::as_ref)
 }
 
 /// Runs an attack. Returns how many blocks the attacker was behind when its payment was confirmed, and whether it
 /// reversed the payment.
 fn double_spend(mut run: Run, confirmations: u32) -> (i32, bool) {
-    let is_attacking = |run: &Run| run.process(Seat(0)).is_some_and(|node| node.role() == "thief");
+    let is_attacking =
+        |run: &Run| run.process(MachineId(0)).is_some_and(|node| node.role() == "thief");
     let mut behind = None;
     while !is_attacking(&run) && run.next_event() {}
     while is_attacking(&run) && run.next_event() {
         if behind.is_none() && chain(&run, ATTACKER).count() == confirmations as usize {
-            let tree = run.process(Seat(0)).expect("the node is up").tree();
+            let tree = run.process(MachineId(0)).expect("the node is up").tree();
             let own = tree.blocks().filter(|block| block.header().miner == ATTACKER).count();
             behind = Some(
                 confirmations.cast_signed()

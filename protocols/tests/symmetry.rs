@@ -4,7 +4,7 @@
 use std::ops::ControlFlow;
 
 use sim_core::check::builtin::EARLY_WARNINGS;
-use sim_core::client::Scripted;
+use sim_core::client::ScriptedTask;
 use sim_core::explore::{Alone, Budget, Ending, Exploration, Found, Limits, Model};
 use sim_core::subject::{Check, ConfigOf, Subject};
 use sim_core::{Cluster, NodeId, Time};
@@ -24,7 +24,7 @@ fn search<S: Subject>(
     let named = |name: &str| Some(NodeId(u32::from(name.as_bytes()[0] - b'A')));
     model.script.extend(script.iter().map(|&(through, request)| {
         let task = (S::OPERATIONS.parse)(request, &named).expect("the request is valid");
-        Scripted { at: Time::ZERO, through: NodeId(through), task, expect: None }
+        ScriptedTask { at: Time::ZERO, through: NodeId(through), task, expect: None }
     }));
     // Check the same invariants as a scenario with `always: all`, which excludes those in `EARLY_WARNINGS`.
     for property in S::PROPERTIES.iter().filter(|property| !EARLY_WARNINGS.contains(&property.name))

@@ -15,7 +15,7 @@ use std::process::ExitCode;
 use serde::Deserialize;
 use sim_core::check::{Invariant, Step};
 use sim_core::client::NoClient;
-use sim_core::protocol::{Cluster, Kind, Never};
+use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::subject::{self, Flaws, Named, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol};
 use sim_runner::Catalogue;
@@ -94,7 +94,7 @@ impl Protocol for LockNode {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

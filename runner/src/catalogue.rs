@@ -9,7 +9,8 @@ use sim_runner_lib::{self as library, Specification};
 #[doc(inline)]
 pub use sim_runner_lib::catalogue::{
     Asked, Begun, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep, Notes,
-    Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, SpeltOut, StepStart, Worker,
+    Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject, SpeltOut,
+    StepStart, Worker,
 };
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -42,7 +43,7 @@ impl Catalogue {
 
     /// Adds a protocol. The engine is instantiated for it in the calling crate.
     #[must_use]
-    pub fn with<S: Runnable>(self) -> Self {
+    pub fn with<S: RunnableSubject>(self) -> Self {
         Self(self.0.with::<S>())
     }
 

@@ -22,10 +22,10 @@ pub use self::released::isolation;
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::observe::history::History;
-use crate::observe::trace::Cause;
+use crate::observe::trace::HandlerInput;
 pub use crate::observe::violation::Violation;
-use crate::values::hash::{Names, content};
-use crate::values::id::{NodeId, RequestId, Seat};
+use crate::values::hash::{NodePermutation, content};
+use crate::values::id::{MachineId, NodeId, RequestId};
 use crate::values::time::Time;
 
 /// The former name of [`ExplorableInvariant`], kept for backward compatibility.
@@ -40,13 +40,13 @@ pub use Unhashed as Shortcut;
 /// ```
 /// use sim_core::check::Step;
 /// use sim_core::context::Effect;
-/// use sim_core::{Cluster, Duration, NodeId, Protocol, Seat, Time};
+/// use sim_core::{Cluster, Duration, NodeId, Protocol, MachineId, Time};
 /// # use sim_core::example::Highest;
 ///
 /// // An invariant can be unit tested with a manually built step.
 /// let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
 /// let effects = [Effect::Write { record: 7 }, Effect::Flush];
-/// let (time, seat) = (Time::ZERO, Seat(0));
+/// let (time, seat) = (Time::ZERO, MachineId(0));
 /// let step =
 ///     Step { time, seat, node: NodeId(0), incarnation: 0, state: Some(&node), effects: &effects };
 /// assert_eq!(step.effects, ["write 7", "flush"]);
@@ -55,7 +55,7 @@ pub struct Step<'a, P: Protocol> {
     /// The simulated time.
     pub time: Time,
     /// The simulated machine on which the process runs.
-    pub seat: Seat,
+    pub seat: MachineId,
     /// The node that the process runs as.
     pub node: NodeId,
     /// How many processes ran on this machine before the current one. Each restart increments this number.
@@ -75,10 +75,10 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// ```
     /// # use sim_core::check::Step;
     /// # use sim_core::context::Effect;
-    /// # use sim_core::{NodeId, Seat, Time, example::Highest};
+    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
     /// let write = |record| Effect::<Highest>::Write { record };
     /// let effects = [write(1), Effect::Flush, write(2)];
-    /// let (time, seat, node) = (Time::ZERO, Seat(0), NodeId(0));
+    /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let cut = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
     /// assert!(cut.records().eq(&[1]));
     /// ```
@@ -99,9 +99,9 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// ```
     /// # use sim_core::check::Step;
     /// # use sim_core::context::{Destination, Effect};
-    /// # use sim_core::{NodeId, Seat, Time, example::Highest};
+    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
     /// let effects = [Effect::<Highest>::Send { to: Destination::Others, message: 7 }, Effect::Flush];
-    /// let (time, seat, node) = (Time::ZERO, Seat(0), NodeId(0));
+    /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let step = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
     /// assert!(step.messages().eq(&[7]));
     /// ```
@@ -118,10 +118,10 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// # use sim_core::check::Step;
     /// # use sim_core::context::Effect;
     /// # use sim_core::id::{ClientId, RequestId};
-    /// # use sim_core::{NodeId, Seat, Time, example::Highest};
+    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
     /// let request = RequestId { client: ClientId(0), number: 1 };
     /// let effects = [Effect::<Highest>::Reply { request, reply: 7 }];
-    /// let (time, seat, node) = (Time::ZERO, Seat(0), NodeId(0));
+    /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let step = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
     /// assert!(step.replies().eq([(request, &7)]));
     /// ```
@@ -181,13 +181,13 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 #[non_exhaustive]
 pub struct UpcomingStep<'a, P: Protocol> {
     /// The simulated machine on which the process runs.
-    pub seat: Seat,
+    pub seat: MachineId,
     /// The node that the process runs as.
     pub node: NodeId,
     /// The process before the step.
     pub state: &'a P,
     /// The event that the handler is about to process.
-    pub cause: Cause<'a, P>,
+    pub cause: HandlerInput<'a, P>,
     /// The cluster, with the configs that a process would get if it started now.
     pub cluster: &'a Cluster<P::Config>,
 }
@@ -297,7 +297,7 @@ pub trait Invariant<P: Protocol> {
 ///
 /// ```
 /// use sim_core::check::{Invariant, ExplorableInvariant, Step};
-/// # use sim_core::{NodeId, Seat, Time, example::Highest};
+/// # use sim_core::{NodeId, MachineId, Time, example::Highest};
 ///
 /// /// Counts steps, and is never violated.
 /// #[derive(Clone, Hash)]
@@ -312,7 +312,7 @@ pub trait Invariant<P: Protocol> {
 ///
 /// let before: Box<dyn ExplorableInvariant<Highest>> = Box::new(StepCounter(0));
 /// let mut after = before.copy();
-/// # let (time, seat, node, incarnation, state) = (Time::ZERO, Seat(0), NodeId(0), 0, None);
+/// # let (time, seat, node, incarnation, state) = (Time::ZERO, MachineId(0), NodeId(0), 0, None);
 /// # let step = Step { time, seat, node, incarnation, state, effects: &[] };
 /// after.observe(&step).unwrap();
 /// assert_ne!(after.memory(), before.memory());
@@ -326,7 +326,7 @@ pub trait ExplorableInvariant<P: Protocol>: Invariant<P> {
     fn memory(&self) -> u64;
 
     /// Hashes the invariant's state as if the nodes had been renamed according to `names`.
-    fn memory_under(&self, names: &Names) -> u64;
+    fn memory_under(&self, names: &NodePermutation) -> u64;
 }
 
 impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> ExplorableInvariant<P> for I {
@@ -338,7 +338,7 @@ impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> ExplorableInvariant<
         content(self)
     }
 
-    fn memory_under(&self, names: &Names) -> u64 {
+    fn memory_under(&self, names: &NodePermutation) -> u64 {
         names.hash(self)
     }
 }
@@ -386,7 +386,7 @@ impl<T> DerefMut for Unhashed<T> {
 /// A liveness property: a condition that must be met within a given time after the last fault.
 ///
 /// ```
-/// use sim_core::check::{Goal, Step};
+/// use sim_core::check::{LivenessChecker, Step};
 /// use sim_core::id::NodeSet;
 /// use sim_core::{Duration, Simulation, Time};
 /// # use sim_core::example::{Highest, asking};
@@ -398,7 +398,7 @@ impl<T> DerefMut for Unhashed<T> {
 ///     since: Option<Time>,
 /// }
 ///
-/// impl Goal<Highest> for Convergence {
+/// impl LivenessChecker<Highest> for Convergence {
 ///     fn observe(&mut self, step: &Step<'_, Highest>) {
 ///         if step.state.is_some_and(|node| node.seen >= self.number) {
 ///             self.there.insert(step.node);
@@ -426,7 +426,7 @@ impl<T> DerefMut for Unhashed<T> {
 ///     assert_eq!(run.violation().is_none(), holds);
 /// }
 /// ```
-pub trait Goal<P: Protocol> {
+pub trait LivenessChecker<P: Protocol> {
     /// Called after each step of a node, so that the checker can update its view of the cluster.
     fn observe(&mut self, step: &Step<'_, P>);
 
@@ -449,16 +449,16 @@ pub trait Goal<P: Protocol> {
     /// run.
     ///
     /// ```
-    /// use sim_core::check::{Goal, Step};
+    /// use sim_core::check::{LivenessChecker, Step};
     /// use sim_core::fault::{Fault, FaultKind};
-    /// use sim_core::{Duration, NodeId, Seat, Simulation, Time};
+    /// use sim_core::{Duration, NodeId, MachineId, Simulation, Time};
     /// # use sim_core::example::{Highest, asking};
     ///
     /// /// Met while n0 has a number in memory. A crash of n0 undoes it.
     /// #[derive(Default)]
     /// struct Retention(Option<Time>);
     ///
-    /// impl Goal<Highest> for Retention {
+    /// impl LivenessChecker<Highest> for Retention {
     ///     fn observe(&mut self, step: &Step<'_, Highest>) {
     ///         if step.node == NodeId(0) && step.state.is_some_and(|node| node.seen > 0) {
     ///             self.0.get_or_insert(step.time);
@@ -479,7 +479,7 @@ pub trait Goal<P: Protocol> {
     /// }
     ///
     /// # let mut setup = asking(&[7]);
-    /// let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    /// let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     /// let at = Time::ZERO + Duration::from_millis(50);
     /// setup.world.faults.push(Fault { at, until: None, kind });
     /// let goal = Box::new(Retention::default());
@@ -512,58 +512,64 @@ pub trait Goal<P: Protocol> {
     fn waiting_for(&self) -> String;
 }
 
+/// The former name of [`LivenessChecker`], kept for backward compatibility.
+pub use self::LivenessChecker as Goal;
+
 /// Checks the client history of a finished run.
 ///
 /// ```
-/// use sim_core::check::{Judge, Judgement};
+/// use sim_core::check::{HistoryChecker, HistoryVerdict};
 /// use sim_core::history::{History, Outcome};
 /// # use sim_core::{RequestId, Time, id::ClientId};
 ///
 /// /// A reply is never less than the number in its request.
 /// struct ReplyLowerBound;
 ///
-/// impl Judge<u64, u64> for ReplyLowerBound {
-///     fn judge(&mut self, history: &History<u64, u64>) -> Judgement {
+/// impl HistoryChecker<u64, u64> for ReplyLowerBound {
+///     fn judge(&mut self, history: &History<u64, u64>) -> HistoryVerdict {
 ///         for operation in history.operations() {
 ///             match operation.outcome {
 ///                 Outcome::Ok(reply) if reply < operation.asked => {
-///                     return Judgement::Violated(format!("{} returned {reply}", operation.id));
+///                     return HistoryVerdict::Violated(format!("{} returned {reply}", operation.id));
 ///                 }
 ///                 _ => {}
 ///             }
 ///         }
-///         Judgement::Holds
+///         HistoryVerdict::Holds
 ///     }
 /// }
 ///
 /// # let id = RequestId { client: ClientId(0), number: 1 };
 /// let mut history = History::default();
 /// history.invoke(id, 7, Time::ZERO);
-/// assert_eq!(ReplyLowerBound.judge(&history), Judgement::Holds);
+/// assert_eq!(ReplyLowerBound.judge(&history), HistoryVerdict::Holds);
 /// history.complete(id.client, Outcome::Ok(3), Time::ZERO);
-/// assert_eq!(ReplyLowerBound.judge(&history), Judgement::Violated("c1#1 returned 3".into()));
+/// assert_eq!(ReplyLowerBound.judge(&history), HistoryVerdict::Violated("c1#1 returned 3".into()));
 /// ```
-pub trait Judge<O, R> {
+pub trait HistoryChecker<O, R> {
     /// Checks the operations of one run.
-    fn judge(&mut self, history: &History<O, R>) -> Judgement;
+    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict;
 }
+
+/// The former name of [`HistoryChecker`], kept for backward compatibility.
+pub use self::HistoryChecker as Judge;
 
 /// The result of checking a history.
 ///
 /// ```
-/// use sim_core::check::{Judgement, linearizable::Verdict};
+/// use sim_core::check::{HistoryVerdict, linearizable::Verdict};
 ///
 /// let judged = |verdict| match verdict {
-///     Verdict::Linearizable => Judgement::Holds,
-///     Verdict::Violated(found) => Judgement::Violated(found.to_string()),
-///     Verdict::Unknown { explored } => Judgement::Unknown(format!("gave up after {explored}")),
+///     Verdict::Linearizable => HistoryVerdict::Holds,
+///     Verdict::Violated(found) => HistoryVerdict::Violated(found.to_string()),
+///     Verdict::Unknown { explored } => HistoryVerdict::Unknown(format!("gave up after {explored}")),
 /// };
-/// let unknown = Judgement::Unknown("gave up after 9".to_owned());
+/// let unknown = HistoryVerdict::Unknown("gave up after 9".to_owned());
 /// assert_eq!(judged(Verdict::Unknown { explored: 9 }), unknown);
-/// assert_eq!(judged(Verdict::Linearizable), Judgement::Holds);
+/// assert_eq!(judged(Verdict::Linearizable), HistoryVerdict::Holds);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Judgement {
+pub enum HistoryVerdict {
     /// The property holds.
     Holds,
     /// The property is violated, for this reason.
@@ -571,6 +577,9 @@ pub enum Judgement {
     /// The checker could not decide, for example because it exhausted its budget.
     Unknown(String),
 }
+
+/// The former name of [`HistoryVerdict`], kept for backward compatibility.
+pub use self::HistoryVerdict as Judgement;
 
 /// The names of the properties and coverage points that are built into the simulator.
 pub mod builtin {

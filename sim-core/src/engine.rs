@@ -3,7 +3,7 @@
 //! Generic code is compiled once per protocol. A tool that supports many protocols can use these traits instead, and is
 //! then compiled only once. The crate that defines a protocol instantiates the engine for it by calling [`of`].
 //!
-//! - An [`Engine`] lists the names that a scenario can use ([`Facts`]).
+//! - An [`Engine`] lists the names that a scenario can use ([`ProtocolMetadata`]).
 //! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
 //!   refers to them by [ID](ConfigId).
 //! - A [`Simulator`] runs one [`Plan`] after another. An untraced run costs a few virtual calls in total, and none per
@@ -17,8 +17,14 @@ mod simulator;
 mod tracer;
 mod value_store;
 
-pub use self::facts::{Facts, PropertyFacts, PropertyKind, QuantityFacts, Unit};
-pub use self::plan::{ConfigId, Load, OnDraw, OnTask, Plan, RequiredProperty, ResultId, TaskId};
+pub use self::facts::{
+    Facts, PropertyFacts, PropertyKind, PropertyMetadata, ProtocolMetadata, QuantityFacts,
+    QuantityMetadata, Unit,
+};
+pub use self::plan::{
+    ConfigId, Load, OnTask, Plan, RequiredProperty, ResultId, ScriptLineCallback, TaskCallback,
+    TaskId, TaskSource,
+};
 pub use self::simulator::{Operation, QuantityValue, Simulator};
 pub use self::tracer::{TracedNodes, tracer};
 pub use self::value_store::{ValueStore, ValueStoreOf};
@@ -51,13 +57,13 @@ pub use ValueStoreOf as TermsOf;
 /// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
 ///
 /// ```
-/// use sim_core::engine::Runnable;
+/// use sim_core::engine::RunnableSubject;
 /// # use sim_core::example::HighestNumber;
 ///
-/// const fn runs_from_a_file<S: Runnable>() {}
+/// const fn runs_from_a_file<S: RunnableSubject>() {}
 /// runs_from_a_file::<HighestNumber>();
 /// ```
-pub trait Runnable:
+pub trait RunnableSubject:
     Subject<
         Protocol: Protocol<Config: DeserializeOwned + Default + Send + Sync>,
         Client: Client<Self::Protocol, Task: Send + Sync, Told: Send + Sync>,
@@ -65,7 +71,10 @@ pub trait Runnable:
 {
 }
 
-impl<S> Runnable for S
+/// The former name of [`RunnableSubject`], kept for backward compatibility.
+pub use self::RunnableSubject as Runnable;
+
+impl<S> RunnableSubject for S
 where
     S: Subject,
     ConfigOf<S>: DeserializeOwned + Default + Send + Sync,
@@ -86,7 +95,7 @@ where
 /// ```
 pub trait Engine: Send + Sync {
     /// Describes the protocol, including all names that a scenario can use.
-    fn facts(&self) -> Facts;
+    fn facts(&self) -> ProtocolMetadata;
     /// Creates an empty store for a scenario's protocol-specific values.
     fn terms(&self) -> Box<dyn ValueStore + Send + Sync>;
 }
@@ -100,15 +109,15 @@ pub trait Engine: Send + Sync {
 /// assert_eq!(engine::of::<HighestNumber>().facts().operations, ["offer"]);
 /// ```
 #[must_use]
-pub fn of<S: Runnable>() -> Box<dyn Engine> {
+pub fn of<S: RunnableSubject>() -> Box<dyn Engine> {
     Box::new(EngineOf::<S>(PhantomData))
 }
 
 struct EngineOf<S>(PhantomData<fn() -> S>);
 
-impl<S: Runnable> Engine for EngineOf<S> {
-    fn facts(&self) -> Facts {
-        Facts::of::<S>()
+impl<S: RunnableSubject> Engine for EngineOf<S> {
+    fn facts(&self) -> ProtocolMetadata {
+        ProtocolMetadata::of::<S>()
     }
 
     fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {

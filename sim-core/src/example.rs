@@ -7,21 +7,21 @@ mod max_register;
 pub use self::highest::{Highest, Tell};
 pub use self::highest_number::HighestNumber;
 pub use self::max_register::MaxRegister;
-use crate::client::{OneReply, Scripted};
+use crate::client::{ScriptedTask, SingleReplyClient};
 use crate::world::World;
 use crate::{Cluster, Duration, NodeId, Setup, Time};
 
 /// A run of three nodes for 100 ms without faults, in which a message takes 1 ms. A client sends
 /// the first number to `n0` at the start, the next to `n1` 1 ms later, and so on.
 #[must_use]
-pub fn asking(numbers: &[u64]) -> Setup<Highest, OneReply<Highest>> {
+pub fn asking(numbers: &[u64]) -> Setup<Highest, SingleReplyClient<Highest>> {
     let ms = Duration::from_millis;
     let mut world = World::calm(3, Time::ZERO + ms(100));
     world.network.link.latency = ms(1).into();
     let mut setup = Setup::new(1, world, Cluster::new(vec![ms(10); 3]));
     for (turn, &task) in (0..).zip(numbers) {
         let (at, through) = (Time::ZERO + ms(u64::from(turn)), NodeId(turn % 3));
-        setup.script.push(Scripted { at, through, task, expect: None });
+        setup.script.push(ScriptedTask { at, through, task, expect: None });
     }
     setup
 }

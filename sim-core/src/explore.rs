@@ -14,13 +14,13 @@
 //! ```
 //! use std::ops::ControlFlow;
 //!
-//! use sim_core::client::{OneReply, Scripted};
+//! use sim_core::client::{SingleReplyClient, ScriptedTask};
 //! use sim_core::explore::{SingleThread, Budget, StopReason, Exploration, Limits, Model};
 //! use sim_core::{Cluster, Duration, NodeId, Time};
 //! # use sim_core::example::Highest;
 //!
-//! let mut model = Model::<Highest, OneReply<Highest>>::new(Cluster::new(vec![Duration::ZERO; 2]));
-//! model.script.push(Scripted { at: Time::ZERO, through: NodeId(0), task: 7, expect: None });
+//! let mut model = Model::<Highest, SingleReplyClient<Highest>>::new(Cluster::new(vec![Duration::ZERO; 2]));
+//! model.script.push(ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None });
 //! model.budget = Budget { crashes: 1, copies: 0, timers: vec![("Tell".into(), 1)] };
 //! let go_on = |_: &_| ControlFlow::Continue(());
 //! let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
@@ -57,7 +57,7 @@ use self::search::Search;
 use self::stepper::Stepper;
 use self::symmetry::renamings;
 use crate::check::ExplorableInvariant;
-use crate::contract::client::{Client, Scripted};
+use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
 
@@ -104,7 +104,7 @@ pub struct Model<P: Protocol, C: Client<P>> {
     pub cluster: Cluster<P::Config>,
     /// The requests. Each client sends its own in order and one at a time, but different clients interleave freely.
     /// Expected outcomes are not checked.
-    pub script: Vec<Scripted<C::Task, C::Told>>,
+    pub script: Vec<ScriptedTask<C::Task, C::Told>>,
     /// The invariants, by name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
     /// The bounds of the search.
@@ -188,7 +188,7 @@ impl Exploration {
         limits: &Limits,
         workers: &impl Workers,
         watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<SearchResult, Unexplorable> {
+    ) -> Result<SearchResult, ExplorationError> {
         Ok(self.explore(limits, workers, watch)?.found)
     }
 
@@ -202,7 +202,7 @@ impl Exploration {
         limits: &Limits,
         workers: &impl Workers,
         watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<SearchReport, Unexplorable> {
+    ) -> Result<SearchReport, ExplorationError> {
         self.search.run(&self.budget, limits, workers, watch)
     }
 }
@@ -336,13 +336,13 @@ pub enum StopReason {
 ///
 /// ```
 /// use sim_core::NodeId;
-/// use sim_core::explore::Unexplorable;
+/// use sim_core::explore::ExplorationError;
 ///
-/// let why = Unexplorable::GoesByTime { node: NodeId(0) };
+/// let why = ExplorationError::GoesByTime { node: NodeId(0) };
 /// assert!(why.to_string().starts_with("the behaviour of n0 depends on its clock"));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Unexplorable {
+pub enum ExplorationError {
     /// The result of a step depends on the clock.
     GoesByTime {
         /// The node that took the step.
@@ -357,7 +357,10 @@ pub enum Unexplorable {
     },
 }
 
-impl fmt::Display for Unexplorable {
+/// The former name of [`ExplorationError`], kept for backward compatibility.
+pub use self::ExplorationError as Unexplorable;
+
+impl fmt::Display for ExplorationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::GoesByTime { node } => write!(
@@ -374,7 +377,7 @@ impl fmt::Display for Unexplorable {
     }
 }
 
-impl std::error::Error for Unexplorable {}
+impl std::error::Error for ExplorationError {}
 
 /// Runs the parts of a search in parallel. The result of a search does not depend on the number of
 /// workers.

@@ -6,7 +6,7 @@
 //!
 //! A *process* is one instance of the protocol, from its start until it crashes. It runs on a simulated *machine*,
 //! whose disk and clocks outlive it. Each node has one machine, unless it is given a Byzantine twin. Fields and methods
-//! call a machine a `seat`, and identify it by a [`Seat`]. A *step* is one call to a handler, together with its
+//! call a machine a `seat`, and identify it by a [`MachineId`]. A *step* is one call to a handler, together with its
 //! effects.
 //!
 //! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. This
@@ -17,28 +17,28 @@
 //! # Example
 //!
 //! ```
-//! use sim_core::client::{Expected, OneReply, Scripted};
+//! use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
 //! use sim_core::fault::{Fault, FaultKind};
 //! use sim_core::world::World;
-//! use sim_core::{Cluster, Duration, NodeId, Seat, Setup, Simulation, Time};
+//! use sim_core::{Cluster, Duration, NodeId, MachineId, Setup, Simulation, Time};
 //! # use sim_core::example::Highest;
 //!
 //! let at = |millis| Time::ZERO + Duration::from_millis(millis);
 //! let mut world = World::calm(3, at(100));
 //! world.network.link.latency = Duration::from_millis(1).into();
-//! let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+//! let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
 //! world.faults.push(Fault { at: at(2), until: Some(at(50)), kind });
 //!
 //! let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-//! let mut setup = Setup::<Highest, OneReply<Highest>>::new(1, world, cluster);
-//! let (through, expect) = (NodeId(0), Some(Expected::Value(7)));
-//! setup.script.push(Scripted { at: at(1), through, task: 7, expect });
+//! let mut setup = Setup::<Highest, SingleReplyClient<Highest>>::new(1, world, cluster);
+//! let (through, expect) = (NodeId(0), Some(ExpectedOutcome::Value(7)));
+//! setup.script.push(ScriptedTask { at: at(1), through, task: 7, expect });
 //!
 //! let mut run = Simulation::new(setup);
 //! run.run();
 //! assert_eq!(run.violation(), None);
 //! // `n0` crashed before it could broadcast 7, and broadcast it after the restart, from its disk.
-//! assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(7));
+//! assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
 //! ```
 //!
 //! The examples in this crate use the `Highest` protocol, whose source is shown under [`Protocol`]. Unless an example
@@ -128,9 +128,9 @@ pub use run::{counters, scheduler, sim};
 pub use values::{chance, hash, id, rng, time, units};
 
 pub use context::Context;
-pub use id::{NodeId, RequestId, Seat};
+pub use id::{MachineId, NodeId, RequestId, Seat};
 pub use protocol::{Cluster, Protocol};
 pub use run::node::Status;
 pub use sim::{Setup, Simulation};
 pub use time::{Duration, Time};
-pub use values::fate::Fate;
+pub use values::fate::{DeliveryOutcome, Fate};

@@ -46,7 +46,7 @@ pub use sim_derive::Described;
 #[cfg(feature = "derive")]
 pub use sim_derive::Flaws;
 /// ```
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::subject::Named;
 ///
 /// #[derive(Named)]
@@ -56,7 +56,7 @@ pub use sim_derive::Flaws;
 /// }
 ///
 /// assert_eq!(Message::NAMES, ["Ask", "Answer"]);
-/// assert_eq!((Message::Ask.kind(), Message::Answer(7).name()), (Kind(0), "Answer"));
+/// assert_eq!((Message::Ask.kind(), Message::Answer(7).name()), (MessageKindId(0), "Answer"));
 /// ```
 ///
 #[cfg(feature = "derive")]
@@ -124,13 +124,13 @@ pub use sim_derive::Subject;
 
 pub use self::fault_model::{FaultModel, Hazard, PermanentFailures};
 pub use self::highlights::Highlights;
-pub use self::operations::{NodeByName, Operations, Scope};
-pub use self::quantity::{Gauge, Law, Quantity, RunOf};
-pub use self::review::{Finding, Remark, Review};
-use crate::check::{ExplorableInvariant, Goal, Invariant, Judge};
+pub use self::operations::{NodeByName, OperationBounds, Operations, Scope};
+pub use self::quantity::{Gauge, Law, Quantity, RunOf, TheoreticalValue};
+pub use self::review::{ConfigDiagnostic, Finding, Review};
+use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::environment::adversary::Forge;
+use crate::environment::adversary::ForgeFn;
 use crate::explore::{Exploration, Model};
 #[cfg(feature = "serde")]
 use crate::observe::tracer::Tracer;
@@ -161,9 +161,15 @@ pub type ExploreOf<S> = fn(Model<<S as Subject>::Protocol, <S as Subject>::Clien
 /// A boxed invariant checker for the protocol `S`.
 pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>;
 /// A boxed liveness checker for the protocol `S`.
-pub type GoalOf<S> = Box<dyn Goal<<S as Subject>::Protocol>>;
+pub type LivenessCheckerOf<S> = Box<dyn LivenessChecker<<S as Subject>::Protocol>>;
+
+/// The former name of [`LivenessCheckerOf`], kept for backward compatibility.
+pub use self::LivenessCheckerOf as GoalOf;
 /// A boxed checker for the client histories of the protocol `S`.
-pub type JudgeOf<S> = Box<dyn Judge<InvocationOf<S>, ResultOf<S>>>;
+pub type HistoryCheckerOf<S> = Box<dyn HistoryChecker<InvocationOf<S>, ResultOf<S>>>;
+
+/// The former name of [`HistoryCheckerOf`], kept for backward compatibility.
+pub use self::HistoryCheckerOf as JudgeOf;
 
 /// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
 /// derived.
@@ -174,9 +180,9 @@ pub type JudgeOf<S> = Box<dyn Judge<InvocationOf<S>, ResultOf<S>>>;
 /// assert_eq!((HighestNumber::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
 /// # use sim_core::id::{ClientId, RequestId};
 /// # use sim_core::rng::Key;
-/// # use sim_core::subject::Scope;
+/// # use sim_core::subject::OperationBounds;
 /// # let id = RequestId { client: ClientId(0), number: 1 };
-/// # let scope = Scope { keys: 10, nodes: 3 };
+/// # let scope = OperationBounds { keys: 10, nodes: 3 };
 /// # assert!((HighestNumber::OPERATIONS.draw)(0, scope, id, &mut Key::new(1).draw()) < 10);
 /// ```
 pub trait Subject: 'static {
@@ -214,7 +220,7 @@ pub trait Subject: 'static {
     /// encode 1 as one second or as 100%.
     const NUMBERS: &'static [&'static str] = &[];
     /// Theoretical values for the protocol's coverage points and quantities.
-    const LAWS: &'static [Law<Self>] = &[];
+    const LAWS: &'static [TheoreticalValue<Self>] = &[];
     /// The forged messages that a Byzantine node can send. Equivocation sends the correct message
     /// to some nodes, and the first of these forgeries to others.
     const FORGERIES: &'static [Forgery<Self>] = &[];
@@ -292,7 +298,7 @@ pub trait Subject: 'static {
 /// ```
 /// use sim_core::check::{Invariant, Step};
 /// use sim_core::subject::{Check, Property, Subject};
-/// # use sim_core::{client::OneReply, example::Highest};
+/// # use sim_core::{client::SingleReplyClient, example::Highest};
 ///
 /// #[derive(Clone, Default, Hash)]
 /// struct NeverFalls(Vec<u64>);
@@ -308,7 +314,7 @@ pub trait Subject: 'static {
 ///
 /// impl Subject for HighestNumber {
 /// #     type Protocol = Highest;
-/// #     type Client = OneReply<Highest>;
+/// #     type Client = SingleReplyClient<Highest>;
 /// #     const NAME: &'static str = "highest";
 /// #     const PROMISE: &'static str = "every node gets to know the highest number";
 ///     const PROPERTIES: &'static [Property<Self>] =
@@ -357,7 +363,7 @@ impl<S: Subject + ?Sized> Property<S> {
 
     /// Declares a liveness property that is checked by `G::default()`.
     #[must_use]
-    pub const fn goal<G: Described + Goal<S::Protocol> + Default + 'static>() -> Self {
+    pub const fn goal<G: Described + LivenessChecker<S::Protocol> + Default + 'static>() -> Self {
         Self::eventually::<G>(G::NAME, G::ABOUT)
     }
 
@@ -378,7 +384,7 @@ impl<S: Subject + ?Sized> Property<S> {
 
     /// Declares a liveness property with an explicit name and description. It is checked by `G::default()`.
     #[must_use]
-    pub const fn eventually<G: Goal<S::Protocol> + Default + 'static>(
+    pub const fn eventually<G: LivenessChecker<S::Protocol> + Default + 'static>(
         name: &'static str,
         about: &'static str,
     ) -> Self {
@@ -388,17 +394,17 @@ impl<S: Subject + ?Sized> Property<S> {
     /// Declares a property that is checked against the client history at the end of the run.
     ///
     /// ```
-    /// use sim_core::check::{Judge, Judgement};
+    /// use sim_core::check::{HistoryChecker, HistoryVerdict};
     /// use sim_core::history::History;
     /// use sim_core::subject::{Check, Property, Subject};
-    /// # use sim_core::{client::OneReply, example::Highest};
+    /// # use sim_core::{client::SingleReplyClient, example::Highest};
     ///
     /// struct Answered;
     ///
-    /// impl Judge<u64, u64> for Answered {
+    /// impl HistoryChecker<u64, u64> for Answered {
     ///     // …
-    /// #     fn judge(&mut self, _: &History<u64, u64>) -> Judgement {
-    /// #         Judgement::Holds
+    /// #     fn judge(&mut self, _: &History<u64, u64>) -> HistoryVerdict {
+    /// #         HistoryVerdict::Holds
     /// #     }
     /// }
     ///
@@ -406,7 +412,7 @@ impl<S: Subject + ?Sized> Property<S> {
     ///
     /// impl Subject for HighestNumber {
     /// #     type Protocol = Highest;
-    /// #     type Client = OneReply<Highest>;
+    /// #     type Client = SingleReplyClient<Highest>;
     /// #     const NAME: &'static str = "highest";
     /// #     const PROMISE: &'static str = "every node gets to know the highest number";
     ///     const PROPERTIES: &'static [Property<Self>] = &[Property::of_the_history(
@@ -422,7 +428,7 @@ impl<S: Subject + ?Sized> Property<S> {
     pub const fn of_the_history(
         name: &'static str,
         about: &'static str,
-        judge: fn() -> JudgeOf<S>,
+        judge: fn() -> HistoryCheckerOf<S>,
     ) -> Self {
         Self { name, about, check: Check::History(judge) }
     }
@@ -440,12 +446,12 @@ impl<S: Subject + ?Sized> Property<S> {
 ///         Check::Goal(_) => "eventually",
 ///     }
 /// }
-/// # use sim_core::check::{Goal, Step};
+/// # use sim_core::check::{LivenessChecker, Step};
 /// # use sim_core::subject::Property;
 /// # use sim_core::{Time, example::{Highest, HighestNumber}};
 /// # #[derive(Default)]
 /// # struct Everywhere;
-/// # impl Goal<Highest> for Everywhere {
+/// # impl LivenessChecker<Highest> for Everywhere {
 /// #     fn observe(&mut self, _: &Step<'_, Highest>) {}
 /// #     fn met_since(&self) -> Option<Time> {
 /// #         None
@@ -463,9 +469,9 @@ pub enum Check<S: Subject + ?Sized> {
     /// Checked after every step. Scenarios list it under `always`.
     Invariant(fn(&Cluster<ConfigOf<S>>) -> InvariantOf<S>),
     /// Must be met within a given time after the last fault. Scenarios list it under `eventually`.
-    Goal(fn(&Cluster<ConfigOf<S>>) -> GoalOf<S>),
+    Goal(fn(&Cluster<ConfigOf<S>>) -> LivenessCheckerOf<S>),
     /// Checked against the client history at the end of the run. Scenarios list it under `always`.
-    History(fn() -> JudgeOf<S>),
+    History(fn() -> HistoryCheckerOf<S>),
 }
 
 /// A coverage point: a place in the protocol that a sweep can require to be reached (`sometimes`).
@@ -509,7 +515,7 @@ pub struct Forgery<S: Subject + ?Sized> {
     /// A one-line description of the forged message.
     pub about: &'static str,
     /// Forges a message.
-    pub forge: Forge<S::Protocol>,
+    pub forge: ForgeFn<S::Protocol>,
 }
 
 /// An adversarial scheduler: see [`scheduler`](crate::scheduler).

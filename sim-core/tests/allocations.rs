@@ -8,12 +8,12 @@ use std::cell::Cell;
 
 use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::{Chance, Delay};
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
-use sim_core::protocol::{Cluster, DiskDone, Tag};
-use sim_core::world::{Endpoint, LinkSettings, Pace, World};
-use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use sim_core::protocol::{Cluster, SyncOutcome, Tag};
+use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 
 /// Counts the allocations of the current thread only, because tests run in parallel.
 struct CountingAllocator;
@@ -113,14 +113,14 @@ impl Protocol for Node {
         }
     }
 
-    fn on_disk(&mut self, _: &mut Context<Self>, done: DiskDone) {
-        self.received += u64::from(matches!(done, DiskDone::Synced(_)));
+    fn on_disk(&mut self, _: &mut Context<Self>, done: SyncOutcome) {
+        self.received += u64::from(matches!(done, SyncOutcome::Synced(_)));
     }
 }
 
 const GAP: Delay = Delay::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
 
-fn setup(nodes: u32, load: Workload) -> Setup<Node, OneReply<Node>> {
+fn setup(nodes: u32, load: Workload) -> Setup<Node, SingleReplyClient<Node>> {
     let mut world = World::calm(nodes, Time::ZERO + Duration::from_secs(2));
     world.network.link = LinkSettings {
         latency: Delay::Uniform { from: Duration::from_micros(100), to: Duration::from_millis(1) },
@@ -136,7 +136,7 @@ fn setup(nodes: u32, load: Workload) -> Setup<Node, OneReply<Node>> {
     let mut setup = Setup::new(1, world, Cluster::new(vec![load; nodes as usize]));
     if let Workload::Serving = load {
         setup.world.clients.count = 3;
-        setup.world.clients.pace = Pace::Closed { think: Duration::from_millis(1).into() };
+        setup.world.clients.pace = RequestPacing::Closed { think: Duration::from_millis(1).into() };
         setup.workload = Some(std::rc::Rc::new(|_, draw| draw.below(10)));
     }
     setup
@@ -144,8 +144,8 @@ fn setup(nodes: u32, load: Workload) -> Setup<Node, OneReply<Node>> {
 
 /// Returns a variety of faults, spread over five nodes, that last for the whole run.
 fn lasting_faults() -> Vec<Fault> {
-    let all: Vec<Endpoint> = (0..5).map(|seat| Endpoint::Seat(Seat(seat))).collect();
-    let of = |seat: u32| vec![Seat(seat)];
+    let all: Vec<Endpoint> = (0..5).map(|seat| Endpoint::Seat(MachineId(seat))).collect();
+    let of = |seat: u32| vec![MachineId(seat)];
     let link = LinkSettings {
         latency: Delay::Uniform { from: Duration::from_micros(100), to: Duration::from_millis(3) },
         loss: Chance::from_percent(5),
@@ -177,7 +177,7 @@ fn allocations_of_a_warm_run(nodes: u32, load: Workload, warm_after: u32) -> (u6
 }
 
 fn allocations_of_warm(
-    setup: impl Fn() -> Setup<Node, OneReply<Node>>,
+    setup: impl Fn() -> Setup<Node, SingleReplyClient<Node>>,
     warm_after: u32,
 ) -> (u64, u64) {
     let mut simulation = Simulation::new(setup());
@@ -227,7 +227,8 @@ fn rule_12_lasting_faults_do_not_allocate() {
 #[test]
 fn a_thousand_nodes_need_no_matrix_of_links() {
     let before = BYTES.get();
-    let simulation = Simulation::<Node, OneReply<Node>>::new(setup(1_000, Workload::PingPong));
+    let simulation =
+        Simulation::<Node, SingleReplyClient<Node>>::new(setup(1_000, Workload::PingPong));
     let bytes = BYTES.get() - before;
     // A matrix of links would have a million entries; a node needs about half a kilobyte.
     assert!(bytes < 4_000_000, "{bytes} bytes for 1,000 nodes");

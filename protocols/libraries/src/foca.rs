@@ -14,10 +14,10 @@ use ::foca::{
 };
 use rand_chacha::ChaCha8Rng;
 use serde::{Deserialize, Serialize};
-use sim_core::check::{Goal, Step};
+use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::NoClient;
 use sim_core::id::NodeSet;
-use sim_core::protocol::{Cluster, Kind, Never};
+use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::subject::{Check, Flaw, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, Time};
 use sim_protocol_parts::tables::point;
@@ -171,8 +171,8 @@ impl Protocol for FocaNode {
         }
     }
 
-    fn kind(Datagram(bytes): &Datagram) -> Kind {
-        Kind(match header(bytes).message {
+    fn kind(Datagram(bytes): &Datagram) -> MessageKindId {
+        MessageKindId(match header(bytes).message {
             Message::Ping(_) => 0,
             Message::Ack(_) => 1,
             Message::PingReq { .. } => 2,
@@ -280,7 +280,7 @@ impl Detector for FocaNode {
 /// to that checker.
 struct LivenessAdapter<G>(G, fn(&mut G, &Step<'_, FocaNode>));
 
-impl<G: Goal<Swim>> Goal<FocaNode> for LivenessAdapter<G> {
+impl<G: LivenessChecker<Swim>> LivenessChecker<FocaNode> for LivenessAdapter<G> {
     fn observe(&mut self, step: &Step<'_, FocaNode>) {
         (self.1)(&mut self.0, step);
     }

@@ -16,8 +16,8 @@ use ::omnipaxos::util::LogEntry;
 use ::omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use serde::Deserialize;
 use sim_core::chance::Delay;
-use sim_core::client::OneReply;
-use sim_core::protocol::{Cluster, Kind, Recovered};
+use sim_core::client::SingleReplyClient;
+use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
@@ -95,7 +95,7 @@ impl Protocol for OmniPaxosNode {
         Self { me, config, incarnation, connections, ticks, disk, library, log, applied, store }
     }
 
-    fn restore(&mut self, found: Recovered<Self::Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Self::Record>) {
         self.disk = StorageAdapter::default();
         for change in found.records().flat_map(|changes| changes.to_vec()) {
             self.incarnation += u64::from(matches!(change, StorageChange::Started));
@@ -157,8 +157,8 @@ impl Protocol for OmniPaxosNode {
         self.call(cx, |library| library.append(proposal).expect("the membership never changes"));
     }
 
-    fn kind(packet: &Packet<SharedMessage>) -> Kind {
-        packet.message.as_ref().map_or(Kind(0), |SharedMessage(message)| kind(message))
+    fn kind(packet: &Packet<SharedMessage>) -> MessageKindId {
+        packet.message.as_ref().map_or(MessageKindId(0), |SharedMessage(message)| kind(message))
     }
 
     fn role(&self) -> &'static str {
@@ -318,7 +318,7 @@ pub(crate) struct OmniPaxosSubject;
 
 impl Subject for OmniPaxosSubject {
     type Protocol = OmniPaxosNode;
-    type Client = OneReply<OmniPaxosNode>;
+    type Client = SingleReplyClient<OmniPaxosNode>;
 
     const NAME: &'static str = "omnipaxos";
     const PROMISE: &'static str = "the library `omnipaxos` replicates a key-value store";

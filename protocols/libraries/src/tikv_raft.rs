@@ -15,9 +15,9 @@ use ::raft::storage::MemStorage;
 use ::raft::{RawNode, StateRole};
 use serde::Deserialize;
 use sim_core::chance::Delay;
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::id::ClientId;
-use sim_core::protocol::{Cluster, Kind, Recovered};
+use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
@@ -111,7 +111,7 @@ impl Protocol for RaftNode {
         Self { me, config, library, log: Log::new(), store: KvStore::default() }
     }
 
-    fn restore(&mut self, found: Recovered<Batch>) {
+    fn restore(&mut self, found: RecoveredRecords<Batch>) {
         for batch in found.records() {
             self.store_batch(&batch);
         }
@@ -153,8 +153,8 @@ impl Protocol for RaftNode {
         }
     }
 
-    fn kind(packet: &Packet) -> Kind {
-        Kind(packet.kind as u8)
+    fn kind(packet: &Packet) -> MessageKindId {
+        MessageKindId(packet.kind as u8)
     }
 
     fn role(&self) -> &'static str {
@@ -371,7 +371,7 @@ pub(crate) struct TikvRaftSubject;
 
 impl Subject for TikvRaftSubject {
     type Protocol = RaftNode;
-    type Client = OneReply<RaftNode>;
+    type Client = SingleReplyClient<RaftNode>;
 
     const NAME: &'static str = "tikv_raft";
     const PROMISE: &'static str = "the library `raft` replicates a key-value store";

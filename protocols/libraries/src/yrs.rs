@@ -17,7 +17,7 @@ use ::yrs::{
 };
 use serde::Deserialize;
 use sim_core::id::ClientId;
-use sim_core::protocol::{Cluster, Kind, Recovered};
+use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StaysWithIt;
@@ -112,7 +112,7 @@ impl Protocol for EditorNode {
         Self { me, config, document, text, inserted, done }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for Record { update, asked } in found.records() {
             let mut document = self.document.transact_mut();
             apply_update(&mut document, &update);
@@ -197,8 +197,8 @@ impl Protocol for EditorNode {
         cx.reply(id, Reply::Done);
     }
 
-    fn kind(message: &Message) -> Kind {
-        Kind(u8::from(matches!(message, Message::StateVector(_))))
+    fn kind(message: &Message) -> MessageKindId {
+        MessageKindId(u8::from(matches!(message, Message::StateVector(_))))
     }
 }
 

@@ -5,8 +5,8 @@
 use sim_core::Context;
 use sim_core::check::{Invariant, Step};
 use sim_core::context::{Destination, Effect};
-use sim_core::id::{ClientId, NodeId, RequestId, Seat};
-use sim_core::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
+use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
+use sim_core::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
 use sim_core::subject::{Check, Subject};
 use sim_core::time::Time;
 use sim_protocols::kv::{self, Kv};
@@ -168,7 +168,7 @@ impl TestCluster {
     /// Restarts a node from its disk.
     pub(crate) fn restart(&mut self, node: u32) {
         let mut raft = Raft::new(NodeId(node), &self.cluster);
-        raft.restore(Recovered::new(self.disks[node as usize].clone()));
+        raft.restore(RecoveredRecords::new(self.disks[node as usize].clone()));
         self.nodes[node as usize] = Some(raft);
         self.step(node, |raft, cx| raft.on_start(cx));
     }
@@ -181,7 +181,7 @@ impl TestCluster {
         let raft = &*raft;
         let step = Step {
             time: Time::ZERO,
-            seat: Seat(node),
+            seat: MachineId(node),
             node: me,
             incarnation: self.incarnations[me.index()],
             state: Some(raft),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use sim_core::check::{Goal, Step};
+use sim_core::check::{LivenessChecker, Step};
 use sim_core::subject::{Property, Subject};
 use sim_core::{NodeId, Protocol, RequestId, Time};
 
@@ -70,7 +70,7 @@ impl<P: Replica, A: AcknowledgedUpdates<P>> Convergence<P, A> {
     }
 }
 
-impl<P: Replica, A: AcknowledgedUpdates<P>> Goal<P> for Convergence<P, A> {
+impl<P: Replica, A: AcknowledgedUpdates<P>> LivenessChecker<P> for Convergence<P, A> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let mut has_changed = false;
         for (id, reply) in step.replies() {

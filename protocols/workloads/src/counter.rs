@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use sim_core::check::consistency::Fate;
+use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::Counter;
-use sim_core::check::{Judge, Judgement};
+use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
 use sim_core::subject::{Operations, Property, Subject};
 use sim_core::{Protocol, RequestId};
@@ -96,7 +96,7 @@ impl State {
     }
 }
 
-fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
+fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| match request {
         Request::Add(amount) => *reply == Reply::Added(*amount),
         Request::Read => matches!(reply, Reply::Value(_)),
@@ -107,8 +107,8 @@ fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
 /// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
 struct BoundsChecker(ReadFreshness);
 
-impl Judge<Request, Reply> for BoundsChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
+impl HistoryChecker<Request, Reply> for BoundsChecker {
+    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
         let (mut counter, mut checked) = (Counter::default(), Vec::new());
         for operation in history.operations() {
@@ -116,9 +116,11 @@ impl Judge<Request, Reply> for BoundsChecker {
             match (operation.asked, &operation.outcome) {
                 (_, Outcome::Refused) => continue,
                 (Request::Add(amount), Outcome::Ok(_)) if self.0 == ReadFreshness::Fresh => {
-                    counter.add(Fate::Committed, open, signed(amount));
+                    counter.add(CommitStatus::Committed, open, signed(amount));
                 }
-                (Request::Add(amount), _) => counter.add(Fate::Unknown, open, signed(amount)),
+                (Request::Add(amount), _) => {
+                    counter.add(CommitStatus::Unknown, open, signed(amount))
+                }
                 (Request::Read, Outcome::Ok(Reply::Value(sum))) => {
                     counter.read(open, signed(*sum), false);
                 }
@@ -126,9 +128,9 @@ impl Judge<Request, Reply> for BoundsChecker {
             }
             checked.push(operation);
         }
-        counter.within_bounds().violations.first().map_or(Judgement::Holds, |finding| {
+        counter.within_bounds().violations.first().map_or(HistoryVerdict::Holds, |finding| {
             let operation = |place: u32| describe_operation(checked[place as usize]);
-            Judgement::Violated(finding.words(&|value| value.to_string(), &operation))
+            HistoryVerdict::Violated(finding.words(&|value| value.to_string(), &operation))
         })
     }
 }

@@ -2,23 +2,23 @@
 
 use std::fmt::Debug;
 
-use sim_core::check::{Judge, Judgement};
+use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
 
 /// Checks that each reply matches its request, and then runs an inner checker.
 pub(crate) struct ReplyMatcher<O, R> {
     pub(crate) answers: fn(&O, &R) -> bool,
-    pub(crate) check: Box<dyn Judge<O, R>>,
+    pub(crate) check: Box<dyn HistoryChecker<O, R>>,
 }
 
-impl<O: Debug, R: Debug> Judge<O, R> for ReplyMatcher<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> Judgement {
+impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyMatcher<O, R> {
+    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome
                 && !(self.answers)(&operation.asked, reply)
             {
                 let operation = describe_operation(operation);
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{operation} returned `{reply:?}`, which is not an answer to that request"
                 ));
             }

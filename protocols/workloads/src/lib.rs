@@ -86,9 +86,11 @@ impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> Workloa
 pub mod prelude {
     pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-    pub use sim_core::check::{Goal, Invariant, Step};
+    pub use sim_core::check::{Goal, Invariant, LivenessChecker, Step};
     pub use sim_core::id::{ClientId, NodeSet};
-    pub use sim_core::protocol::{DiskDone, Kind, Never, Recovered, Tag};
+    pub use sim_core::protocol::{
+        DiskDone, Kind, MessageKindId, Never, Recovered, RecoveredRecords, SyncOutcome, Tag,
+    };
     pub use sim_core::subject::{
         Described, FaultModel, Flaws, Hazard, Named, PermanentFailures, Points, Property, Roles,
         Subject,

@@ -5,9 +5,9 @@
 use std::fmt;
 
 use sim_core::RequestId;
-use sim_core::check::Judge;
-use sim_core::check::consistency::{Level, ListAppend, RequiredOrder};
-use sim_core::history::{Access, Reading, Value};
+use sim_core::check::HistoryChecker;
+use sim_core::check::consistency::{ConsistencyModel, ListAppend, RequiredOrder};
+use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::subject::{Operations, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
@@ -86,13 +86,17 @@ impl State {
 
 /// Creates a checker that treats each operation as a transaction with a single access. For such transactions, strict
 /// serializability is equivalent to linearizability (Herlihy & Wing, TOPLAS 1990).
-fn checker(required_order: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
+fn checker(required_order: RequiredOrder) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
-    let check = Box::new(ListAppend::new(Level::Serializable, required_order, OPERATIONS.reading));
+    let check = Box::new(ListAppend::new(
+        ConsistencyModel::Serializable,
+        required_order,
+        OPERATIONS.reading,
+    ));
     Box::new(ReplyMatcher { answers, check })
 }
 
-fn reading(request: Request, reply: Option<&Reply>) -> Reading {
+fn reading(request: Request, reply: Option<&Reply>) -> GenericOperation {
     let object = Value::Name("log".into());
     let found = match reply {
         Some(Reply::Entries(entries)) => {
@@ -104,7 +108,7 @@ fn reading(request: Request, reply: Option<&Reply>) -> Reading {
         Request::Append(entry) => Access::Append { object, value: Value::Number(entry) },
         Request::Read => Access::Read { object, found },
     };
-    Reading {
+    GenericOperation {
         function: "transaction",
         object: None,
         given: Value::Nil,

@@ -4,7 +4,7 @@ use std::fmt;
 
 use sim_core::RequestId;
 use sim_core::check::linearizable::{Model, judge};
-use sim_core::history::Reading;
+use sim_core::history::GenericOperation;
 use sim_core::subject::{Operations, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_value, value_of};
@@ -106,7 +106,7 @@ impl Model for State {
 /// Reports and exports treat the register as the key `x` of a store.
 const KEY: Key = Key(0);
 
-fn reading(request: Request, reply: Option<&Reply>) -> Reading {
+fn reading(request: Request, reply: Option<&Reply>) -> GenericOperation {
     let command = match request {
         Request::Write(value) => Command::Put { key: KEY, value },
         Request::Read => Command::Get { key: KEY },

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use sim_core::check::{Judge, Judgement};
+use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::subject::{Operations, Property, Subject};
 use sim_core::{Protocol, RequestId};
@@ -93,7 +93,7 @@ impl State {
     }
 }
 
-fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
+fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| match request {
         Request::Add(element) => *reply == Reply::Added(*element),
         Request::Read => matches!(reply, Reply::Elements(_)),
@@ -104,8 +104,8 @@ fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
 /// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
 struct BoundsChecker(ReadFreshness);
 
-impl Judge<Request, Reply> for BoundsChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
+impl HistoryChecker<Request, Reply> for BoundsChecker {
+    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
         // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();
@@ -131,7 +131,7 @@ impl Judge<Request, Reply> for BoundsChecker {
             let (read, add) = (describe_operation(read), describe_operation(add));
             Some(format!("{read} did not return {element}, although {add} had been acknowledged"))
         });
-        violation.map_or(Judgement::Holds, Judgement::Violated)
+        violation.map_or(HistoryVerdict::Holds, HistoryVerdict::Violated)
     }
 }
 

@@ -4,12 +4,12 @@ use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
 
-use sim_core::check::Judgement;
-use sim_core::client::OneReply;
+use sim_core::check::HistoryVerdict;
+use sim_core::client::SingleReplyClient;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
 use sim_core::rng::Key;
-use sim_core::subject::{Check, InvocationOf, Operations, ResultOf, Scope};
+use sim_core::subject::{Check, InvocationOf, OperationBounds, Operations, ResultOf};
 use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
@@ -48,7 +48,7 @@ impl<Q: TestValue, R: TestValue, V: TestValue + Default> Replica for StubReplica
 
 impl<Q: TestValue, R: TestValue, V: TestValue + Default> Subject for StubReplica<Q, R, V> {
     type Protocol = Self;
-    type Client = OneReply<Self>;
+    type Client = SingleReplyClient<Self>;
 
     const NAME: &'static str = "node";
     const PROMISE: &'static str = "";
@@ -60,7 +60,7 @@ type OperationsOf<S> = Operations<InvocationOf<S>, InvocationOf<S>, ResultOf<S>>
 fn judge<S: Subject>(
     property: &Property<S>,
     history: &History<InvocationOf<S>, ResultOf<S>>,
-) -> Judgement {
+) -> HistoryVerdict {
     let Check::History(checker) = property.check else { panic!("not a property of histories") };
     checker().judge(history)
 }
@@ -75,7 +75,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     let (mut state, mut history, mut draw) = (M::default(), History::default(), Key::new(1).draw());
     for id in (1..=100).map(request) {
         let kind = id.number as usize % operations.names.len();
-        let request = (operations.draw)(kind, Scope { keys: 3, nodes: 3 }, id, &mut draw);
+        let request = (operations.draw)(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut draw);
         let (reply, printed) = (apply(&mut state, id, &request), format!("{request:?}"));
         let parsed = (operations.parse)(&printed, &|_| None).expect(&printed);
         assert_eq!(format!("{parsed:?}"), printed);
@@ -86,7 +86,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     assert!((operations.parse)("fly 7", &|_| None).is_err());
     assert!((operations.parse_told)("perhaps").is_err());
     for property in properties {
-        assert_eq!(judge(property, &history), Judgement::Holds, "{}", property.name);
+        assert_eq!(judge(property, &history), HistoryVerdict::Holds, "{}", property.name);
     }
 }
 
@@ -111,7 +111,7 @@ pub(crate) fn assert_verdicts<S: Subject>(
             history.complete(client, outcome, Time::ZERO);
         }
         match (judge(property, &history), holds) {
-            (Judgement::Holds, true) | (Judgement::Violated(_), false) => {}
+            (HistoryVerdict::Holds, true) | (HistoryVerdict::Violated(_), false) => {}
             (verdict, _) => panic!("{} of `{script}`: {verdict:?}", property.name),
         }
     }

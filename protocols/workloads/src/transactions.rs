@@ -11,8 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::RequestId;
-use sim_core::check::Judge;
-use sim_core::check::consistency::{Level, RequiredOrder};
+use sim_core::check::HistoryChecker;
+use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::Key;
 use sim_protocol_parts::transactions::consistent;
@@ -28,7 +28,7 @@ use crate::history::ReplyMatcher;
 #[must_use]
 pub const fn strict_serializable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time, in an order that agrees with real time";
-    let check = || checker(Level::Serializable, RequiredOrder::Time);
+    let check = || checker(ConsistencyModel::Serializable, RequiredOrder::Time);
     Property::of_the_history("strict_serializable", about, check)
 }
 
@@ -37,7 +37,7 @@ pub const fn strict_serializable<S: WorkloadSubject<Request, Reply>>() -> Proper
 pub const fn serializable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time";
     Property::of_the_history("serializable", about, || {
-        checker(Level::Serializable, RequiredOrder::Nothing)
+        checker(ConsistencyModel::Serializable, RequiredOrder::Nothing)
     })
 }
 
@@ -47,7 +47,7 @@ pub const fn serializable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 pub const fn snapshot_isolation<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "each transaction reads a snapshot, and concurrent ones do not write the same key";
     Property::of_the_history("snapshot_isolation", about, || {
-        checker(Level::Snapshot, RequiredOrder::Nothing)
+        checker(ConsistencyModel::Snapshot, RequiredOrder::Nothing)
     })
 }
 
@@ -56,7 +56,7 @@ pub const fn snapshot_isolation<S: WorkloadSubject<Request, Reply>>() -> Propert
 pub const fn read_committed<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions only read what has been committed";
     Property::of_the_history("read_committed", about, || {
-        checker(Level::ReadCommitted, RequiredOrder::Nothing)
+        checker(ConsistencyModel::ReadCommitted, RequiredOrder::Nothing)
     })
 }
 
@@ -77,7 +77,10 @@ impl State {
     }
 }
 
-fn checker(level: Level, required_order: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
+fn checker(
+    level: ConsistencyModel,
+    required_order: RequiredOrder,
+) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| {
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use serde::Deserialize;
 use sim_core::process::{Either, Node, Process, Program, Task, race};
-use sim_core::protocol::Kind;
+use sim_core::protocol::MessageKindId;
 use sim_core::subject::{Flaws, Named};
 use sim_core::{Duration, NodeId, RequestId};
 
@@ -66,7 +66,7 @@ impl Program for BankProgram {
         if node.me() == SENDER { send_payments(node).await } else { receive_payments(node).await }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
-use sim_core::protocol::{Cluster, Kind, Recovered};
+use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{Flaws, Named};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 
@@ -76,7 +76,7 @@ impl Protocol for Bank {
         Self { config, ledger: Vec::new(), known: BTreeSet::new(), outbox: BTreeMap::new() }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match record {
                 Record::Accepted(payment) => self.accept(payment),
@@ -134,7 +134,7 @@ impl Protocol for Bank {
         cx.set_timer(Timer::Retry, self.config.retry);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::client::OneReply;
+use sim_core::check::{Invariant, LivenessChecker, Step};
+use sim_core::client::SingleReplyClient;
 use sim_core::subject::{self, FaultModel, Operations, OperationsOf, Point, Property, Subject};
 use sim_core::{RequestId, Time};
 
@@ -14,7 +14,7 @@ pub(crate) struct PaymentsSubject;
 
 impl Subject for PaymentsSubject {
     type Protocol = Bank;
-    type Client = OneReply<Bank>;
+    type Client = SingleReplyClient<Bank>;
 
     const NAME: &'static str = "payments";
     const PROMISE: &'static str = "each accepted payment is credited exactly once";
@@ -75,7 +75,7 @@ struct NoLostPayments {
     since: Option<Time>,
 }
 
-impl Goal<Bank> for NoLostPayments {
+impl LivenessChecker<Bank> for NoLostPayments {
     fn observe(&mut self, step: &Step<'_, Bank>) {
         let Some(bank) = step.state else { return };
         let count = if step.node == SENDER { &mut self.accepted } else { &mut self.credited };

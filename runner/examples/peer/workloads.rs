@@ -1,7 +1,7 @@
 //! The nodes of the workloads, as state machines.
 
 use sim_core::chance::Delay;
-use sim_core::protocol::{Cluster, Kind, Never};
+use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::{Context, Duration, NodeId, Protocol};
 
 use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
@@ -38,8 +38,8 @@ impl Protocol for PingPong {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
-        Kind(message.kind as u8)
+    fn kind(message: &Message) -> MessageKindId {
+        MessageKindId(message.kind as u8)
     }
 }
 
@@ -82,8 +82,8 @@ impl Protocol for Storm {
         cx.set_timer(Tick, Duration::from_millis(10));
     }
 
-    fn kind(message: &Message) -> Kind {
-        Kind(message.kind as u8)
+    fn kind(message: &Message) -> MessageKindId {
+        MessageKindId(message.kind as u8)
     }
 }
 
@@ -145,8 +145,8 @@ impl Protocol for Heartbeat {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
-        Kind(message.kind as u8)
+    fn kind(message: &Message) -> MessageKindId {
+        MessageKindId(message.kind as u8)
     }
 }
 

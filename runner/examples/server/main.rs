@@ -46,7 +46,7 @@ impl Protocol for Node {
     }
 
     /// Rebuilds the node's state after a crash, by replaying the requests stored on its disk.
-    fn restore(&mut self, disk: Recovered<Self::Record>) {
+    fn restore(&mut self, disk: RecoveredRecords<Self::Record>) {
         for (id, request) in disk.records() {
             self.replies.insert(id, self.state.apply(id, &request));
         }
@@ -71,7 +71,7 @@ impl Protocol for Node {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

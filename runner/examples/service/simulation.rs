@@ -13,10 +13,10 @@ use std::process::ExitCode;
 
 use serde::Deserialize;
 use sim_core::NodeId;
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{self, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
@@ -38,7 +38,7 @@ impl Program for SimulatedService {
     type Reply = Output;
     type Record = Call;
     type State = ();
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -60,7 +60,7 @@ impl Program for SimulatedService {
             .expect("the service runs until it crashes");
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
@@ -74,7 +74,7 @@ struct Config {
 
 impl Subject for SimulatedService {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "service";
     const PROMISE: &'static str =

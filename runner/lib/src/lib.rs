@@ -56,7 +56,7 @@ pub mod scenario {
 
 /// The protocols that can be run by name.
 pub mod catalogue {
-    pub use sim_core::engine::Runnable;
+    pub use sim_core::engine::{Runnable, RunnableSubject};
 
     pub use sim_record::recording::{ReplayResult, Retraced};
     pub use sim_record::run::catalogue::{Catalogue, Entry};

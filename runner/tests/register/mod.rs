@@ -3,8 +3,8 @@
 use serde::Deserialize;
 use sim_core::Context;
 use sim_core::chance::Delay;
-use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
-use sim_core::client::OneReply;
+use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
+use sim_core::client::SingleReplyClient;
 use sim_core::history::History;
 use sim_core::id::NodeId;
 use sim_core::protocol::{Cluster, Never, Protocol};
@@ -63,7 +63,7 @@ impl Invariant<StubRegister> for StubChecker {
     }
 }
 
-impl Goal<StubRegister> for StubChecker {
+impl LivenessChecker<StubRegister> for StubChecker {
     fn observe(&mut self, _: &Step<'_, StubRegister>) {}
 
     fn met_since(&self) -> Option<Time> {
@@ -75,15 +75,15 @@ impl Goal<StubRegister> for StubChecker {
     }
 }
 
-impl<O, R> Judge<O, R> for StubChecker {
-    fn judge(&mut self, _: &History<O, R>) -> Judgement {
-        Judgement::Holds
+impl<O, R> HistoryChecker<O, R> for StubChecker {
+    fn judge(&mut self, _: &History<O, R>) -> HistoryVerdict {
+        HistoryVerdict::Holds
     }
 }
 
 impl Subject for StubRegister {
     type Protocol = Self;
-    type Client = OneReply<Self>;
+    type Client = SingleReplyClient<Self>;
 
     const NAME: &'static str = "register";
     const PROMISE: &'static str = "One value, as if in one place.";

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use sim_core::chance::Delay;
 use sim_core::fault::FaultKind;
-use sim_core::id::{NodeId, Seat};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
 use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
@@ -116,7 +116,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
         format!("{regions}, links: {{ A -> B: {{ loss: 1% }}, B -> D: {{ latency: 7ms }} }}");
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
     let world = distant(&network, faults).outline.world;
-    let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(Seat(seat)));
+    let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(MachineId(seat)));
     let ms = |length| Delay::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
     // Returns a link's settings at a given second. If several faults change the link, the latest one applies.

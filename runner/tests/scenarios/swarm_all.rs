@@ -1,7 +1,7 @@
 //! Tests `swarm: all`, which generates random faults from a protocol's fault model, and the ways in which a scenario
 //! can restrict those faults.
 
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_runner::Catalogue;
 use sim_runner::scenario::Source;
 use sim_runner::summary::{Summary, SweepVerdict};
@@ -93,8 +93,8 @@ fn only_the_faults_of_the_model_are_drawn() {
 fn a_removed_kind_of_fault_never_occurs() {
     let faults = |overrides| sweep(&source("raft", overrides), 20).totals.faults;
     let (all, fewer) = (faults(&[]), faults(&["swarm.faults.pause=~"]));
-    assert!(all[Family::Pause as usize] > 0 && fewer[Family::Crash as usize] > 0);
-    assert_eq!(fewer[Family::Pause as usize], 0);
+    assert!(all[FaultCategory::Pause as usize] > 0 && fewer[FaultCategory::Crash as usize] > 0);
+    assert_eq!(fewer[FaultCategory::Pause as usize], 0);
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
         );
         let summary = sweep(&Source::new("no_votes.yaml", text), 3);
         assert!(!summary.has_failed(), "{protocol}");
-        assert!(summary.totals.faults[Family::Drop as usize] > 0, "{protocol}");
+        assert!(summary.totals.faults[FaultCategory::Drop as usize] > 0, "{protocol}");
     }
 }
 

@@ -27,7 +27,7 @@ type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 /// # use sim_core::NodeId;
 /// # use sim_core::files::Call;
 /// # use sim_core::process::{Node, Program};
-/// # use sim_core::protocol::Medium;
+/// # use sim_core::protocol::StorageFormat;
 /// # use sim_tokio::{Packet, clients};
 /// # use sim_tokio as tokio;
 /// use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -57,7 +57,7 @@ type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 /// #     type Reply = u64;
 /// #     type Record = Call;
 /// #     type State = ();
-/// #     const DISK: Medium<Call> = Medium::FILES;
+/// #     const DISK: StorageFormat<Call> = StorageFormat::FILES;
 ///
 /// async fn run(node: Node<Self>) {
 ///     let program = async {

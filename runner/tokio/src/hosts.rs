@@ -43,9 +43,9 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::Call;
 use sim_core::process::host::Host;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Medium, Never};
+use sim_core::protocol::{Never, StorageFormat};
 use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, Seat, Setup, Simulation, Time};
+use sim_core::{Cluster, MachineId, Setup, Simulation, Time};
 use sim_tokio_system::on_new_thread;
 
 use crate::net::Packet;
@@ -274,8 +274,10 @@ impl Sim {
     fn fault(&self, during: &Range<Duration>, planned: &PlannedFault) -> Fault {
         let seat = |host: &String| {
             let place = self.hosts.iter().position(|(name, _)| name == host);
-            Seat(place.unwrap_or_else(|| panic!("a fault refers to the unknown host {host:?}"))
-                as u32)
+            MachineId(
+                place.unwrap_or_else(|| panic!("a fault refers to the unknown host {host:?}"))
+                    as u32,
+            )
         };
         let kind = match planned {
             PlannedFault::Crash(host) => {
@@ -336,7 +338,7 @@ impl Program for HostProgram {
     type Reply = Never;
     type Record = Call;
     type State = ();
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let config = node.config().clone();

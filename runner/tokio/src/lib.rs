@@ -7,8 +7,8 @@
 //! ```
 //! use sim_core::files::Call;
 //! use sim_core::process::{Node, Process, Program};
-//! use sim_core::protocol::{Medium, Never};
-//! use sim_core::{Cluster, NodeId, Seat, Setup, Simulation, Time, world::World};
+//! use sim_core::protocol::{StorageFormat, Never};
+//! use sim_core::{Cluster, NodeId, MachineId, Setup, Simulation, Time, world::World};
 //! use sim_tokio::Packet;
 //! use sim_tokio as tokio; // in a service of your own `[patch.crates-io]` does this
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, split};
@@ -34,7 +34,7 @@
 //!     type Reply = Never;
 //!     type Record = Call;
 //!     type State = String;
-//!     const DISK: Medium<Call> = Medium::FILES;
+//!     const DISK: StorageFormat<Call> = StorageFormat::FILES;
 //!
 //!     async fn run(node: Node<Self>) {
 //!         let program = async {
@@ -55,7 +55,7 @@
 //! let calm = World::calm(2, Time::from_nanos(1_000_000_000));
 //! let mut run = Simulation::<Process<Echo>>::new(Setup::new(1, calm, Cluster::new(vec![(); 2])));
 //! run.run();
-//! assert_eq!(*run.process(Seat(1)).expect("the node is running").state(), "hello");
+//! assert_eq!(*run.process(MachineId(1)).expect("the node is running").state(), "hello");
 //! ```
 //!
 //! # Real and simulated parts

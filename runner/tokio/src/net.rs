@@ -16,7 +16,7 @@ pub mod unix;
 
 /// ```
 /// use sim_core::process::{Node, Program};
-/// use sim_core::protocol::{Kind, Medium};
+/// use sim_core::protocol::{MessageKindId, StorageFormat};
 /// use sim_tokio::Packet;
 /// # use sim_core::files::Call;
 /// # use sim_core::protocol::Never;
@@ -31,11 +31,11 @@ pub mod unix;
 /// #   type Reply = Never;
 /// #   type Record = Call;
 /// #   type State = ();
-/// #   const DISK: Medium<Call> = Medium::FILES;
+/// #   const DISK: StorageFormat<Call> = StorageFormat::FILES;
 /// #   async fn run(node: Node<Self>) {}
 ///
 ///     // For `Subject::MESSAGES = Packet::KINDS`: fault triggers and counters can then refer to these kinds.
-///     fn kind(packet: &Packet) -> Kind {
+///     fn kind(packet: &Packet) -> MessageKindId {
 ///         packet.kind()
 ///     }
 /// }

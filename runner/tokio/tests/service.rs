@@ -13,9 +13,9 @@ use sim_core::chance::Chance;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Medium, Never};
+use sim_core::protocol::{Never, StorageFormat};
 use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, Duration, Seat, Setup, Simulation, Time};
+use sim_core::{Cluster, Duration, MachineId, Setup, Simulation, Time};
 use sim_tokio as tokio;
 use sim_tokio::Packet;
 use tokio::fs;
@@ -45,7 +45,7 @@ impl Program for TestProgram {
     type Reply = Never;
     type Record = Call;
     type State = Log;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async { node.config().0(node.clone()).await };
@@ -92,7 +92,7 @@ fn simulate(
 
 /// Returns the lines that a node has logged.
 fn log(run: &Run, seat: u32) -> Log {
-    run.process(Seat(seat)).expect("the node is running").state().clone()
+    run.process(MachineId(seat)).expect("the node is running").state().clone()
 }
 
 fn note(node: &Node<TestProgram>, what: impl fmt::Display) {
@@ -158,7 +158,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
         world.network.link.loss = Chance::from_percent(5);
         world.network.link.duplicate = Chance::from_percent(5);
         world.network.link.reorder = Chance::from_percent(20);
-        let groups = [0, 1].map(|seat| vec![Endpoint::Seat(Seat(seat))]).into();
+        let groups = [0, 1].map(|seat| vec![Endpoint::Seat(MachineId(seat))]).into();
         world.faults.push(Fault {
             at: at(100),
             until: Some(at(2_000)),
@@ -175,7 +175,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
 #[test]
 fn a_restarted_node_resets_the_streams_of_its_predecessor() {
     let mut world = world(60_000);
-    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults.push(Fault { at: at(15), until: Some(at(500)), kind: crash });
     let run = simulate(3, world, reads_the_pattern, writes_the_pattern);
     let end = &log(&run, 1)[0];
@@ -434,7 +434,7 @@ fn a_crash_keeps_the_files_that_were_synced() {
     };
     let mut world = world(1_000);
     world.disk.lose_unsynced = Chance::from_percent(100);
-    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults.push(Fault { at: at(500), until: Some(at(600)), kind: crash });
     let run = simulate(1, world, program, idle);
     assert_eq!(log(&run, 0), ["600 hello false"]);
@@ -468,8 +468,8 @@ fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
         world.faults.extend([100, 200].map(fault));
         log(&simulate(1, world, program, idle), 0)
     };
-    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     assert_eq!(found(ext4, crash.clone()), ["201 x"]);
     assert_eq!(found(writes_with_o_sync, crash), ["201 "], "the name was never synced");
-    assert_eq!(found(writes_with_o_sync, FaultKind::kill(Seat(0))), ["201 xx"]);
+    assert_eq!(found(writes_with_o_sync, FaultKind::kill(MachineId(0))), ["201 xx"]);
 }

@@ -80,14 +80,14 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `workload` | A module of `sim_workloads`, which supplies the clients' operations. | no operations |
 /// | `guarantees` | A list of that module's properties, such as `[linearizable]`. Required with `workload`. | |
 /// | `operations` | Your own `Operations`, instead of a workload. | |
-/// | `invariants`, `liveness` | Lists of types that implement `Described` and `Invariant` or `Goal`. | none |
+/// | `invariants`, `liveness` | Lists of types that implement `Described` and `Invariant` or `LivenessChecker`. | none |
 /// | `properties` | A list of further `Property` values. | none |
 /// | `messages`, `timers` | An enum that derives `Named`. For `messages`, also implement `Protocol::kind`. | unnamed |
 /// | `roles` | An enum that derives `Roles`. Also implement `Protocol::role`. | one role |
 /// | `points`, `sites` | An enum that derives `Points`. | none |
 /// | `flaws` | An enum that derives `Flaws`. | none |
 /// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
-/// | `client` | A type that implements `Client`. | `OneReply<Self>` |
+/// | `client` | A type that implements `Client`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
 #[proc_macro_derive(Subject, attributes(subject))]
 pub fn subject(input: TokenStream) -> TokenStream {

@@ -24,8 +24,10 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let Options { name, client, properties, constants, .. } = keys;
     let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
     let promise = first_paragraph(attrs).unwrap_or_default();
-    let client = client
-        .map_or_else(|| quote!(::sim_core::client::OneReply<Self>), |it| it.to_token_stream());
+    let client = client.map_or_else(
+        || quote!(::sim_core::client::SingleReplyClient<Self>),
+        |it| it.to_token_stream(),
+    );
     let (of, arguments, bounds) = generics.split_for_impl();
     Ok(quote! {
         #[automatically_derived]

@@ -45,8 +45,8 @@ use self::budget::WorkBudget;
 use self::choices::WriterAssignment;
 pub use self::cycle::Anomaly;
 use self::graph::DependencyGraph;
-pub use self::graph::{Dependency, Kind};
-pub use self::list_append::{ListAppend, ReadingOf};
+pub use self::graph::{Dependency, DependencyKind, Kind};
+pub use self::list_append::{ListAppend, OperationConverter, ReadingOf};
 use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 
 /// The former name of [`RequiredOrder`], kept for backward compatibility.
@@ -59,22 +59,22 @@ pub use RequiredOrder as Keeps;
 /// and for those, [`Serializable`](Self::Serializable) with session order is sequential consistency.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
 /// // Two doctors on duty see that the other one is on duty too, and both leave: write skew.
 /// let mut history = Transactions::default();
 /// for (session, seen, left) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
 ///         [Access::Read { object: seen, value: None }, Access::Write { object: left, value: 7 }];
-///     history.add(session, Fate::Committed, 0..9, &accesses);
+///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// assert_eq!(history.judge(Level::Snapshot, 1_000), Verdict::Holds);
-/// let Verdict::Violated(found) = history.judge(Level::Serializable, 1_000) else { panic!() };
+/// assert_eq!(history.judge(ConsistencyModel::Snapshot, 1_000), Verdict::Holds);
+/// let Verdict::Violated(found) = history.judge(ConsistencyModel::Serializable, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly.to_string(), "write skew");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
-pub enum Level {
+pub enum ConsistencyModel {
     /// A session reads its own writes, or newer ones.
     ReadYourWrites,
     /// A session reads the versions that it has read before, or newer ones.
@@ -97,16 +97,19 @@ pub enum Level {
     Serializable,
 }
 
-/// The order that a consistency model must respect, in addition to its [`Level`].
+/// The former name of [`ConsistencyModel`], kept for backward compatibility.
+pub use self::ConsistencyModel as Level;
+
+/// The order that a consistency model must respect, in addition to its [`ConsistencyModel`].
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions, Verdict};
 ///
 /// // A client reads the old value after the write of another client has returned.
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
-/// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
-/// let holds = |required_order| history.judge_keeping(Level::Serializable, required_order, 1_000) == Verdict::Holds;
+/// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
+/// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
+/// let holds = |required_order| history.judge_keeping(ConsistencyModel::Serializable, required_order, 1_000) == Verdict::Holds;
 /// // Serializability allows this stale read, even with session order, but strict serializability does not.
 /// assert_eq!([RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time].map(holds), [true, true, false]);
 /// ```
@@ -124,21 +127,21 @@ pub enum RequiredOrder {
 /// How a transaction ended.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
-/// let is_sound = |writer: Fate| {
+/// let is_sound = |writer: CommitStatus| {
 ///     let mut history = Transactions::default();
 ///     history.add(0, writer, 0..1, &[Access::Write { object: 0, value: 7 }]);
-///     history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: Some(7) }]);
-///     history.judge(Level::ReadCommitted, 1_000) == Verdict::Holds
+///     history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: Some(7) }]);
+///     history.judge(ConsistencyModel::ReadCommitted, 1_000) == Verdict::Holds
 /// };
 /// // The read proves that a commit whose reply was lost took effect. If the writer aborted, it is an
 /// // aborted read.
-/// assert!(is_sound(Fate::Unknown));
-/// assert!(!is_sound(Fate::Undone));
+/// assert!(is_sound(CommitStatus::Unknown));
+/// assert!(!is_sound(CommitStatus::Undone));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fate {
+pub enum CommitStatus {
     /// The transaction took effect.
     Committed,
     /// The transaction aborted and had no effect.
@@ -147,18 +150,21 @@ pub enum Fate {
     Unknown,
 }
 
+/// The former name of [`CommitStatus`], kept for backward compatibility.
+pub use self::CommitStatus as Fate;
+
 /// A read or write within a transaction.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
 /// // A read of a list shows the order of all appends before it, so two reads can contradict each other.
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 1 }]);
-/// history.add(1, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 2 }]);
-/// history.add(2, Fate::Committed, 0..9, &[Access::ReadList { object: 0, values: &[1, 2] }]);
-/// history.add(3, Fate::Committed, 0..9, &[Access::ReadList { object: 0, values: &[2, 1] }]);
-/// let Verdict::Violated(found) = history.judge(Level::ReadCommitted, 1_000) else { panic!() };
+/// history.add(0, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 1 }]);
+/// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 2 }]);
+/// history.add(2, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[1, 2] }]);
+/// history.add(3, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[2, 1] }]);
+/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::IncompatibleOrder);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -197,16 +203,16 @@ pub enum Access<'a> {
 /// A history of transactions.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
 /// // A transfer writes to two accounts. Another transaction sees only one of the writes.
 /// let write = |object, value| Access::Write { object, value };
 /// let read = |object, value| Access::Read { object, value };
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Committed, 0..9, &[write(0, 90), write(1, 10)]);
-/// history.add(1, Fate::Committed, 0..9, &[read(0, Some(90)), read(1, None)]);
-/// assert_eq!(history.judge(Level::ReadCommitted, 1_000), Verdict::Holds);
-/// let Verdict::Violated(found) = history.judge(Level::ReadAtomic, 1_000) else { panic!() };
+/// history.add(0, CommitStatus::Committed, 0..9, &[write(0, 90), write(1, 10)]);
+/// history.add(1, CommitStatus::Committed, 0..9, &[read(0, Some(90)), read(1, None)]);
+/// assert_eq!(history.judge(ConsistencyModel::ReadCommitted, 1_000), Verdict::Holds);
+/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadAtomic, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::ReadSkew);
 /// ```
 #[derive(Default)]
@@ -219,7 +225,7 @@ pub struct Transactions {
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
     session: u32,
-    fate: Fate,
+    fate: CommitStatus,
     invoked: u64,
     /// When the transaction returned, or `u64::MAX` if it never did.
     returned: u64,
@@ -228,15 +234,15 @@ struct Transaction {
 /// The verdict on a history.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
 /// // Two transactions append the same value, so a read of it is ambiguous.
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
-/// history.add(1, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
-/// assert_eq!(history.judge(Level::Serializable, 1_000), Verdict::Holds);
-/// history.add(2, Fate::Committed, 0..9, &[Access::ReadList { object: 0, values: &[7] }]);
-/// assert!(matches!(history.judge(Level::Serializable, 1_000), Verdict::Unknown(_)));
+/// history.add(0, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
+/// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
+/// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
+/// history.add(2, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[7] }]);
+/// assert!(matches!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Unknown(_)));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
@@ -254,15 +260,15 @@ pub enum Verdict {
 /// added.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, Fate, Finding, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, Finding, ConsistencyModel, Transactions, Verdict};
 ///
 /// // Transaction 1 reads a write of transaction 0, which aborted. No cycle is involved.
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Undone, 0..1, &[Access::Write { object: 5, value: 7 }]);
-/// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 5, value: Some(7) }]);
+/// history.add(0, CommitStatus::Undone, 0..1, &[Access::Write { object: 5, value: 7 }]);
+/// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: Some(7) }]);
 /// let (anomaly, cycle, among) = (Anomaly::AbortedRead, vec![], vec![0, 1]);
 /// let found = Finding { anomaly, cycle, among, object: Some(5), value: Some(7) };
-/// assert_eq!(history.judge(Level::ReadCommitted, 1_000), Verdict::Violated(found));
+/// assert_eq!(history.judge(ConsistencyModel::ReadCommitted, 1_000), Verdict::Violated(found));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
@@ -281,7 +287,13 @@ pub struct Finding {
 impl Transactions {
     /// Adds a transaction. `open` is the interval from its invocation to its return. A session's transactions must be
     /// added in order.
-    pub fn add(&mut self, session: u32, fate: Fate, open: Range<u64>, accesses: &[Access<'_>]) {
+    pub fn add(
+        &mut self,
+        session: u32,
+        fate: CommitStatus,
+        open: Range<u64>,
+        accesses: &[Access<'_>],
+    ) {
         let index = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
         let Range { start: invoked, end: returned } = open;
         self.transactions.push(Transaction { session, fate, invoked, returned });
@@ -303,7 +315,7 @@ impl Transactions {
     /// Checks the history against `level`. `budget` limits the search for a valid order, in steps of a few nanoseconds
     /// each.
     #[must_use]
-    pub fn judge(&self, level: Level, budget: u64) -> Verdict {
+    pub fn judge(&self, level: ConsistencyModel, budget: u64) -> Verdict {
         self.judge_keeping(level, RequiredOrder::Nothing, budget)
     }
 
@@ -311,14 +323,14 @@ impl Transactions {
     /// assumed to be the initial value.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
+    /// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
     ///
     /// // Nothing wrote the 7 that was read.
     /// let mut history = Transactions::default();
-    /// history.add(0, Fate::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
-    /// assert_eq!(history.judge(Level::Serializable, 1_000), Verdict::Holds);
+    /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
+    /// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
     /// history.begins(0, Some(0));
-    /// let Verdict::Violated(found) = history.judge(Level::Serializable, 1_000) else { panic!() };
+    /// let Verdict::Violated(found) = history.judge(ConsistencyModel::Serializable, 1_000) else { panic!() };
     /// assert_eq!(found.anomaly, Anomaly::GarbageRead);
     /// ```
     pub fn begins(&mut self, object: u32, value: Option<u32>) {
@@ -329,7 +341,7 @@ impl Transactions {
     #[must_use]
     pub fn judge_keeping(
         &self,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         budget: u64,
     ) -> Verdict {
@@ -341,7 +353,7 @@ impl Transactions {
     #[must_use]
     pub fn judge_while(
         &self,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         budget: u64,
         should_continue: &dyn Fn() -> bool,
@@ -371,7 +383,7 @@ impl Transactions {
         if choices.is_empty() || likeliest == Verdict::Holds {
             return proved(likeliest);
         }
-        if level == Level::Serializable && !sources.has_lists() {
+        if level == ConsistencyModel::Serializable && !sources.has_lists() {
             return states::search(&self.transactions, &sources, required_order, effort);
         }
         let mut is_certain = matches!(likeliest, Verdict::Violated(_));
@@ -396,15 +408,15 @@ impl Transactions {
     fn check_versions(
         &self,
         versions: &VersionHistory,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Verdict {
-        if level < Level::ReadCommitted {
+        if level < ConsistencyModel::ReadCommitted {
             let found = sessions::find_violation(&self.transactions, versions, level);
             return found.map_or(Verdict::Holds, Verdict::Violated);
         }
-        if level >= Level::Snapshot {
+        if level >= ConsistencyModel::Snapshot {
             return self.search(versions, level, required_order, effort);
         }
         let known = dependencies::known(&self.transactions, versions, level, required_order);
@@ -419,7 +431,7 @@ impl Transactions {
     fn search(
         &self,
         versions: &VersionHistory,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Verdict {
@@ -443,7 +455,7 @@ impl Transactions {
         let short = effort.at_most(8 * u64::from(edges.count));
         // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
         let asked = (level, required_order);
-        for level in [Level::Serializable, Level::Snapshot] {
+        for level in [ConsistencyModel::Serializable, ConsistencyModel::Snapshot] {
             for required_order in
                 [RequiredOrder::Time, RequiredOrder::Sessions, RequiredOrder::Nothing]
             {

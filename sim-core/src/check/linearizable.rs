@@ -52,7 +52,7 @@ use self::partition::EventsByKey;
 use self::plan::{Requirement, SearchPlan};
 use self::search::{ContinueCallback, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, WindowTester};
-use crate::check::{Judge, Judgement};
+use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
 
 /// A sequential specification: the effect of every operation when no other runs at the same time.
@@ -294,21 +294,23 @@ impl<M: Model> Checker<M> {
 /// );
 /// ```
 #[must_use]
-pub fn judge<M: Model + 'static>() -> Box<dyn Judge<M::Operation, M::Result>> {
+pub fn judge<M: Model + 'static>() -> Box<dyn HistoryChecker<M::Operation, M::Result>> {
     Box::new(Checker::<M>::new(BUDGET))
 }
 
 /// The budget of [`judge`] for each key, which corresponds to about 20 MB and tens of milliseconds.
 const BUDGET: u64 = 200_000;
 
-impl<M: Model> Judge<M::Operation, M::Result> for Checker<M> {
-    fn judge(&mut self, history: &History<M::Operation, M::Result>) -> Judgement {
+impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
+    fn judge(&mut self, history: &History<M::Operation, M::Result>) -> HistoryVerdict {
         match self.check(history) {
-            Verdict::Linearizable => Judgement::Holds,
-            Verdict::Violated(counterexample) => Judgement::Violated(counterexample.to_string()),
-            Verdict::Unknown { explored } => {
-                Judgement::Unknown(format!("the search gave up after {explored} configurations"))
+            Verdict::Linearizable => HistoryVerdict::Holds,
+            Verdict::Violated(counterexample) => {
+                HistoryVerdict::Violated(counterexample.to_string())
             }
+            Verdict::Unknown { explored } => HistoryVerdict::Unknown(format!(
+                "the search gave up after {explored} configurations"
+            )),
         }
     }
 }

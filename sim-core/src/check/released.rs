@@ -5,23 +5,26 @@
 pub mod isolation {
     use std::fmt;
 
-    pub use crate::check::consistency::ReadingOf;
     use crate::check::consistency::{self, ListAppend, RequiredOrder};
-    use crate::check::{Judge, Judgement};
+    pub use crate::check::consistency::{OperationConverter, ReadingOf};
+    use crate::check::{HistoryChecker, HistoryVerdict};
     use crate::observe::history::History;
 
     /// A transaction isolation level.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-    pub enum Level {
-        /// Snapshot isolation, as defined by [`consistency::Level::Snapshot`].
+    pub enum IsolationLevel {
+        /// Snapshot isolation, as defined by [`consistency::ConsistencyModel::Snapshot`].
         Snapshot,
         /// Snapshot isolation with real-time order ([`RequiredOrder::Time`]).
         StrongSnapshot,
-        /// Serializability, as defined by [`consistency::Level::Serializable`].
+        /// Serializability, as defined by [`consistency::ConsistencyModel::Serializable`].
         Serializable,
         /// Serializability with real-time order ([`RequiredOrder::Time`]).
         StrictSerializable,
     }
+
+    /// The former name of [`IsolationLevel`], kept for backward compatibility.
+    pub use self::IsolationLevel as Level;
 
     /// Checks histories of transactions. This is a wrapper around [`ListAppend`].
     #[derive(Clone, Copy, Debug)]
@@ -30,21 +33,27 @@ pub mod isolation {
     impl<O, R> Isolation<O, R> {
         /// Creates a checker for the given level. `reading` extracts the reads and appends from an operation.
         #[must_use]
-        pub const fn new(level: Level, reading: ReadingOf<O, R>) -> Self {
+        pub const fn new(level: IsolationLevel, reading: OperationConverter<O, R>) -> Self {
             let (level, required_order) = match level {
-                Level::Snapshot => (consistency::Level::Snapshot, RequiredOrder::Nothing),
-                Level::StrongSnapshot => (consistency::Level::Snapshot, RequiredOrder::Time),
-                Level::Serializable => (consistency::Level::Serializable, RequiredOrder::Nothing),
-                Level::StrictSerializable => {
-                    (consistency::Level::Serializable, RequiredOrder::Time)
+                IsolationLevel::Snapshot => {
+                    (consistency::ConsistencyModel::Snapshot, RequiredOrder::Nothing)
+                }
+                IsolationLevel::StrongSnapshot => {
+                    (consistency::ConsistencyModel::Snapshot, RequiredOrder::Time)
+                }
+                IsolationLevel::Serializable => {
+                    (consistency::ConsistencyModel::Serializable, RequiredOrder::Nothing)
+                }
+                IsolationLevel::StrictSerializable => {
+                    (consistency::ConsistencyModel::Serializable, RequiredOrder::Time)
                 }
             };
             Self(ListAppend::new(level, required_order, reading))
         }
     }
 
-    impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for Isolation<O, R> {
-        fn judge(&mut self, history: &History<O, R>) -> Judgement {
+    impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for Isolation<O, R> {
+        fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
             self.0.judge(history)
         }
     }

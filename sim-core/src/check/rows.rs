@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::observe::history::Moment;
+use crate::observe::history::HistoryTimestamp;
 use crate::values::id::RequestId;
 
 /// The maximum line width, which leaves room for four spaces of indentation.
@@ -19,12 +19,12 @@ pub(super) struct Row {
 impl Row {
     pub(super) fn new(
         id: RequestId,
-        invoked: Moment,
-        ended: Option<Moment>,
+        invoked: HistoryTimestamp,
+        ended: Option<HistoryTimestamp>,
         asked: String,
         end: String,
     ) -> Self {
-        let millis = |moment: Moment| {
+        let millis = |moment: HistoryTimestamp| {
             let micros = moment.time.as_nanos() / 1_000;
             format!("{}.{:03}", micros / 1_000, micros % 1_000)
         };

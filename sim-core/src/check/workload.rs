@@ -4,14 +4,14 @@
 //! scale to long histories. They also suit stores with weak guarantees, such as that no write is permanently lost, that
 //! a counter stays within bounds, or that money is conserved.
 //!
-//! * [`Elements`]: a grow-only set, or broadcast messages.
+//! * [`GrowOnlySetChecker`]: a grow-only set, or broadcast messages.
 //! * [`Queue`]: everything that is enqueued is eventually dequeued.
 //! * [`Log`]: messages in partitions with offsets, as in Apache Kafka.
 //! * [`Counter`]: additions, and reads of the sum.
 //! * [`Bank`]: transfers between accounts, and reads of all balances.
-//! * [`Forks`]: whether reads of several registers see the writes in one order.
-//! * [`Ids`]: unique ID generation.
-//! * [`Echoes`]: replies that repeat their requests.
+//! * [`LongForkChecker`]: whether reads of several registers see the writes in one order.
+//! * [`UniqueIdChecker`]: unique ID generation.
+//! * [`EchoReplyChecker`]: replies that repeat their requests.
 //!
 //! The checkers are independent of any protocol or file format. As in [`consistency`](super::consistency), values and
 //! objects are integers, and operations are identified by index, in the order in which they were added. The verdicts
@@ -31,19 +31,19 @@ mod tests;
 
 pub use self::bank::Bank;
 pub use self::counter::Counter;
-pub use self::echoes::Echoes;
-pub use self::elements::Elements;
-pub use self::forks::Forks;
-pub use self::ids::Ids;
+pub use self::echoes::{EchoReplyChecker, Echoes};
+pub use self::elements::{Elements, GrowOnlySetChecker};
+pub use self::forks::{Forks, LongForkChecker};
+pub use self::ids::{Ids, UniqueIdChecker};
 pub use self::log::{Log, Message};
 pub use self::queue::Queue;
 
 /// The result of a checker.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, Ids};
+/// use sim_core::check::workload::{Anomaly, UniqueIdChecker};
 ///
-/// let mut ids = Ids::default();
+/// let mut ids = UniqueIdChecker::default();
 /// [7, 8, 7].into_iter().for_each(|id| ids.add(id));
 /// let report = ids.report();
 /// assert_eq!(report.violations[0].anomaly, Anomaly::Repeated { value: 7 });
@@ -63,12 +63,12 @@ pub struct Report {
 /// An anomaly, and the operations that show it.
 ///
 /// ```
-/// use sim_core::check::consistency::Fate;
-/// use sim_core::check::workload::Elements;
+/// use sim_core::check::consistency::CommitStatus;
+/// use sim_core::check::workload::GrowOnlySetChecker;
 ///
 /// // 7 was added, and a later read lacks it.
-/// let mut set = Elements::default();
-/// set.add(Fate::Committed, 0..1, 7);
+/// let mut set = GrowOnlySetChecker::default();
+/// set.add(CommitStatus::Committed, 0..1, 7);
 /// set.read(2..3, &[], false);
 /// let lost = &set.report().violations[0];
 /// let words = lost.words(&|value| value.to_string(), &|index| format!("operation {index}"));

@@ -4,8 +4,8 @@ use std::fmt;
 
 use crate::contract::decide::SharedDecider;
 use crate::values::chance::Chance;
-use crate::values::id::Seat;
-use crate::values::rng::{Draw, Key};
+use crate::values::id::MachineId;
+use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::Duration;
 
 /// A random choice made by a handler.
@@ -51,7 +51,7 @@ enum ChoiceSource {
     /// Choices are random.
     Drawn,
     /// Choices are random, but the run's `Decider` may override them, for example to replay a schedule.
-    Decided { seat: Seat, decider: SharedDecider },
+    Decided { seat: MachineId, decider: SharedDecider },
     /// Choices follow `picks`, and are zero once it is exhausted.
     Scripted { picks: Vec<u64>, next: usize },
 }
@@ -67,7 +67,7 @@ impl ChoiceStream {
     }
 
     #[inline]
-    fn next(&mut self) -> Draw {
+    fn next(&mut self) -> KeyedRng {
         self.ordinal += 1;
         self.key.about(self.ordinal).draw()
     }
@@ -101,7 +101,7 @@ impl ChoiceGenerator {
 
     /// Sets or clears the decider that may override subsequent choices, which are attributed to `seat`.
     #[inline]
-    pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: Seat) {
+    pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: MachineId) {
         match decider {
             None => self.source = ChoiceSource::Drawn,
             Some(decider) => {
@@ -200,7 +200,7 @@ impl ChoiceGenerator {
 }
 
 /// Lets the decider override a choice. An out-of-range override is ignored.
-fn decide(decider: &SharedDecider, seat: Seat, of: u64, drawn: u64) -> u64 {
+fn decide(decider: &SharedDecider, seat: MachineId, of: u64, drawn: u64) -> u64 {
     let decided = decider.borrow_mut().choice(seat, of, drawn);
     if decided < of { decided } else { drawn }
 }

@@ -10,18 +10,18 @@ use std::fmt;
 use std::hash::Hash;
 use std::panic::Location;
 
-pub use self::settings::{ClientSettings, Pace};
+pub use self::settings::{ClientSettings, Pace, RequestPacing};
 use crate::contract::context::SourceLocation;
 use crate::contract::protocol::Protocol;
 use crate::values::id::{ClientId, NodeId, RequestId};
 use crate::values::outcome::Outcome;
-use crate::values::rng::Draw;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// One client of a protocol, as a pure state machine.
 ///
 /// ```
-/// use sim_core::client::{Answer, Client, ClientContext, ClientSetup, Scripted};
+/// use sim_core::client::{Answer, Client, ClientContext, ClientSetup, ScriptedTask};
 /// use sim_core::history::Outcome;
 /// use sim_core::id::{NodeId, RequestId};
 /// # use sim_core::{Cluster, Duration, Setup, Simulation, Time, example::Highest, world::World};
@@ -77,7 +77,7 @@ use crate::values::time::{Duration, Time};
 /// # let end = Time::ZERO + Duration::from_millis(100);
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
 /// # let mut setup = Setup::new(1, World::calm(3, end), cluster);
-/// # setup.script = vec![Scripted { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
+/// # setup.script = vec![ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
 /// let mut run = Simulation::<Highest, MajorityClient>::new(setup);
 /// run.run();
 /// assert_eq!(run.history().operations()[0].outcome, Outcome::Ok(7));
@@ -118,7 +118,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
 /// The settings of a client.
 ///
 /// ```
-/// use sim_core::client::{Client, ClientSetup, OneReply};
+/// use sim_core::client::{Client, ClientSetup, SingleReplyClient};
 /// use sim_core::{Duration, NodeId, id::ClientId};
 /// # use sim_core::example::Highest;
 ///
@@ -129,7 +129,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
 ///     timeout: Duration::from_secs(1),
 ///     retry: Duration::from_millis(250),
 /// };
-/// let client: OneReply<Highest> = Client::new(&setup);
+/// let client: SingleReplyClient<Highest> = Client::new(&setup);
 /// // Clients are assigned to nodes round-robin, so client 4 starts with n1.
 /// assert!(format!("{client:?}").contains("target: n1"));
 /// ```
@@ -176,10 +176,10 @@ pub enum Answer<R> {
 /// The interface through which a client's handlers read the time, send requests and record operations.
 ///
 /// ```
-/// # use sim_core::client::{Answer, Client, ClientContext, ClientSetup, Scripted};
+/// # use sim_core::client::{Answer, Client, ClientContext, ClientSetup, ScriptedTask};
 /// # use sim_core::fault::{Fault, FaultKind};
 /// # use sim_core::history::Outcome;
-/// # use sim_core::{Cluster, Duration, NodeId, RequestId, Seat, Setup, Simulation, Time};
+/// # use sim_core::{Cluster, Duration, NodeId, RequestId, MachineId, Setup, Simulation, Time};
 /// # use sim_core::{example::Highest, world::World};
 /// # struct Impatient;
 /// impl Client<Highest> for Impatient {
@@ -214,8 +214,8 @@ pub enum Answer<R> {
 /// # let end = Time::ZERO + Duration::from_millis(100);
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
 /// # let mut setup = Setup::new(1, World::calm(3, end), cluster);
-/// # setup.script = vec![Scripted { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
-/// # let kind = FaultKind::Crash { seats: vec![Seat(0), Seat(1), Seat(2)], mid_step: false };
+/// # setup.script = vec![ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
+/// # let kind = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1), MachineId(2)], mid_step: false };
 /// # setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// // All nodes are down:
 /// let mut run = Simulation::<Highest, Impatient>::new(setup);
@@ -227,7 +227,7 @@ pub enum Answer<R> {
 pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) setup: ClientSetup,
     pub(crate) now: Time,
-    pub(crate) draw: Draw,
+    pub(crate) draw: KeyedRng,
     pub(crate) acts: Vec<ClientAction<P, C>>,
     /// The source location of each traced action. Only collected in traced runs.
     pub(crate) lines: Option<Vec<SourceLocation>>,
@@ -242,7 +242,7 @@ pub(crate) enum ClientAction<P: Protocol, C: Client<P>> {
 }
 
 impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
-    pub(crate) const fn new(setup: ClientSetup, draw: Draw) -> Self {
+    pub(crate) const fn new(setup: ClientSetup, draw: KeyedRng) -> Self {
         Self { setup, now: Time::ZERO, draw, acts: Vec::new(), lines: None }
     }
 
@@ -325,25 +325,28 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for ClientContext<P, C> {
 /// Otherwise it is *unknown*.
 ///
 /// ```
-/// use sim_core::client::OneReply;
+/// use sim_core::client::SingleReplyClient;
 /// use sim_core::history::Outcome;
 /// use sim_core::{Setup, Simulation};
 /// # use sim_core::example::{Highest, asking};
 /// # let setup = asking(&[7]);
 ///
-/// let setup: Setup<Highest, OneReply<Highest>> = setup;
+/// let setup: Setup<Highest, SingleReplyClient<Highest>> = setup;
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let operation = &run.history().operations()[0];
 /// assert_eq!((operation.asked, &operation.outcome), (7, &Outcome::Ok(7)));
 /// ```
 #[derive(Clone, Hash, Debug)]
-pub struct OneReply<P: Protocol> {
+pub struct SingleReplyClient<P: Protocol> {
     /// The node to ask next.
     target: NodeId,
     operations: u32,
     waiting: Option<PendingRequest<P>>,
 }
+
+/// The former name of [`SingleReplyClient`], kept for backward compatibility.
+pub use self::SingleReplyClient as OneReply;
 
 #[derive(Clone, Hash, Debug)]
 struct PendingRequest<P: Protocol> {
@@ -359,7 +362,7 @@ struct PendingRequest<P: Protocol> {
     pausing: bool,
 }
 
-impl<P: Protocol<Reply: PartialEq>> Client<P> for OneReply<P> {
+impl<P: Protocol<Reply: PartialEq>> Client<P> for SingleReplyClient<P> {
     type Task = P::Request;
     type Asked = P::Request;
     type Told = P::Reply;
@@ -434,7 +437,7 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for OneReply<P> {
     }
 }
 
-impl<P: Protocol<Reply: PartialEq>> OneReply<P> {
+impl<P: Protocol<Reply: PartialEq>> SingleReplyClient<P> {
     fn ask(&mut self, cx: &mut ClientContext<P, Self>) {
         let Some(waiting) = &mut self.waiting else { return };
         waiting.unanswered += 1;
@@ -500,15 +503,15 @@ impl<P: Protocol> Client<P> for NoClient {
 ///
 /// ```
 /// use sim_core::check::builtin;
-/// use sim_core::client::{Expected, Scripted};
+/// use sim_core::client::{ExpectedOutcome, ScriptedTask};
 /// use sim_core::{Duration, NodeId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// setup.script.push(Scripted {
+/// setup.script.push(ScriptedTask {
 ///     at: Time::ZERO + Duration::from_millis(50),
 ///     through: NodeId(2),
 ///     task: 3,
-///     expect: Some(Expected::Value(3)),
+///     expect: Some(ExpectedOutcome::Value(3)),
 /// });
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -516,7 +519,7 @@ impl<P: Protocol> Client<P> for NoClient {
 /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::SCRIPT));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Scripted<T, R> {
+pub struct ScriptedTask<T, R> {
     /// When the task is submitted.
     pub at: Time,
     /// The node that the client is co-located with. The client reaches it directly, and other nodes over that node's
@@ -525,23 +528,26 @@ pub struct Scripted<T, R> {
     /// The task that the client performs.
     pub task: T,
     /// The expected outcome, if there is one.
-    pub expect: Option<Expected<R>>,
+    pub expect: Option<ExpectedOutcome<R>>,
 }
+
+/// The former name of [`ScriptedTask`], kept for backward compatibility.
+pub use self::ScriptedTask as Scripted;
 
 /// The expected outcome of a scripted operation.
 ///
 /// ```
-/// use sim_core::client::Expected;
+/// use sim_core::client::ExpectedOutcome;
 /// use sim_core::history::Outcome;
 ///
-/// assert!(Expected::Value(7).is_met_by(&Outcome::Ok(7)));
-/// assert!(!Expected::Value(7).is_met_by(&Outcome::Ok(8)));
+/// assert!(ExpectedOutcome::Value(7).is_met_by(&Outcome::Ok(7)));
+/// assert!(!ExpectedOutcome::Value(7).is_met_by(&Outcome::Ok(8)));
 /// // An operation with an unknown outcome was neither acknowledged nor refused.
-/// assert!(Expected::<u64>::NotOk.is_met_by(&Outcome::Unknown));
-/// assert!(!Expected::<u64>::Refused.is_met_by(&Outcome::Unknown));
+/// assert!(ExpectedOutcome::<u64>::NotOk.is_met_by(&Outcome::Unknown));
+/// assert!(!ExpectedOutcome::<u64>::Refused.is_met_by(&Outcome::Unknown));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Expected<R> {
+pub enum ExpectedOutcome<R> {
     /// The operation succeeds, with any result.
     Ok,
     /// The operation is refused, so it definitely has no effect.
@@ -552,7 +558,10 @@ pub enum Expected<R> {
     Value(R),
 }
 
-impl<R: PartialEq> Expected<R> {
+/// The former name of [`ExpectedOutcome`], kept for backward compatibility.
+pub use self::ExpectedOutcome as Expected;
+
+impl<R: PartialEq> ExpectedOutcome<R> {
     /// Whether an outcome meets the expectation.
     pub fn is_met_by(&self, outcome: &Outcome<R>) -> bool {
         match self {
@@ -564,7 +573,7 @@ impl<R: PartialEq> Expected<R> {
     }
 }
 
-impl<R: fmt::Debug> fmt::Display for Expected<R> {
+impl<R: fmt::Debug> fmt::Display for ExpectedOutcome<R> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ok => f.write_str("ok"),

@@ -15,7 +15,7 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
 
 pub use self::effect::{Destination, Effect};
-pub use self::lift::Lift;
+pub use self::lift::{EffectAdapter, Lift};
 use crate::contract::choice::{Choice, ChoiceGenerator};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::contract::signed::Signed;

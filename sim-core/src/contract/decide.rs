@@ -8,10 +8,10 @@ use std::cell::{RefCell, RefMut};
 use std::fmt;
 use std::rc::Rc;
 
-use crate::contract::protocol::Kind;
-use crate::values::fate::Fate;
+use crate::contract::protocol::MessageKindId;
+use crate::values::fate::DeliveryOutcome;
 use crate::values::id::Endpoint;
-use crate::values::id::{ClientId, Seat};
+use crate::values::id::{ClientId, MachineId};
 use crate::values::rng::Key;
 use crate::values::time::Duration;
 
@@ -39,56 +39,56 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, TrafficKind, Sent};
+/// use sim_core::decide::{Decider, TrafficKind, TrafficHeader};
 /// use sim_core::world::Endpoint;
-/// use sim_core::{Fate, Seat, Simulation};
+/// use sim_core::{DeliveryOutcome, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Drops all messages that other nodes send to one machine.
-/// struct MessageDropper(Seat);
+/// struct MessageDropper(MachineId);
 ///
 /// impl Decider for MessageDropper {
-///     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+///     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
 ///         match sent.what {
-///             TrafficKind::Message(_) if sent.to == Endpoint::Seat(self.0) => Fate::Lost,
+///             TrafficKind::Message(_) if sent.to == Endpoint::Seat(self.0) => DeliveryOutcome::Lost,
 ///             _ => drawn,
 ///         }
 ///     }
 /// }
 ///
-/// setup.decider = Some(Rc::new(RefCell::new(MessageDropper(Seat(2)))));
+/// setup.decider = Some(Rc::new(RefCell::new(MessageDropper(MachineId(2)))));
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let seen = |seat| run.process(Seat(seat)).map(|node| node.seen);
+/// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
 /// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
 /// ```
 pub trait Decider {
     /// Decides whether and when a message, request or reply arrives. A cut link cannot be overridden.
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let _ = sent;
         drawn
     }
 
     /// Decides the duration of a timer, as measured by its node's clock.
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let _ = (seat, timer);
         drawn
     }
 
     /// Decides the latency of an fsync.
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
         let _ = seat;
         drawn
     }
 
     /// Decides a process's choice among `of` alternatives. A value out of range is ignored.
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
+    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
         let _ = (seat, of);
         drawn
     }
 
     /// Decides the seed of the generator that [`Context::entropy`](crate::Context::entropy) returns.
-    fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
+    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
         let _ = seat;
         drawn
     }
@@ -111,14 +111,14 @@ pub trait Decider {
     }
 
     /// Decides how many effects are applied before a scheduled mid-step crash.
-    fn crash_point(&mut self, seat: Seat, effects: usize, drawn: usize) -> usize {
+    fn crash_point(&mut self, seat: MachineId, effects: usize, drawn: usize) -> usize {
         let _ = (seat, effects);
         drawn
     }
 
     /// Decides which writes survive a crash or a failed sync. For a disk with files, this is called separately for each
     /// sector and each metadata change.
-    fn left(&mut self, seat: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
+    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         let _ = seat;
         drawn
     }
@@ -142,18 +142,18 @@ pub trait Decider {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, TrafficKind, Sent};
-/// use sim_core::protocol::Kind;
+/// use sim_core::decide::{Decider, TrafficKind, TrafficHeader};
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::world::Endpoint;
-/// use sim_core::{Fate, Seat, Simulation};
+/// use sim_core::{DeliveryOutcome, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Records every message.
 /// #[derive(Default)]
-/// struct MessageRecorder(Vec<Sent>);
+/// struct MessageRecorder(Vec<TrafficHeader>);
 ///
 /// impl Decider for MessageRecorder {
-///     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+///     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
 ///         self.0.push(*sent);
 ///         drawn
 ///     }
@@ -162,11 +162,11 @@ pub trait Decider {
 /// let notes = Rc::new(RefCell::new(MessageRecorder::default()));
 /// setup.decider = Some(notes.clone());
 /// Simulation::new(setup).run();
-/// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
-/// assert_eq!(notes.borrow().0[0], Sent { from, to, what: TrafficKind::Message(Kind(0)) });
+/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
+/// assert_eq!(notes.borrow().0[0], TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) });
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Sent {
+pub struct TrafficHeader {
     /// The sender.
     pub from: Endpoint,
     /// The receiver.
@@ -175,24 +175,27 @@ pub struct Sent {
     pub what: TrafficKind,
 }
 
+/// The former name of [`TrafficHeader`], kept for backward compatibility.
+pub use self::TrafficHeader as Sent;
+
 /// The kind of content that travels on the network.
 ///
 /// ```
 /// use sim_core::decide::TrafficKind;
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
 /// let word = |what| match what {
-///     TrafficKind::Message(Kind(kind)) => MESSAGES[usize::from(kind)],
+///     TrafficKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(kind)],
 ///     TrafficKind::Request => "request",
 ///     TrafficKind::Reply => "reply",
 /// };
-/// assert_eq!(word(TrafficKind::Message(Kind(0))), "Number");
+/// assert_eq!(word(TrafficKind::Message(MessageKindId(0))), "Number");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum TrafficKind {
     /// A message of this kind between nodes.
-    Message(Kind),
+    Message(MessageKindId),
     /// The request of a client.
     Request,
     /// The answer to a client: a reply or a redirect.
@@ -209,7 +212,7 @@ pub use self::TrafficKind as Parcel;
 /// use std::rc::Rc;
 ///
 /// use sim_core::decide::{Decider, MidStepCrash, PendingStep, StepCause};
-/// use sim_core::{Duration, Seat, Simulation};
+/// use sim_core::{Duration, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Crashes a node that answers a request, just before the reply leaves.
@@ -230,11 +233,11 @@ pub use self::TrafficKind as Parcel;
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert!(run.history().operations()[0].ended.is_none(), "no client has a reply");
-/// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7), "but it was on disk");
+/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(7), "but it was on disk");
 /// ```
 pub struct PendingStep<'a> {
     /// The simulated machine on which the process runs.
-    pub seat: Seat,
+    pub seat: MachineId,
     /// The kind of event that the handler processed.
     pub cause: StepCause<'a>,
     /// The number of effects that the handler recorded.
@@ -262,7 +265,7 @@ pub enum StepCause<'a> {
     /// The process started.
     Start,
     /// A message of this kind arrived.
-    Message(Kind),
+    Message(MessageKindId),
     /// A timer of this name fired.
     Timer(&'a dyn fmt::Debug),
     /// A client sent a request.
@@ -277,17 +280,17 @@ pub enum StepCause<'a> {
 /// use sim_core::Duration;
 /// use sim_core::decide::MidStepCrash;
 /// use sim_core::schedule::{Chosen, StepName};
-/// # use sim_core::Seat;
+/// # use sim_core::MachineId;
 ///
 /// // Crash after the first effect (the write), before the flush.
 /// let crash = MidStepCrash { after: 1, lasting: Some(Duration::from_millis(5)) };
-/// let chosen = Chosen::Crash { seat: Seat(0), step: StepName::Request, nth: 1, crash };
-/// # use {sim_core::{Simulation, schedule::Schedule, fault::Family}, std::{cell::RefCell, rc::Rc}};
+/// let chosen = Chosen::Crash { seat: MachineId(0), step: StepName::Request, nth: 1, crash };
+/// # use {sim_core::{Simulation, schedule::Schedule, fault::FaultCategory}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
 /// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
 /// # run.run();
-/// assert_eq!(run.counters().faults[Family::Crash as usize], 1);
+/// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct MidStepCrash {
@@ -306,7 +309,7 @@ pub struct MidStepCrash {
 /// use std::rc::Rc;
 ///
 /// use sim_core::decide::{Decider, SurvivingWrites};
-/// use sim_core::{Seat, Simulation};
+/// use sim_core::{MachineId, Simulation};
 /// # use sim_core::fault::{Fault, FaultKind};
 /// # use sim_core::{Duration, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -314,14 +317,14 @@ pub struct MidStepCrash {
 /// # setup.world.faults.push(Fault {
 /// #     at: Time::ZERO + Duration::from_millis(5),
 /// #     until: Some(Time::ZERO + Duration::from_millis(6)),
-/// #     kind: FaultKind::Crash { seats: vec![Seat(0)], mid_step: false },
+/// #     kind: FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false },
 /// # });
 ///
 /// /// Makes every write survive a crash, even if it was not synced.
 /// struct LosslessDisks;
 ///
 /// impl Decider for LosslessDisks {
-///     fn left(&mut self, _: Seat, _: SurvivingWrites) -> SurvivingWrites {
+///     fn left(&mut self, _: MachineId, _: SurvivingWrites) -> SurvivingWrites {
 ///         SurvivingWrites::ALL
 ///     }
 /// }
@@ -330,7 +333,7 @@ pub struct MidStepCrash {
 /// setup.decider = Some(Rc::new(RefCell::new(LosslessDisks)));
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7));
+/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(7));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SurvivingWrites {

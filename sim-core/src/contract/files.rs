@@ -1,7 +1,7 @@
 //! A file system interface for protocols that act as storage engines: named files, writes at offsets and explicit
 //! syncs.
 //!
-//! A protocol whose [`DISK`](crate::Protocol::DISK) is [`FILES`](crate::protocol::Medium::FILES) writes [`Call`]s as
+//! A protocol whose [`DISK`](crate::Protocol::DISK) is [`FILES`](crate::protocol::StorageFormat::FILES) writes [`Call`]s as
 //! its records, and recovers [`Files`] when it restarts. It uses the same barriers as any other protocol: a
 //! [`Sync`](Call::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
 //! [`sync`](crate::Context::sync) has completed.
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 pub use self::contents::Contents;
-use crate::contract::protocol::Recovered;
+use crate::contract::protocol::RecoveredRecords;
 
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
 pub const SECTOR: usize = 512;
@@ -81,10 +81,10 @@ pub enum Call {
 ///
 /// ```
 /// use sim_core::files::{Call, Files};
-/// use sim_core::protocol::{RecoveredEntry, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 ///
 /// let write = Call::Write { file: "log".into(), at: 2, bytes: vec![7, 8] };
-/// let files = Files::from(Recovered::new(vec![RecoveredEntry::Record(write)]));
+/// let files = Files::from(RecoveredRecords::new(vec![RecoveredEntry::Record(write)]));
 /// assert_eq!(files.read("log"), Some(&[0, 0, 7, 8][..]));
 /// assert_eq!(files.read("lag"), None);
 /// ```
@@ -127,8 +127,8 @@ impl Files {
     }
 }
 
-impl From<Recovered<Call>> for Files {
-    fn from(found: Recovered<Call>) -> Self {
+impl From<RecoveredRecords<Call>> for Files {
+    fn from(found: RecoveredRecords<Call>) -> Self {
         let mut files = Self::default();
         found.records().for_each(|call| files.apply(&call));
         files

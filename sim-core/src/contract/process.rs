@@ -36,7 +36,7 @@
 //! }
 //! #
 //! # use sim_core::chance::Chance;
-//! # use sim_core::{Cluster, Seat, Setup, Simulation, Time, world::World};
+//! # use sim_core::{Cluster, MachineId, Setup, Simulation, Time, world::World};
 //!
 //! // Half of the messages are lost.
 //! let mut world = World::calm(2, Time::ZERO + Duration::from_secs(10));
@@ -44,7 +44,7 @@
 //! world.network.link.loss = Chance::from_percent(50);
 //! let mut run = Simulation::<Process<Echo>>::new(Setup::new(1, world, Cluster::new(vec![(); 2])));
 //! run.run();
-//! assert!(*run.process(Seat(1)).expect("no node crashed").state() > 50);
+//! assert!(*run.process(MachineId(1)).expect("no node crashed").state() > 50);
 //! ```
 //!
 //! # How it runs
@@ -100,7 +100,9 @@ use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};
 use crate::contract::context::Context;
-use crate::contract::protocol::{Cluster, DiskDone, Kind, Medium, Protocol, Recovered};
+use crate::contract::protocol::{
+    Cluster, MessageKindId, Protocol, RecoveredRecords, StorageFormat, SyncOutcome,
+};
 use crate::values::id::{NodeId, RequestId};
 
 /// A node's behaviour, written as async code. Wrap it in a [`Process`] to get a [`Protocol`].
@@ -137,13 +139,13 @@ use crate::values::id::{NodeId, RequestId};
 ///     }
 /// }
 /// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, id::ClientId, process::Process};
-/// # use sim_core::protocol::{DiskDone, Tag};
+/// # use sim_core::protocol::{SyncOutcome, Tag};
 /// # let mut ledger = Process::<Ledger>::new(NodeId(0), &Cluster::new(vec![()]));
 /// # let mut cx = Context::bare(NodeId(0), 1);
 /// # ledger.on_start(&mut cx);
 /// # ledger.on_request(&mut cx, RequestId { client: ClientId(0), number: 1 }, 7);
 /// # assert_eq!(cx.take_effects(), ["write 7", "sync 1"]);
-/// # ledger.on_disk(&mut cx, DiskDone::Synced(Tag(1)));
+/// # ledger.on_disk(&mut cx, SyncOutcome::Synced(Tag(1)));
 /// # assert_eq!(cx.effects(), ["=> c1#1 \"done\""]);
 /// ```
 pub trait Program: Sized + 'static {
@@ -161,15 +163,15 @@ pub trait Program: Sized + 'static {
     type State: Default + fmt::Debug;
 
     /// How records are stored: in a log (the default) or as file system calls.
-    const DISK: Medium<Self::Record> = Medium::LOG;
+    const DISK: StorageFormat<Self::Record> = StorageFormat::LOG;
 
     /// The entry point, called each time the process starts. Implement it as `async fn run(node: Node<Self>)`.
     fn run(node: Node<Self>) -> impl Future<Output = ()> + 'static;
 
     /// Returns the kind of a message. See [`Protocol::kind`].
-    fn kind(message: &Self::Message) -> Kind {
+    fn kind(message: &Self::Message) -> MessageKindId {
         let _ = message;
-        Kind(0)
+        MessageKindId(0)
     }
 
     /// Returns the role of a process in the given state, such as `"leader"`. Traces show it, and faults can target it.
@@ -266,14 +268,14 @@ impl<A: Program> Protocol for Process<A> {
     type Reply = A::Reply;
     type Record = A::Record;
 
-    const DISK: Medium<A::Record> = A::DISK;
+    const DISK: StorageFormat<A::Record> = A::DISK;
     const IS_SERVICE: bool = A::DISK.files.is_some();
 
     fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Self {
         Self { shared: SharedState::new(me, cluster), tasks: Executor::new() }
     }
 
-    fn restore(&mut self, found: Recovered<A::Record>) {
+    fn restore(&mut self, found: RecoveredRecords<A::Record>) {
         self.shared.found.replace(found);
         self.shared.has_crashed.set(true);
     }
@@ -300,11 +302,11 @@ impl<A: Program> Protocol for Process<A> {
         self.step(cx, |shared| sleepers::SleepQueue::fire(&shared.sleepers, now));
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         self.step(cx, |shared| syncs::PendingSyncs::end(&shared.syncs, done));
     }
 
-    fn kind(message: &A::Message) -> Kind {
+    fn kind(message: &A::Message) -> MessageKindId {
         A::kind(message)
     }
 

@@ -45,7 +45,7 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     type Record: Clone + fmt::Debug + Hash;
 
     /// How records are stored: in a log (the default) or as file system calls.
-    const DISK: Medium<Self::Record> = Medium::LOG;
+    const DISK: StorageFormat<Self::Record> = StorageFormat::LOG;
 
     /// Whether this is a service, that is, code written for a real operating system and its files.
     ///
@@ -70,7 +70,7 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
 
     /// Recovers from the records that an earlier process of this node left on disk, oldest first.
     /// Called after a crash, before [`on_start`](Self::on_start).
-    fn restore(&mut self, found: Recovered<Self::Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Self::Record>) {
         let _ = found;
     }
 
@@ -97,7 +97,7 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     /// Called when a [`sync`](Context::sync) completes. Only needed by protocols that sync asynchronously.
     ///
     /// ```
-    /// use sim_core::protocol::{DiskDone, Tag};
+    /// use sim_core::protocol::{SyncOutcome, Tag};
     /// # use sim_core::protocol::Never;
     /// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, id::ClientId};
     ///
@@ -129,8 +129,8 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     ///         cx.sync(Tag(self.written));
     ///     }
     ///
-    ///     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
-    ///         let DiskDone::Synced(Tag(durable)) = done else { panic!("the ledger is lost") };
+    ///     fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
+    ///         let SyncOutcome::Synced(Tag(durable)) = done else { panic!("the ledger is lost") };
     ///         for (_, id) in self.waiting.extract_if(.., |(written, _)| *written <= durable) {
     ///             cx.reply(id, "done");
     ///         }
@@ -143,24 +143,24 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     ///     ledger.on_request(&mut cx, RequestId { client: ClientId(0), number }, 7);
     /// }
     /// cx.take_effects();
-    /// ledger.on_disk(&mut cx, DiskDone::Synced(Tag(2)));
+    /// ledger.on_disk(&mut cx, SyncOutcome::Synced(Tag(2)));
     /// assert_eq!(cx.effects(), ["=> c1#1 \"done\"", "=> c1#2 \"done\""]);
     /// ```
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         let _ = (cx, done);
     }
 
     /// Returns the kind of a message, as an index into the names listed by the protocol's
     /// [`Subject`](crate::subject::Subject). Counters and fault triggers use this to avoid comparing strings.
-    fn kind(message: &Self::Message) -> Kind {
+    fn kind(message: &Self::Message) -> MessageKindId {
         let _ = message;
-        Kind(0)
+        MessageKindId(0)
     }
 
     /// Returns the kind of the inner message, if `message` wraps one. The names in
     /// [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) are numbered consecutively, after the values of
     /// [`kind`](Self::kind).
-    fn embedded_kind(message: &Self::Message) -> Option<Kind> {
+    fn embedded_kind(message: &Self::Message) -> Option<MessageKindId> {
         let _ = message;
         None
     }
@@ -187,7 +187,7 @@ pub enum Never {}
 /// derives both the index and the list.
 ///
 /// ```
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::subject::Named;
 ///
 /// #[derive(Named)]
@@ -195,11 +195,14 @@ pub enum Never {}
 ///     Ask,
 ///     Tell(u64),
 /// }
-/// assert_eq!((Message::Tell(7).kind(), Message::NAMES[1]), (Kind(1), "Tell"));
+/// assert_eq!((Message::Tell(7).kind(), Message::NAMES[1]), (MessageKindId(1), "Tell"));
 /// assert_eq!(Message::Ask.name(), "Ask");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Kind(pub u8);
+pub struct MessageKindId(pub u8);
+
+/// The former name of [`MessageKindId`], kept for backward compatibility.
+pub use self::MessageKindId as Kind;
 
 /// An identifier for a [`sync`](Context::sync), chosen by the protocol.
 ///
@@ -219,17 +222,17 @@ pub struct Tag(pub u64);
 /// The result of a [`sync`](Context::sync).
 ///
 /// ```
-/// use sim_core::protocol::{DiskDone, Tag};
+/// use sim_core::protocol::{SyncOutcome, Tag};
 ///
 /// let durable = |done| match done {
-///     DiskDone::Synced(Tag(length)) => Some(length),
-///     DiskDone::Failed(_) => None,
+///     SyncOutcome::Synced(Tag(length)) => Some(length),
+///     SyncOutcome::Failed(_) => None,
 /// };
-/// assert_eq!(durable(DiskDone::Synced(Tag(12))), Some(12));
-/// assert_eq!(durable(DiskDone::Failed(Tag(12))), None);
+/// assert_eq!(durable(SyncOutcome::Synced(Tag(12))), Some(12));
+/// assert_eq!(durable(SyncOutcome::Failed(Tag(12))), None);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum DiskDone {
+pub enum SyncOutcome {
     /// All writes issued before the sync are durable.
     Synced(Tag),
     /// The disk failed, and the writes that were not yet durable may be lost. A second sync does
@@ -237,11 +240,14 @@ pub enum DiskDone {
     Failed(Tag),
 }
 
+/// The former name of [`SyncOutcome`], kept for backward compatibility.
+pub use self::SyncOutcome as DiskDone;
+
 /// How a disk stores records: as a log or as files.
 ///
 /// ```
 /// use sim_core::files::{Call, Files};
-/// use sim_core::protocol::{Medium, Recovered};
+/// use sim_core::protocol::{StorageFormat, RecoveredRecords};
 /// # use sim_core::protocol::Never;
 /// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId};
 ///
@@ -256,7 +262,7 @@ pub enum DiskDone {
 /// #     type Request = u8;
 /// #     type Reply = u8;
 ///     type Record = Call;
-///     const DISK: Medium<Call> = Medium::FILES;
+///     const DISK: StorageFormat<Call> = StorageFormat::FILES;
 /// #     fn new(_: NodeId, _: &Cluster<()>) -> Self {
 /// #         Self(None)
 /// #     }
@@ -264,7 +270,7 @@ pub enum DiskDone {
 /// #         match message {}
 /// #     }
 ///     // …
-///     fn restore(&mut self, found: Recovered<Call>) {
+///     fn restore(&mut self, found: RecoveredRecords<Call>) {
 ///         self.0 = Files::from(found).read("byte").and_then(|bytes| bytes.first().copied());
 ///     }
 ///
@@ -281,10 +287,13 @@ pub enum DiskDone {
 /// # assert_eq!(cx.effects().len(), 5);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct Medium<R: 'static> {
+pub struct StorageFormat<R: 'static> {
     /// The conversion between records and calls to a file system, if the disk holds files.
     pub(crate) files: Option<FileCodec<R>>,
 }
+
+/// The former name of [`StorageFormat`], kept for backward compatibility.
+pub use self::StorageFormat as Medium;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FileCodec<R: 'static> {
@@ -292,12 +301,12 @@ pub(crate) struct FileCodec<R: 'static> {
     pub(crate) record: fn(Call) -> R,
 }
 
-impl<R> Medium<R> {
+impl<R> StorageFormat<R> {
     /// An append-only log of records. After a crash, a prefix of the unsynced records survives.
     pub const LOG: Self = Self { files: None };
 }
 
-impl Medium<Call> {
+impl StorageFormat<Call> {
     /// A directory of [files](crate::files). In a crash, each sector and directory entry is kept or lost independently.
     pub const FILES: Self =
         Self { files: Some(FileCodec { call: |call| call, record: |call| call }) };
@@ -306,20 +315,23 @@ impl Medium<Call> {
 /// The contents of a node's disk after a crash, oldest first.
 ///
 /// ```
-/// use sim_core::protocol::{RecoveredEntry, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 /// use sim_core::{Cluster, Duration, NodeId, Protocol};
 /// # use sim_core::example::Highest;
 ///
 /// let mut node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
-/// node.restore(Recovered::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Record(7), RecoveredEntry::Torn]));
+/// node.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Record(7), RecoveredEntry::Torn]));
 /// assert_eq!(node.seen, 7);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Recovered<R> {
+pub struct RecoveredRecords<R> {
     found: Vec<RecoveredEntry<R>>,
 }
 
-impl<R> Recovered<R> {
+/// The former name of [`RecoveredRecords`], kept for backward compatibility.
+pub use self::RecoveredRecords as Recovered;
+
+impl<R> RecoveredRecords<R> {
     /// Wraps the entries that were read from a disk.
     #[must_use]
     pub const fn new(found: Vec<RecoveredEntry<R>>) -> Self {
@@ -345,7 +357,7 @@ impl<R> Recovered<R> {
     }
 }
 
-impl<R> IntoIterator for Recovered<R> {
+impl<R> IntoIterator for RecoveredRecords<R> {
     type Item = RecoveredEntry<R>;
     type IntoIter = std::vec::IntoIter<RecoveredEntry<R>>;
 
@@ -357,17 +369,17 @@ impl<R> IntoIterator for Recovered<R> {
 /// An entry read from disk during recovery.
 ///
 /// ```
-/// use sim_core::protocol::{RecoveredEntry, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 ///
 /// // The log ends at the first entry that is not a record.
-/// let log = |found: Recovered<u64>| -> Vec<u64> {
+/// let log = |found: RecoveredRecords<u64>| -> Vec<u64> {
 ///     let whole = |found| match found {
 ///         RecoveredEntry::Record(record) => Some(record),
 ///         RecoveredEntry::Torn | RecoveredEntry::Corrupt => None,
 ///     };
 ///     found.into_iter().map_while(whole).collect()
 /// };
-/// assert_eq!(log(Recovered::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Corrupt, RecoveredEntry::Record(7)])), [3]);
+/// assert_eq!(log(RecoveredRecords::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Corrupt, RecoveredEntry::Record(7)])), [3]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RecoveredEntry<R> {

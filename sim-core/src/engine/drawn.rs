@@ -10,9 +10,9 @@
 
 use std::fmt::{self, Debug};
 
-use crate::subject::{Operations, Scope};
+use crate::subject::{OperationBounds, Operations};
 use crate::values::id::{ClientId, RequestId};
-use crate::values::rng::{Draw, Key};
+use crate::values::rng::{Key, KeyedRng};
 
 /// The separator between a printed request and the generator arguments that reproduce it.
 const MARK: &str = " [drawn ";
@@ -23,12 +23,17 @@ pub(super) struct GeneratorArgs {
     /// The index of the operation's name.
     kind: usize,
     id: RequestId,
-    scope: Scope,
+    scope: OperationBounds,
     random: Key,
 }
 
 impl GeneratorArgs {
-    pub(super) const fn new(kind: usize, scope: Scope, id: RequestId, draw: &Draw) -> Self {
+    pub(super) const fn new(
+        kind: usize,
+        scope: OperationBounds,
+        id: RequestId,
+        draw: &KeyedRng,
+    ) -> Self {
         Self { kind, id, scope, random: draw.key() }
     }
 
@@ -61,7 +66,7 @@ impl GeneratorArgs {
         Some(Self {
             kind: kind.parse().ok()?,
             id: RequestId { client: ClientId(client.parse().ok()?), number: number.parse().ok()? },
-            scope: Scope { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
+            scope: OperationBounds { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
             random: Key::new(u64::from_str_radix(random, 16).ok()?),
         })
     }
@@ -69,8 +74,12 @@ impl GeneratorArgs {
 
 impl fmt::Display for GeneratorArgs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { kind, id: RequestId { client, number }, scope: Scope { keys, nodes }, random } =
-            self;
+        let Self {
+            kind,
+            id: RequestId { client, number },
+            scope: OperationBounds { keys, nodes },
+            random,
+        } = self;
         write!(f, "{kind}-{}-{number}-{keys}-{nodes}-{:x}", client.0, random.word())
     }
 }
@@ -87,7 +96,7 @@ mod tests {
 
     fn line() -> ((u32, u64), String) {
         let id = RequestId { client: ClientId(2), number: 7 };
-        let scope = Scope { keys: 1_000_000, nodes: 3 };
+        let scope = OperationBounds { keys: 1_000_000, nodes: 3 };
         let mut draw = Key::new(5).draw();
         draw.below(10);
         let drawn = GeneratorArgs::new(0, scope, id, &draw);

@@ -9,15 +9,15 @@ use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject}
 /// Static metadata about a protocol, including all names that a scenario can use.
 ///
 /// ```
-/// use sim_core::engine::Facts;
+/// use sim_core::engine::ProtocolMetadata;
 /// # use sim_core::example::HighestNumber;
 ///
-/// let facts = Facts::of::<HighestNumber>();
+/// let facts = ProtocolMetadata::of::<HighestNumber>();
 /// assert_eq!((facts.name, facts.roles), ("highest", &["node"][..]));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
-pub struct Facts {
+pub struct ProtocolMetadata {
     /// The protocol's name in scenarios.
     pub name: &'static str,
     /// A one-line summary of what the protocol guarantees.
@@ -48,9 +48,9 @@ pub struct Facts {
     /// The kinds of requests whose replies no property can check, each with the reason.
     pub unjudged: &'static [Point],
     /// The properties that can be checked.
-    pub properties: Vec<PropertyFacts>,
+    pub properties: Vec<PropertyMetadata>,
     /// The protocol-specific quantities that can be measured.
-    pub quantities: Vec<QuantityFacts>,
+    pub quantities: Vec<QuantityMetadata>,
     /// The name and description of each way to forge a message.
     pub forgeries: Vec<[&'static str; 2]>,
     /// The name and description of each adversarial scheduler.
@@ -61,18 +61,21 @@ pub struct Facts {
     pub highlight: fn(&dyn Any, &mut dyn Highlights),
 }
 
+/// The former name of [`ProtocolMetadata`], kept for backward compatibility.
+pub use self::ProtocolMetadata as Facts;
+
 /// Metadata about one of a protocol's properties.
 ///
 /// ```
-/// use sim_core::engine::{Facts, PropertyKind};
+/// use sim_core::engine::{ProtocolMetadata, PropertyKind};
 /// # use sim_core::example::HighestNumber;
 ///
-/// let properties = Facts::of::<HighestNumber>().properties;
+/// let properties = ProtocolMetadata::of::<HighestNumber>().properties;
 /// assert!(properties.iter().all(|property| property.tense != PropertyKind::Eventually));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
-pub struct PropertyFacts {
+pub struct PropertyMetadata {
     /// The property's name in scenarios.
     pub name: &'static str,
     /// A one-line description.
@@ -80,6 +83,9 @@ pub struct PropertyFacts {
     /// When the property is checked.
     pub tense: PropertyKind,
 }
+
+/// The former name of [`PropertyMetadata`], kept for backward compatibility.
+pub use self::PropertyMetadata as PropertyFacts;
 
 /// The kind of a property, which determines when it is checked.
 ///
@@ -105,14 +111,14 @@ pub enum PropertyKind {
 /// A quantity that can be measured in runs of a protocol.
 ///
 /// ```
-/// use sim_core::engine::Facts;
+/// use sim_core::engine::ProtocolMetadata;
 /// # use sim_core::example::HighestNumber;
 ///
-/// assert!(Facts::of::<HighestNumber>().quantities.is_empty());
+/// assert!(ProtocolMetadata::of::<HighestNumber>().quantities.is_empty());
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
-pub struct QuantityFacts {
+pub struct QuantityMetadata {
     /// The quantity's name in scenarios.
     pub name: &'static str,
     /// A one-line description.
@@ -123,6 +129,9 @@ pub struct QuantityFacts {
     /// [`Subject::NUMBERS`].
     pub is_number: bool,
 }
+
+/// The former name of [`QuantityMetadata`], kept for backward compatibility.
+pub use self::QuantityMetadata as QuantityFacts;
 
 /// The unit of a quantity.
 ///
@@ -143,7 +152,7 @@ pub enum Unit {
     Lengths,
 }
 
-impl Facts {
+impl ProtocolMetadata {
     /// Collects the metadata that the protocol `S` declares.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
@@ -154,7 +163,7 @@ impl Facts {
                 Check::Goal(_) => PropertyKind::Eventually,
                 Check::History(_) => PropertyKind::History,
             };
-            properties.push(PropertyFacts { name: property.name, about: property.about, tense });
+            properties.push(PropertyMetadata { name: property.name, about: property.about, tense });
         }
         let mut quantities = Vec::new();
         for quantity in S::QUANTITIES {
@@ -164,7 +173,7 @@ impl Facts {
             };
             let (name, about) = (quantity.name, quantity.about);
             let is_number = S::NUMBERS.contains(&name);
-            quantities.push(QuantityFacts { name, about, unit, is_number });
+            quantities.push(QuantityMetadata { name, about, unit, is_number });
         }
         let mut embedded_messages = Vec::new();
         for (outer, names) in S::Protocol::EMBEDDED_MESSAGES {

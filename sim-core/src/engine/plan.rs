@@ -3,10 +3,10 @@
 use std::fmt::{self, Debug};
 use std::rc::Rc;
 
-use crate::contract::client::Scripted;
+use crate::contract::client::ScriptedTask;
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
-use crate::environment::world::{Traffic, World};
+use crate::environment::world::{TrafficLimits, World};
 use crate::run::sim::Reseed;
 use crate::values::id::RequestId;
 use crate::values::time::Duration;
@@ -71,17 +71,17 @@ pub struct Plan {
     /// The environment, including the fault schedule.
     pub world: World,
     /// The capacity limits of links and nodes.
-    pub traffic: Traffic,
+    pub traffic: TrafficLimits,
     /// The config of each node.
     pub cluster: Cluster<ConfigId>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
     pub upgrades: Vec<ConfigId>,
     /// Where the workload clients get their tasks from.
-    pub load: Load,
+    pub load: TaskSource,
     /// Called whenever a client is given a task from `load`.
-    pub on_task: Option<OnTask>,
+    pub on_task: Option<TaskCallback>,
     /// Called with each randomly generated task, before [`on_task`](Self::on_task).
-    pub on_draw: Option<OnDraw>,
+    pub on_draw: Option<ScriptLineCallback>,
     /// Whether a request that arrives while its client is busy is timed from when the client becomes free. See
     /// [`begin_when_free`](crate::Simulation::begin_when_free).
     pub begins_when_free: bool,
@@ -89,7 +89,7 @@ pub struct Plan {
     /// [`swap_a_reply`](crate::Simulation::swap_a_reply).
     pub swaps_a_reply: bool,
     /// Tasks at fixed times, and their expected results.
-    pub script: Vec<Scripted<TaskId, ResultId>>,
+    pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
     pub demands: Vec<RequiredProperty>,
@@ -104,23 +104,26 @@ pub struct Plan {
 /// Where the workload clients get their tasks from.
 ///
 /// ```
-/// use sim_core::engine::{self, Load};
+/// use sim_core::engine::{self, TaskSource};
 /// # use sim_core::example::HighestNumber;
 ///
 /// let mut terms = engine::of::<HighestNumber>().terms();
 /// let seven = terms.task("offer 7", &|_| None)?;
-/// let twice = Load::Listed([vec![seven, seven]].into());
+/// let twice = TaskSource::Listed([vec![seven, seven]].into());
 /// assert_eq!(format!("{twice:?}"), "Listed([[TaskId(0), TaskId(0)]])");
 /// # Ok::<(), String>(())
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
-pub enum Load {
+pub enum TaskSource {
     /// Tasks are generated randomly, weighted by the clients' operation mix.
     Drawn,
     /// Each client has a fixed list of tasks.
     Listed(Rc<[Vec<TaskId>]>),
 }
+
+/// The former name of [`TaskSource`], kept for backward compatibility.
+pub use self::TaskSource as Load;
 
 /// A callback that receives each task, together with the ID that its request will have.
 ///
@@ -128,27 +131,30 @@ pub enum Load {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::engine::OnTask;
+/// use sim_core::engine::TaskCallback;
 /// # use sim_core::id::{ClientId, RequestId};
 ///
 /// let given = Rc::new(RefCell::new(Vec::new()));
 /// let list = Rc::clone(&given);
-/// let on_task: OnTask = Rc::new(move |id, task| list.borrow_mut().push(format!("{id} {task:?}")));
+/// let on_task: TaskCallback = Rc::new(move |id, task| list.borrow_mut().push(format!("{id} {task:?}")));
 /// on_task(RequestId { client: ClientId(0), number: 1 }, &7);
 /// assert_eq!(*given.borrow(), ["c1#1 7"]);
 /// ```
-pub type OnTask = Rc<dyn Fn(RequestId, &dyn Debug)>;
+pub type TaskCallback = Rc<dyn Fn(RequestId, &dyn Debug)>;
+
+/// The former name of [`TaskCallback`], kept for backward compatibility.
+pub use self::TaskCallback as OnTask;
 
 /// A callback that receives a script line for each random task. The line reproduces the task even if the protocol has
 /// no parser for it.
 ///
 /// ```
-/// use sim_core::engine::OnDraw;
+/// use sim_core::engine::ScriptLineCallback;
 ///
-/// let on_draw: OnDraw = std::rc::Rc::new(|line| assert!(line.starts_with("Write(7) [drawn ")));
+/// let on_draw: ScriptLineCallback = std::rc::Rc::new(|line| assert!(line.starts_with("Write(7) [drawn ")));
 /// on_draw("Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]".into());
 /// ```
-pub type OnDraw = Rc<dyn Fn(String)>;
+pub type ScriptLineCallback = Rc<dyn Fn(String)>;
 
 /// A property to check in a run.
 ///
@@ -174,10 +180,10 @@ impl Plan {
         Self {
             seed,
             world,
-            traffic: Traffic::default(),
+            traffic: TrafficLimits::default(),
             cluster,
             upgrades: Vec::new(),
-            load: Load::Drawn,
+            load: TaskSource::Drawn,
             on_task: None,
             on_draw: None,
             begins_when_free: false,

@@ -4,26 +4,26 @@ use std::fmt::Debug;
 use std::rc::Rc;
 
 use super::drawn::GeneratorArgs;
-use super::plan::{Load, OnDraw, OnTask, Plan, TaskId};
+use super::plan::{Plan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::ValueStoreOf;
-use crate::check::{Judgement, Violation};
+use crate::check::{HistoryVerdict, Violation};
 use crate::contract::protocol::Protocol;
 use crate::environment::world::World;
-use crate::observe::events::{Observer, Untyped};
-use crate::observe::history::{Moment, Outcome, Reading};
+use crate::observe::events::{Observer, ObserverAdapter};
+use crate::observe::history::{GenericOperation, HistoryTimestamp, Outcome};
 use crate::run::counters::Counters;
 use crate::run::node::Status;
 use crate::run::sim::{Setup, Simulation, Workload};
-use crate::subject::{Check, Gauge, JudgeOf, Scope, Subject, TaskOf};
-use crate::values::id::{RequestId, Seat};
-use crate::values::rng::Draw;
+use crate::subject::{Check, Gauge, HistoryCheckerOf, OperationBounds, Subject, TaskOf};
+use crate::values::id::{MachineId, RequestId};
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// A type-erased [`Simulation`]. It runs plans for one protocol in sequence, reusing its buffers.
 ///
 /// ```
 /// use sim_core::engine::{self, Plan};
-/// use sim_core::{Cluster, Duration, Seat, Time, world::World};
+/// use sim_core::{Cluster, Duration, MachineId, Time, world::World};
 /// # use sim_core::example::HighestNumber;
 ///
 /// let mut terms = engine::of::<HighestNumber>().terms();
@@ -34,7 +34,7 @@ use crate::values::time::{Duration, Time};
 /// let mut run = terms.simulator();
 /// run.begin(Plan::new(1, world, cluster));
 /// run.run();
-/// assert_eq!((run.now(), run.role(Seat(2))), (run.world().end, Some("node")));
+/// assert_eq!((run.now(), run.role(MachineId(2))), (run.world().end, Some("node")));
 /// ```
 pub trait Simulator {
     /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
@@ -76,9 +76,9 @@ pub trait Simulator {
     /// Returns the time at which each coverage point was first reached, in the same order as in [`Counters`].
     fn first_reached(&self) -> &[Time];
     /// Returns the status of a machine, such as up, paused or down.
-    fn status(&self, seat: Seat) -> Status;
+    fn status(&self, seat: MachineId) -> Status;
     /// Returns the role of the process on a machine, or `None` if no process is running there.
-    fn role(&self, seat: Seat) -> Option<&'static str>;
+    fn role(&self, seat: MachineId) -> Option<&'static str>;
 
     /// Calls `show` with each client operation, in invocation order.
     fn operations(&self, show: &mut dyn FnMut(&Operation<'_>));
@@ -91,13 +91,13 @@ pub trait Simulator {
         None
     }
     /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
-    fn reading(&self, place: usize) -> Option<Reading>;
+    fn reading(&self, place: usize) -> Option<GenericOperation>;
     /// Checks the run's history against the named property. If the checker panics, a new one is created for the next
     /// run.
     ///
     /// # Panics
     /// If the protocol has no such property.
-    fn judge(&mut self, property: &str) -> Judgement;
+    fn judge(&mut self, property: &str) -> HistoryVerdict;
     /// The value of one of the protocol's quantities in this run.
     fn quantity(&self, name: &str) -> Option<QuantityValue>;
 }
@@ -128,9 +128,9 @@ pub struct Operation<'a> {
     /// When the request arrived. This is earlier than `invoked` if the client was busy.
     pub arrived: Time,
     /// When the operation was invoked.
-    pub invoked: Moment,
+    pub invoked: HistoryTimestamp,
     /// When the client got the result or gave up, or `None` if it was still waiting at the end of the run.
-    pub ended: Option<Moment>,
+    pub ended: Option<HistoryTimestamp>,
     /// The outcome that the client observed.
     pub outcome: Outcome<&'a dyn Debug>,
 }
@@ -155,7 +155,7 @@ pub enum QuantityValue {
 pub(super) struct SimulatorOf<'a, S: Subject> {
     terms: &'a ValueStoreOf<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
-    checkers: Vec<(&'static str, JudgeOf<S>)>,
+    checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
 }
 
 impl<'a, S: Subject> SimulatorOf<'a, S> {
@@ -206,22 +206,22 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
 
     fn workload(
         &self,
-        load: Load,
-        on_task: Option<OnTask>,
-        on_draw: Option<OnDraw>,
+        load: TaskSource,
+        on_task: Option<TaskCallback>,
+        on_draw: Option<ScriptLineCallback>,
         world: &World,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         let next: Rc<Workload<TaskOf<S>>> = match load {
-            Load::Listed(tasks) => {
+            TaskSource::Listed(tasks) => {
                 let task = |task: &TaskId| self.terms.task_of(*task).clone();
                 let tasks: Vec<Vec<TaskOf<S>>> =
                     tasks.iter().map(|tasks| tasks.iter().map(task).collect()).collect();
                 Rc::new(move |id, _| tasks[id.client.index()][id.number as usize - 1].clone())
             }
-            Load::Drawn if world.clients.count == 0 => return None,
-            Load::Drawn => {
+            TaskSource::Drawn if world.clients.count == 0 => return None,
+            TaskSource::Drawn => {
                 let mix = OperationWeights::new(&world.clients.mix);
-                let scope = Scope { keys: world.clients.keys, nodes: world.nodes };
+                let scope = OperationBounds { keys: world.clients.keys, nodes: world.nodes };
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
                     let drawn = GeneratorArgs::new(kind, scope, id, draw);
@@ -271,7 +271,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 
     fn follow(&mut self, observer: Box<dyn Observer>) {
         let simulation = self.simulation.as_mut().expect("`begin` must be called first");
-        simulation.follow(Box::new(Untyped(observer)));
+        simulation.follow(Box::new(ObserverAdapter(observer)));
     }
 
     fn run(&mut self) {
@@ -318,11 +318,11 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation().first_reached()
     }
 
-    fn status(&self, seat: Seat) -> Status {
+    fn status(&self, seat: MachineId) -> Status {
         self.simulation().status(seat)
     }
 
-    fn role(&self, seat: Seat) -> Option<&'static str> {
+    fn role(&self, seat: MachineId) -> Option<&'static str> {
         self.simulation().process(seat).map(Protocol::role)
     }
 
@@ -347,7 +347,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation().swapped()
     }
 
-    fn reading(&self, place: usize) -> Option<Reading> {
+    fn reading(&self, place: usize) -> Option<GenericOperation> {
         let operation = &self.simulation().history().operations()[place];
         let reply = match &operation.outcome {
             Outcome::Ok(reply) => Some(reply),
@@ -356,7 +356,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         (S::OPERATIONS.reading)(operation.id, &operation.asked, reply)
     }
 
-    fn judge(&mut self, property: &str) -> Judgement {
+    fn judge(&mut self, property: &str) -> HistoryVerdict {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Take the checker out of the cache while it runs, so that it is dropped if it panics.
         let (name, mut judge) = match place {
@@ -380,7 +380,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
     }
 }
 
-fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, JudgeOf<S>)> {
+fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, HistoryCheckerOf<S>)> {
     let property = S::PROPERTIES.iter().find(|known| known.name == property)?;
     match property.check {
         Check::History(make) => Some((property.name, make())),
@@ -401,7 +401,7 @@ impl OperationWeights {
     }
 
     /// Picks the index of an operation at random, according to the weights.
-    fn draw(&self, draw: &mut Draw) -> usize {
+    fn draw(&self, draw: &mut KeyedRng) -> usize {
         let mut ticket = draw.below(self.sum);
         let operation = self.weights.iter().position(|&weight| {
             let rest = ticket.checked_sub(weight.into());

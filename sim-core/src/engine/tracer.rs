@@ -9,13 +9,13 @@ use erased_serde::{Deserializer, Serialize as Writable};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::Runnable;
+use super::RunnableSubject;
 use crate::check::Step;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::observe::events::Process;
 use crate::observe::tracer::Tracer;
 use crate::subject::{Check, ConfigOf, InvariantOf, Subject};
-use crate::values::id::{NodeId, Seat};
+use crate::values::id::{MachineId, NodeId};
 use crate::values::time::Time;
 
 /// Reconstructs the state of each node from the events in a trace.
@@ -145,7 +145,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 ///
 /// If a name in [`TracedNodes::JUDGES`] is not one of the protocol's invariants.
 #[must_use]
-pub fn tracer<S: Runnable, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
+pub fn tracer<S: RunnableSubject, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);
     let mut invariants = Vec::new();
     for [name, _] in T::JUDGES {
@@ -177,7 +177,7 @@ impl<S: Subject, T: TracedNodes<S::Protocol>> Tracer for TracerOf<S, T> {
     ) -> Result<Vec<(&'static str, String)>, String> {
         let event = erased_serde::deserialize(event).map_err(|wrong| wrong.to_string())?;
         let (state, incarnation) = self.nodes.apply(node, event, named)?;
-        let (time, seat, state) = (Time::ZERO, Seat(node.0), Some(state));
+        let (time, seat, state) = (Time::ZERO, MachineId(node.0), Some(state));
         let step = Step { time, seat, node, incarnation, state, effects: &[] };
         let mut violated = Vec::new();
         self.invariants.retain_mut(|(name, invariant)| match invariant.observe(&step) {

@@ -7,11 +7,13 @@ use super::drawn::GeneratorArgs;
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
 use crate::check::builtin;
-use crate::contract::client::{Expected, Scripted};
+use crate::contract::client::{ExpectedOutcome, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::World;
 use crate::explore::{Budget, Exploration, Model};
-use crate::subject::{Check, ConfigOf, NodeByName, Remark, ResultOf, Review, Subject, TaskOf};
+use crate::subject::{
+    Check, ConfigDiagnostic, ConfigOf, NodeByName, ResultOf, Review, Subject, TaskOf,
+};
 use crate::values::id::NodeId;
 
 /// Parses and stores a scenario's protocol-specific values (configs, tasks and results), so that type-erased code can
@@ -60,7 +62,7 @@ pub trait ValueStore {
     /// Parses a task and prints it in canonical form. Returns `None` if the text is invalid.
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String>;
     /// Returns the protocol's warnings and errors about a cluster's configuration. See [`Subject::review`].
-    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<Remark> {
+    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<ConfigDiagnostic> {
         let _ = cluster;
         Vec::new()
     }
@@ -81,7 +83,7 @@ pub trait ValueStore {
     fn exploration(
         &self,
         cluster: &Cluster<ConfigId>,
-        script: &[Scripted<TaskId, ResultId>],
+        script: &[ScriptedTask<TaskId, ResultId>],
         properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration>;
@@ -151,15 +153,20 @@ impl<S: Subject> ValueStoreOf<S> {
     ///
     /// If an ID is not in this store.
     #[must_use]
-    pub fn scripted(&self, line: &Scripted<TaskId, ResultId>) -> Scripted<TaskOf<S>, ResultOf<S>> {
+    pub fn scripted(
+        &self,
+        line: &ScriptedTask<TaskId, ResultId>,
+    ) -> ScriptedTask<TaskOf<S>, ResultOf<S>> {
         let expect = line.expect.as_ref().map(|expected| match expected {
-            Expected::Ok => Expected::Ok,
-            Expected::Refused => Expected::Refused,
-            Expected::NotOk => Expected::NotOk,
-            Expected::Value(result) => Expected::Value(self.results[result.0].clone()),
+            ExpectedOutcome::Ok => ExpectedOutcome::Ok,
+            ExpectedOutcome::Refused => ExpectedOutcome::Refused,
+            ExpectedOutcome::NotOk => ExpectedOutcome::NotOk,
+            ExpectedOutcome::Value(result) => {
+                ExpectedOutcome::Value(self.results[result.0].clone())
+            }
         });
         let task = self.task_of(line.task).clone();
-        Scripted { at: line.at, through: line.through, task, expect }
+        ScriptedTask { at: line.at, through: line.through, task, expect }
     }
 
     pub(super) fn cluster(&self, cluster: &Cluster<ConfigId>) -> Cluster<ConfigOf<S>> {
@@ -219,7 +226,7 @@ where
         Some(format!("{task:?}"))
     }
 
-    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<Remark> {
+    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<ConfigDiagnostic> {
         let cluster = self.cluster(cluster);
         let mut review = Review::new(&cluster);
         S::review(&mut review);
@@ -248,7 +255,7 @@ where
     fn exploration(
         &self,
         cluster: &Cluster<ConfigId>,
-        script: &[Scripted<TaskId, ResultId>],
+        script: &[ScriptedTask<TaskId, ResultId>],
         properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration> {

@@ -32,7 +32,7 @@ pub use ByzantineBehaviour as How;
 /// ```
 /// use sim_core::adversary::Adversary;
 /// use sim_core::context::{Context, Effect};
-/// use sim_core::{Seat, Simulation};
+/// use sim_core::{MachineId, Simulation};
 /// # use sim_core::example::{Highest, asking};
 ///
 /// /// Sends a number that no client requested.
@@ -50,9 +50,9 @@ pub use ByzantineBehaviour as How;
 ///
 /// # let setup = asking(&[7]);
 /// let mut run = Simulation::new(setup);
-/// run.corrupt(Seat(2), Box::new(InflatingAdversary));
+/// run.corrupt(MachineId(2), Box::new(InflatingAdversary));
 /// run.run();
-/// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(1_000));
+/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(1_000));
 /// ```
 pub trait Adversary<P: Protocol> {
     /// Rewrites the effects of one step, through [`Context::effects_mut`].
@@ -66,26 +66,29 @@ pub trait Adversary<P: Protocol> {
 
 /// Forges a replacement for an outgoing message, or returns `None` to send the original. The function may sign values,
 /// but only as its own node.
-pub type Forge<P> =
+pub type ForgeFn<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
+
+/// The former name of [`ForgeFn`], kept for backward compatibility.
+pub use self::ForgeFn as Forge;
 
 /// The behaviour of a Byzantine node, and its targets.
 ///
 /// ```
 /// use sim_core::adversary::{ByzantineBehaviour, Attack};
 /// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{NodeId, Seat, Simulation, Time};
+/// use sim_core::{NodeId, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // `n0`, which got the request, forwards it to `n1` and not to `n2`.
 /// let lie = Attack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
-/// let kind = FaultKind::Corrupt { seats: vec![Seat(0)], lie };
+/// let kind = FaultKind::Corrupt { seats: vec![MachineId(0)], lie };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// let mut run = Simulation::new(setup);
-/// while run.process(Seat(1)).is_none_or(|node| node.seen < 7) {
+/// while run.process(MachineId(1)).is_none_or(|node| node.seen < 7) {
 ///     assert!(run.next_event());
 /// }
-/// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(0));
+/// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(0));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Attack {
@@ -114,7 +117,7 @@ pub enum ByzantineBehaviour {
     Late(Duration),
     /// The node resends old messages along with new ones.
     Replay,
-    /// The node sends conflicting messages to different peers. It uses the protocol's [`Forge`] function if there is
+    /// The node sends conflicting messages to different peers. It uses the protocol's [`ForgeFn`] function if there is
     /// one, and its own old messages otherwise.
     Equivocate,
     /// The node sends other nodes' messages as its own.
@@ -186,7 +189,7 @@ impl ByzantineBehaviour {
 /// An adversary that works with any protocol. Its only protocol-specific part is an optional forgery function.
 pub(crate) struct GenericAdversary<P: Protocol> {
     attack: Attack,
-    forge: Option<Forge<P>>,
+    forge: Option<ForgeFn<P>>,
     /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
     /// The correct effects of the step that is being rewritten.
@@ -228,7 +231,7 @@ impl Attack {
 }
 
 impl<P: Protocol> GenericAdversary<P> {
-    pub(crate) const fn new(attack: Attack, forge: Option<Forge<P>>) -> Self {
+    pub(crate) const fn new(attack: Attack, forge: Option<ForgeFn<P>>) -> Self {
         Self { attack, forge, remembered: VecDeque::new(), honest: Vec::new() }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
 
@@ -156,19 +156,19 @@ pub struct ClockSettings {
     /// slow.
     pub drift_ppm: (u32, u32),
     /// The machines whose offset and drift are set explicitly instead of at random.
-    pub fixed: BTreeMap<Seat, ClockError>,
+    pub fixed: BTreeMap<MachineId, ClockError>,
 }
 
 /// How a machine's clock deviates from the true time: its initial offset and its drift.
 ///
 /// ```
 /// use sim_core::world::ClockError;
-/// use sim_core::{Seat, Simulation};
+/// use sim_core::{MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The clock of `n0` runs twice as fast.
 /// let fast = ClockError { offset_nanos: 0, drift_ppm: 1_000_000 };
-/// setup.world.clocks.fixed.insert(Seat(0), fast);
+/// setup.world.clocks.fixed.insert(MachineId(0), fast);
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.counters().timers, 20 + 10 + 10);

@@ -11,11 +11,11 @@ use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
 use self::volume::{SurvivorSelector, Volume};
 use crate::contract::decide::SurvivingWrites;
-use crate::contract::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
+use crate::contract::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
 use crate::environment::fault::DiskFault;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::NodeId;
-use crate::values::rng::Draw;
+use crate::values::rng::KeyedRng;
 
 #[derive(Clone)]
 pub(crate) struct Disk<P: Protocol> {
@@ -57,7 +57,7 @@ pub(crate) struct UnsyncedWrites {
 
 impl UnsyncedWrites {
     /// Decides at random which writes survive.
-    pub(crate) fn left(self, settings: &DiskSettings, draw: &mut Draw) -> SurvivingWrites {
+    pub(crate) fn left(self, settings: &DiskSettings, draw: &mut KeyedRng) -> SurvivingWrites {
         if !self.has_room {
             return SurvivingWrites::NOTHING;
         }
@@ -90,7 +90,7 @@ impl<P: Protocol> Disk<P> {
         &mut self,
         node: NodeId,
         cluster: &Cluster<P::Config>,
-    ) -> Option<Recovered<P::Record>> {
+    ) -> Option<RecoveredRecords<P::Record>> {
         let records = P::initial_disk(node, cluster);
         if records.is_empty() {
             return None;
@@ -339,13 +339,13 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// Returns the contents from which a new process recovers.
-    pub(crate) fn read(&self) -> Recovered<P::Record> {
+    pub(crate) fn read(&self) -> RecoveredRecords<P::Record> {
         match P::DISK.files {
             None => self.log.read(),
             Some(files) => {
                 let found =
                     self.volume.image().into_iter().map(files.record).map(RecoveredEntry::Record);
-                Recovered::new(found.collect())
+                RecoveredRecords::new(found.collect())
             }
         }
     }

@@ -3,7 +3,7 @@
 use crate::environment::adversary::{Attack, ByzantineBehaviour};
 use crate::environment::network::LinkSettings;
 use crate::values::id::Endpoint;
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::time::Time;
 
 mod disk_fault;
@@ -18,18 +18,18 @@ pub use DiskFault as Ailment;
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{Duration, Seat, Simulation, Status, Time};
+/// use sim_core::{Duration, MachineId, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let at = |millis| Time::ZERO + Duration::from_millis(millis);
-/// let kind = |seat| FaultKind::Crash { seats: vec![Seat(seat)], mid_step: false };
+/// let kind = |seat| FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
 /// setup.world.faults = vec![
 ///     Fault { at: at(20), until: Some(at(40)), kind: kind(0) },
 ///     Fault { at: at(50), until: None, kind: kind(1) },
 /// ];
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!((run.status(Seat(0)), run.status(Seat(1))), (Status::Up, Status::Down));
+/// assert_eq!((run.status(MachineId(0)), run.status(MachineId(1))), (Status::Up, Status::Down));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
@@ -47,15 +47,15 @@ pub struct Fault {
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
 /// use sim_core::world::Endpoint;
-/// use sim_core::{Duration, Seat, Simulation, Time};
+/// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// let group = |seats: &[u32]| seats.iter().map(|&seat| Endpoint::Seat(Seat(seat))).collect();
+/// let group = |seats: &[u32]| seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect();
 /// let kind = FaultKind::Partition { groups: vec![group(&[0, 1]), group(&[2])] };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let seen = |seat| run.process(Seat(seat)).map(|node| node.seen);
+/// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
 /// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -91,14 +91,14 @@ pub enum FaultKind {
     /// Processes crash and lose their volatile state (rule 4 in the crate docs). They restart when the fault ends.
     Crash {
         /// The processes to crash.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
         /// Whether to crash in the middle of the next step that has effects, rather than immediately.
         mid_step: bool,
     },
     /// Crashed processes restart.
     Restart {
         /// The processes to restart.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// Crashes a process and restarts it with a new config, such as a new version or different settings. The restart
     /// happens when the fault ends, or immediately if it has no end. The new config is permanent.
@@ -106,34 +106,34 @@ pub enum FaultKind {
     /// Adding a variant would be a breaking change, so this one also encodes a [kill](Self::kill).
     Upgrade {
         /// The process to upgrade.
-        seat: Seat,
+        seat: MachineId,
         /// The new config, as an index into the upgrades of [`Setup`](crate::Setup).
         to: u32,
     },
     /// Processes pause, and their inputs are queued. They resume when the fault ends.
     Pause {
         /// The processes to pause.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// Paused processes resume.
     Resume {
         /// The processes to resume.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// Starts nodes that have not run before.
     Start {
         /// The nodes to start.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// Nodes leave the cluster permanently.
     Leave {
         /// The nodes that leave.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// Wall clocks jump.
     Jump {
         /// The affected nodes.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
         /// The size of the jump in nanoseconds. A negative value jumps backwards.
         by_nanos: i64,
     },
@@ -141,12 +141,12 @@ pub enum FaultKind {
     /// ends.
     ClockStops {
         /// The affected nodes.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
     },
     /// A disk fault. A process that crashes because its disk failed restarts once the disk works again.
     Disk {
         /// The affected nodes.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
         /// The kind of disk fault.
         ails: DiskFault,
     },
@@ -158,7 +158,7 @@ pub enum FaultKind {
     /// Nodes are Byzantine until the fault ends. Properties ignore them for the rest of the run.
     Corrupt {
         /// The nodes that become Byzantine, each identified by its primary machine.
-        seats: Vec<Seat>,
+        seats: Vec<MachineId>,
         /// How the nodes misbehave, and towards whom.
         lie: Attack,
     },
@@ -172,17 +172,17 @@ const KILL: u32 = u32::MAX;
 impl FaultKind {
     /// Kills a process, which restarts when the fault ends. Unlike in a crash, the machine keeps running: the new
     /// process sees all writes to [files](crate::files), although a later crash can still lose those that were not
-    /// synced. Log records become durable. A kill is counted under [`Family::Crash`].
+    /// synced. Log records become durable. A kill is counted under [`FaultCategory::Crash`].
     ///
     /// ```
-    /// use sim_core::Seat;
-    /// use sim_core::fault::{Family, FaultKind};
+    /// use sim_core::MachineId;
+    /// use sim_core::fault::{FaultCategory, FaultKind};
     ///
-    /// let kill = FaultKind::kill(Seat(1));
-    /// assert_eq!((kill.name(), kill.family(), kill.seats()), ("kill", Family::Crash, &[Seat(1)][..]));
+    /// let kill = FaultKind::kill(MachineId(1));
+    /// assert_eq!((kill.name(), kill.family(), kill.seats()), ("kill", FaultCategory::Crash, &[MachineId(1)][..]));
     /// ```
     #[must_use]
-    pub const fn kill(seat: Seat) -> Self {
+    pub const fn kill(seat: MachineId) -> Self {
         Self::Upgrade { seat, to: KILL }
     }
 
@@ -200,30 +200,30 @@ impl FaultKind {
 
     /// Returns the category under which this fault is counted.
     #[must_use]
-    pub const fn family(&self) -> Family {
+    pub const fn family(&self) -> FaultCategory {
         match self {
-            Self::Partition { .. } => Family::Partition,
-            Self::Cut { .. } => Family::Cut,
-            Self::Clog { .. } => Family::Clog,
-            Self::Link { .. } => Family::Link,
-            Self::Crash { .. } | Self::Upgrade { to: KILL, .. } => Family::Crash,
-            Self::Restart { .. } => Family::Restart,
-            Self::Upgrade { .. } => Family::Upgrade,
-            Self::Pause { .. } => Family::Pause,
-            Self::Resume { .. } => Family::Resume,
-            Self::Start { .. } => Family::Start,
-            Self::Leave { .. } => Family::Leave,
-            Self::Jump { .. } => Family::Jump,
-            Self::ClockStops { .. } => Family::ClockStops,
+            Self::Partition { .. } => FaultCategory::Partition,
+            Self::Cut { .. } => FaultCategory::Cut,
+            Self::Clog { .. } => FaultCategory::Clog,
+            Self::Link { .. } => FaultCategory::Link,
+            Self::Crash { .. } | Self::Upgrade { to: KILL, .. } => FaultCategory::Crash,
+            Self::Restart { .. } => FaultCategory::Restart,
+            Self::Upgrade { .. } => FaultCategory::Upgrade,
+            Self::Pause { .. } => FaultCategory::Pause,
+            Self::Resume { .. } => FaultCategory::Resume,
+            Self::Start { .. } => FaultCategory::Start,
+            Self::Leave { .. } => FaultCategory::Leave,
+            Self::Jump { .. } => FaultCategory::Jump,
+            Self::ClockStops { .. } => FaultCategory::ClockStops,
             Self::Disk { ails, .. } => ails.family(),
-            Self::Buggify { .. } => Family::Buggify,
-            Self::Corrupt { .. } => Family::Corrupt,
-            Self::Heal => Family::Heal,
+            Self::Buggify { .. } => FaultCategory::Buggify,
+            Self::Corrupt { .. } => FaultCategory::Corrupt,
+            Self::Heal => FaultCategory::Heal,
         }
     }
 
     /// Returns the nodes that this fault makes run as two processes with one identity.
-    pub(crate) fn doubles(&self) -> &[Seat] {
+    pub(crate) fn doubles(&self) -> &[MachineId] {
         match self {
             Self::Corrupt { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
             _ => &[],
@@ -233,9 +233,9 @@ impl FaultKind {
     /// Whether this kind of fault has a duration, rather than being instantaneous.
     ///
     /// ```
-    /// # use sim_core::{Seat, fault::FaultKind};
-    /// let pause = FaultKind::Pause { seats: vec![Seat(0)] };
-    /// let resume = FaultKind::Resume { seats: vec![Seat(0)] };
+    /// # use sim_core::{MachineId, fault::FaultKind};
+    /// let pause = FaultKind::Pause { seats: vec![MachineId(0)] };
+    /// let resume = FaultKind::Resume { seats: vec![MachineId(0)] };
     /// assert!(pause.has_an_end() && !resume.has_an_end());
     /// ```
     #[must_use]
@@ -269,13 +269,13 @@ impl FaultKind {
 
     /// Returns the affected nodes, or an empty slice if the fault targets the network or a `buggify` site.
     #[must_use]
-    pub fn seats(&self) -> &[Seat] {
+    pub fn seats(&self) -> &[MachineId] {
         if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
     /// Replaces each targeted machine with the machines that `by` returns for it. An upgrade keeps its target, and a
     /// kill uses only the first replacement, if there is one.
-    pub fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
+    pub fn replace_seats(&mut self, by: &mut dyn FnMut(MachineId) -> Vec<MachineId>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
             for end in old {
@@ -313,11 +313,11 @@ impl FaultKind {
 /// The part of the system that a fault affects.
 ///
 /// ```
-/// use sim_core::Seat;
+/// use sim_core::MachineId;
 /// use sim_core::fault::{FaultKind, Targets};
 ///
-/// let upgrade = FaultKind::Upgrade { seat: Seat(2), to: 0 };
-/// assert_eq!(upgrade.targets(), Targets::Nodes(&[Seat(2)]));
+/// let upgrade = FaultKind::Upgrade { seat: MachineId(2), to: 0 };
+/// assert_eq!(upgrade.targets(), Targets::Nodes(&[MachineId(2)]));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Targets<'a> {
@@ -331,7 +331,7 @@ pub enum Targets<'a> {
         to: &'a [Endpoint],
     },
     /// The processes, clocks or disks of these nodes.
-    Nodes(&'a [Seat]),
+    Nodes(&'a [MachineId]),
     /// A `buggify` site in the protocol.
     Site(&'static str),
     /// The whole network.
@@ -341,30 +341,33 @@ pub enum Targets<'a> {
 /// How the start of a fault changes the availability of its nodes. The end of the fault has the opposite effect.
 ///
 /// ```
-/// use sim_core::fault::{Family, Outage};
+/// use sim_core::fault::{FaultCategory, AvailabilityChange};
 ///
-/// assert_eq!((Family::Pause.outage(), Family::Jump.outage()), (Some(Outage::Begins), None));
+/// assert_eq!((FaultCategory::Pause.outage(), FaultCategory::Jump.outage()), (Some(AvailabilityChange::Begins), None));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outage {
+pub enum AvailabilityChange {
     /// The processes stop running.
     Begins,
     /// The processes start running again.
     Ends,
 }
 
+/// The former name of [`AvailabilityChange`], kept for backward compatibility.
+pub use self::AvailabilityChange as Outage;
+
 /// The categories under which faults are counted.
 ///
 /// ```
-/// use sim_core::fault::{Family, FaultKind};
+/// use sim_core::fault::{FaultCategory, FaultKind};
 ///
 /// let heal = FaultKind::Heal.family();
-/// assert_eq!((heal, heal.name()), (Family::Heal, "heal"));
+/// assert_eq!((heal, heal.name()), (FaultCategory::Heal, "heal"));
 /// // Each category's discriminant is its index in the fault counters.
-/// assert!((0..).zip(Family::ALL).all(|(place, family)| family as usize == place));
+/// assert!((0..).zip(FaultCategory::ALL).all(|(place, family)| family as usize == place));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Family {
+pub enum FaultCategory {
     /// The network is split into groups that cannot reach each other.
     Partition,
     /// A link drops all messages in one direction.
@@ -415,7 +418,10 @@ pub enum Family {
     Copy,
 }
 
-impl Family {
+/// The former name of [`FaultCategory`], kept for backward compatibility.
+pub use self::FaultCategory as Family;
+
+impl FaultCategory {
     /// All fault categories, in the order in which the fault counters are indexed.
     pub const ALL: [Self; 24] = [
         Self::Partition,
@@ -465,13 +471,15 @@ impl Family {
     /// Returns how this family affects the availability of existing cluster members. A failing disk does not count as
     /// an outage, because it only stops a process that writes.
     #[must_use]
-    pub const fn outage(self) -> Option<Outage> {
+    pub const fn outage(self) -> Option<AvailabilityChange> {
         self.row().3
     }
 
-    const fn row(self) -> (&'static str, FaultDuration, StartCondition, Option<Outage>) {
+    const fn row(
+        self,
+    ) -> (&'static str, FaultDuration, StartCondition, Option<AvailabilityChange>) {
+        use AvailabilityChange::{Begins, Ends};
         use FaultDuration::{Instant, Lasts};
-        use Outage::{Begins, Ends};
         use StartCondition::{Any, Timed};
         match self {
             Self::Partition => ("partition", Lasts, Any, None),

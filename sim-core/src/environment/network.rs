@@ -12,10 +12,10 @@ use std::hash::Hash;
 
 pub(crate) use self::positions::{LinkCounters, position};
 pub use self::settings::{LinkSettings, NetworkSettings, Regions};
-pub use self::traffic::Traffic;
 use self::traffic::TrafficQueues;
+pub use self::traffic::{Traffic, TrafficLimits};
 use crate::values::chance::{Chance, Delay};
-use crate::values::fate::Fate;
+use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::size;
 use crate::values::id::Endpoint;
 use crate::values::rng::Key;
@@ -145,9 +145,9 @@ impl Network {
     }
 
     /// Sets the capacity limits of links and nodes, such as bandwidth and processing time.
-    pub(crate) fn limit(&mut self, traffic: Traffic) {
+    pub(crate) fn limit(&mut self, traffic: TrafficLimits) {
         self.queues =
-            (traffic != Traffic::default()).then(|| Box::new(TrafficQueues::new(traffic)));
+            (traffic != TrafficLimits::default()).then(|| Box::new(TrafficQueues::new(traffic)));
         self.update_fast_paths();
     }
 
@@ -195,11 +195,17 @@ impl Network {
 
     /// Decides whether and when a message of this [size](Self::message_size) arrives.
     #[inline(always)]
-    pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
+    pub(crate) fn fate(
+        &mut self,
+        link: Link,
+        now: Time,
+        position: u32,
+        size: u64,
+    ) -> DeliveryOutcome {
         let message_id = positions::message_id(link.from, link.to, position);
 
         if self.link_state(link) == LinkState::Cut {
-            return Fate::Cut;
+            return DeliveryOutcome::Cut;
         }
         let message = self.key.about_both(message_id, now.as_nanos());
         if !self.plain {
@@ -207,7 +213,7 @@ impl Network {
         }
         let settings = &self.settings.link;
         if happens(message, LOSS, settings.loss) {
-            Fate::Lost
+            DeliveryOutcome::Lost
         } else {
             sample_delivery(settings, message)
         }
@@ -215,13 +221,19 @@ impl Network {
 
     /// The general case of [`fate`](Self::fate), in which links can differ or have limited capacity.
     #[inline(never)]
-    fn fate_on_special_link(&mut self, link: Link, now: Time, message: Key, size: u64) -> Fate {
+    fn fate_on_special_link(
+        &mut self,
+        link: Link,
+        now: Time,
+        message: Key,
+        size: u64,
+    ) -> DeliveryOutcome {
         let settings = self.settings_of(link);
         let lost = match &self.queues {
             None => happens(message, LOSS, settings.loss),
             Some(queues) => queues.loses(key_of(self.key, link), message, now, settings.loss),
         };
-        let fate = if lost { Fate::Lost } else { sample_delivery(&settings, message) };
+        let fate = if lost { DeliveryOutcome::Lost } else { sample_delivery(&settings, message) };
         let fate = if self.faults.is_empty() { fate } else { self.delayed(link, fate) };
         match &mut self.queues {
             None => fate,
@@ -229,15 +241,15 @@ impl Network {
         }
     }
 
-    fn delayed(&self, link: Link, fate: Fate) -> Fate {
-        let Fate::Arrives { after, copy } = fate else { return fate };
+    fn delayed(&self, link: Link, fate: DeliveryOutcome) -> DeliveryOutcome {
+        let DeliveryOutcome::Arrives { after, copy } = fate else { return fate };
         let late = self.faults.iter().filter_map(|active| match active.kind {
             NetworkFaultKind::Late(late) if active.covers(link) => Some(late),
             _ => None,
         });
         let late = late.fold(Duration::ZERO, Duration::saturating_add);
         let later = |length: Duration| length.saturating_add(late);
-        Fate::Arrives { after: later(after), copy: copy.map(later) }
+        DeliveryOutcome::Arrives { after: later(after), copy: copy.map(later) }
     }
 
     /// The current state of a link. This is also checked on delivery, so that a cut drops messages that were already in
@@ -364,7 +376,7 @@ impl Network {
 
     const fn endpoint(&self, port: Port) -> Endpoint {
         match port.0.checked_sub(self.seats) {
-            None => Endpoint::Seat(crate::values::id::Seat(port.0)),
+            None => Endpoint::Seat(crate::values::id::MachineId(port.0)),
             Some(client) => Endpoint::Client(crate::values::id::ClientId(client)),
         }
     }
@@ -416,14 +428,14 @@ const fn key_of(network: Key, link: Link) -> Key {
 
 /// Samples the latency, reordering and duplication of a message that is not lost.
 #[inline(always)]
-fn sample_delivery(settings: &LinkSettings, message: Key) -> Fate {
+fn sample_delivery(settings: &LinkSettings, message: Key) -> DeliveryOutcome {
     let mut after = settings.latency.sample(message);
     if happens(message, REORDER, settings.reorder) {
         after = Duration::from_nanos(after.as_nanos().saturating_mul(10));
     }
     let copy = happens(message, DUPLICATE, settings.duplicate)
         .then(|| settings.latency.sample(message.about(COPY)));
-    Fate::Arrives { after, copy }
+    DeliveryOutcome::Arrives { after, copy }
 }
 
 fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
@@ -443,7 +455,7 @@ fn happens(message: Key, what: u64, chance: Chance) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::id::Seat;
+    use crate::values::id::MachineId;
 
     #[test]
     fn the_table_of_blocked_links_agrees_with_the_faults() {
@@ -453,7 +465,7 @@ mod tests {
         for fault in 3..60 {
             let (from, to): (Vec<_>, Vec<_>) = (0..seats)
                 .step_by(fault % 4 + 1)
-                .map(|seat| Endpoint::Seat(Seat(seat)))
+                .map(|seat| Endpoint::Seat(MachineId(seat)))
                 .partition(|_| draw.below(3) == 0);
             match fault % 3 {
                 0 => network.partition(fault, &[from, to]),

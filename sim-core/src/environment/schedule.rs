@@ -8,21 +8,21 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::contract::decide::{
-    Decider, MidStepCrash, PendingStep, Sent, StepCause, SurvivingWrites,
+    Decider, MidStepCrash, PendingStep, StepCause, SurvivingWrites, TrafficHeader,
 };
 use crate::contract::process::host::TASK_DELAY;
-use crate::contract::protocol::Kind;
-use crate::values::fate::Fate;
-use crate::values::id::{ClientId, Seat};
+use crate::contract::protocol::MessageKindId;
+use crate::values::fate::DeliveryOutcome;
+use crate::values::id::{ClientId, MachineId};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
 /// The former name of [`ScheduledDecision`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ScheduledDecision as Chosen;
-/// The former name of [`ScheduledFate`], kept for backward compatibility.
+/// The former name of [`ScheduledDelivery`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use ScheduledFate as ChosenFate;
+pub use ScheduledDelivery as ChosenFate;
 
 /// An override for one random decision. Occurrences are counted from 1, over the whole run.
 ///
@@ -31,12 +31,12 @@ pub use ScheduledFate as ChosenFate;
 /// use std::rc::Rc;
 ///
 /// use sim_core::schedule::{ScheduledDecision, Schedule};
-/// use sim_core::{Duration, Seat, Simulation};
+/// use sim_core::{Duration, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first timer that `n0` sets takes almost as long as the run.
 /// let (timer, is) = ("Tell".to_owned(), Duration::from_millis(98));
-/// let chosen = ScheduledDecision::Timer { seat: Seat(0), timer, nth: 1, is };
+/// let chosen = ScheduledDecision::Timer { seat: MachineId(0), timer, nth: 1, is };
 /// let schedule = Rc::new(RefCell::new(Schedule::new(&[chosen])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
@@ -49,16 +49,16 @@ pub enum ScheduledDecision {
     /// Decides whether and when a message, request or reply arrives.
     Message {
         /// The sender, the receiver and the kind of content.
-        sent: Sent,
+        sent: TrafficHeader,
         /// Which of the matching messages to override.
         nth: u64,
         /// What happens to the message.
-        fate: ScheduledFate,
+        fate: ScheduledDelivery,
     },
     /// Sets the duration of a timer.
     Timer {
         /// The machine whose process sets the timer.
-        seat: Seat,
+        seat: MachineId,
         /// The timer, as printed by `Debug`.
         timer: String,
         /// The override applies the nth time that the timer is set.
@@ -69,7 +69,7 @@ pub enum ScheduledDecision {
     /// Sets the outcome of a process's random choice.
     Choice {
         /// The machine whose process makes the choice.
-        seat: Seat,
+        seat: MachineId,
         /// Which of the process's choices to override.
         nth: u64,
         /// The zero-based index of the chosen alternative. For a yes-or-no choice, 1 means yes.
@@ -78,7 +78,7 @@ pub enum ScheduledDecision {
     /// Sets the latency of an fsync.
     Sync {
         /// The machine that the disk belongs to.
-        seat: Seat,
+        seat: MachineId,
         /// Which of the disk's syncs and flushes to override.
         nth: u64,
         /// How long the fsync takes.
@@ -87,7 +87,7 @@ pub enum ScheduledDecision {
     /// Decides which writes survive a crash or a failed sync.
     Left {
         /// The machine that the disk belongs to.
-        seat: Seat,
+        seat: MachineId,
         /// Which possible loss of data to override. Each part of a file that can be lost independently counts
         /// separately.
         nth: u64,
@@ -97,7 +97,7 @@ pub enum ScheduledDecision {
     /// A crash in the middle of a step.
     Crash {
         /// The machine whose process crashes.
-        seat: Seat,
+        seat: MachineId,
         /// The kind of step.
         step: StepName,
         /// Which step of this kind to interrupt.
@@ -119,18 +119,18 @@ pub enum ScheduledDecision {
 /// What a schedule does with a message, request or reply. It cannot deliver anything over a cut link.
 ///
 /// ```
-/// use sim_core::decide::{TrafficKind, Sent};
-/// use sim_core::protocol::Kind;
-/// use sim_core::schedule::{ScheduledDecision, ScheduledFate};
+/// use sim_core::decide::{TrafficKind, TrafficHeader};
+/// use sim_core::protocol::MessageKindId;
+/// use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 /// use sim_core::world::Endpoint;
-/// use sim_core::{Duration, Seat};
+/// use sim_core::{Duration, MachineId};
 /// # use {sim_core::{Simulation, schedule::Schedule}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
-/// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
-/// let sent = Sent { from, to, what: TrafficKind::Message(Kind(0)) };
-/// let fate = ScheduledFate::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
+/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
+/// let sent = TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) };
+/// let fate = ScheduledDelivery::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
 /// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
 /// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
@@ -138,7 +138,7 @@ pub enum ScheduledDecision {
 /// assert_eq!(run.counters().duplicated, 1);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ScheduledFate {
+pub enum ScheduledDelivery {
     /// The message is lost.
     Lost,
     /// The message is delivered.
@@ -154,26 +154,26 @@ pub enum ScheduledFate {
 /// Identifies a step by the kind of input that caused it.
 ///
 /// ```
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::schedule::StepName;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
 /// let word = |step: &StepName| match step {
 ///     StepName::Start => "start".to_owned(),
-///     StepName::Message(Kind(kind)) => MESSAGES[usize::from(*kind)].to_owned(),
+///     StepName::Message(MessageKindId(kind)) => MESSAGES[usize::from(*kind)].to_owned(),
 ///     StepName::Timer(timer) => timer.clone(),
 ///     StepName::Request => "request".to_owned(),
 ///     StepName::Disk => "disk".to_owned(),
 /// };
 /// assert_eq!(word(&StepName::Timer("Tell".into())), "Tell");
-/// assert_eq!(word(&StepName::Message(Kind(0))), "Number");
+/// assert_eq!(word(&StepName::Message(MessageKindId(0))), "Number");
 /// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum StepName {
     /// The process starts.
     Start,
     /// A message of this kind arrives.
-    Message(Kind),
+    Message(MessageKindId),
     /// The timer with this `Debug` output fires.
     Timer(String),
     /// A client request arrives.
@@ -189,26 +189,26 @@ pub enum StepName {
 /// use std::rc::Rc;
 ///
 /// use sim_core::schedule::{ScheduledDecision, Schedule, StepName};
-/// use sim_core::{Seat, Simulation, decide::MidStepCrash};
+/// use sim_core::{MachineId, Simulation, decide::MidStepCrash};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let crash = MidStepCrash { after: 1, lasting: None };
-/// let crashed = |nth| ScheduledDecision::Crash { seat: Seat(0), step: StepName::Request, nth, crash };
+/// let crashed = |nth| ScheduledDecision::Crash { seat: MachineId(0), step: StepName::Request, nth, crash };
 /// let schedule = Rc::new(RefCell::new(Schedule::new(&[crashed(1), crashed(9)])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert!(run.process(Seat(0)).is_none(), "it crashed for good");
+/// assert!(run.process(MachineId(0)).is_none(), "it crashed for good");
 /// assert_eq!(schedule.borrow().taken(), [true, false], "no ninth request came");
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct Schedule {
-    messages: BTreeMap<Sent, Overrides<ScheduledFate>>,
-    timers: SmallMap<Seat, SmallMap<String, Overrides<Duration>>>,
-    choices: SmallMap<Seat, Overrides<u64>>,
-    syncs: SmallMap<Seat, Overrides<Duration>>,
-    surviving_writes: SmallMap<Seat, Overrides<SurvivingWrites>>,
-    crashes: SmallMap<Seat, SmallMap<StepName, Overrides<MidStepCrash>>>,
+    messages: BTreeMap<TrafficHeader, Overrides<ScheduledDelivery>>,
+    timers: SmallMap<MachineId, SmallMap<String, Overrides<Duration>>>,
+    choices: SmallMap<MachineId, Overrides<u64>>,
+    syncs: SmallMap<MachineId, Overrides<Duration>>,
+    surviving_writes: SmallMap<MachineId, Overrides<SurvivingWrites>>,
+    crashes: SmallMap<MachineId, SmallMap<StepName, Overrides<MidStepCrash>>>,
     gaps: SmallMap<ClientId, Overrides<Duration>>,
     /// For each decision, whether it was applied.
     taken: Vec<bool>,
@@ -301,30 +301,30 @@ impl Schedule {
 }
 
 impl Decider for Schedule {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let Some(chosen) = self.messages.get_mut(sent).and_then(Overrides::next) else {
             return drawn;
         };
-        if drawn == Fate::Cut {
+        if drawn == DeliveryOutcome::Cut {
             return drawn;
         }
         match (self.take(chosen), drawn) {
-            (ScheduledFate::Lost, _) => Fate::Lost,
+            (ScheduledDelivery::Lost, _) => DeliveryOutcome::Lost,
             (
-                ScheduledFate::Arrives { after, copy },
-                Fate::Arrives { after: drawn, copy: twin },
-            ) => Fate::Arrives { after: after.unwrap_or(drawn), copy: copy.or(twin) },
-            (ScheduledFate::Arrives { after: Some(after), copy }, _) => {
-                Fate::Arrives { after, copy }
+                ScheduledDelivery::Arrives { after, copy },
+                DeliveryOutcome::Arrives { after: drawn, copy: twin },
+            ) => DeliveryOutcome::Arrives { after: after.unwrap_or(drawn), copy: copy.or(twin) },
+            (ScheduledDelivery::Arrives { after: Some(after), copy }, _) => {
+                DeliveryOutcome::Arrives { after, copy }
             }
-            (ScheduledFate::Arrives { after: None, copy: Some(after) }, _) => {
-                Fate::Arrives { after, copy: None }
+            (ScheduledDelivery::Arrives { after: None, copy: Some(after) }, _) => {
+                DeliveryOutcome::Arrives { after, copy: None }
             }
-            (ScheduledFate::Arrives { after: None, copy: None }, drawn) => drawn,
+            (ScheduledDelivery::Arrives { after: None, copy: None }, drawn) => drawn,
         }
     }
 
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timers = self.timers.get_mut(&seat);
         if timers.is_none() && !self.fixes_task_delays {
             return drawn;
@@ -337,18 +337,18 @@ impl Decider for Schedule {
         }
     }
 
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
         self.syncs.get_mut(&seat).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
     }
 
-    fn left(&mut self, seat: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
+    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         self.surviving_writes
             .get_mut(&seat)
             .and_then(Overrides::next)
             .map_or(drawn, |it| self.take(it))
     }
 
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
+    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
         match self.choices.get_mut(&seat).and_then(Overrides::next) {
             Some(chosen) if chosen.1 < of => self.take(chosen),
             _ => drawn,

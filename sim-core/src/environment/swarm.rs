@@ -14,18 +14,18 @@ mod shapes;
 mod traps;
 
 pub use self::byzantine::ByzantineNodes;
-pub use self::clogs::Clogs;
-pub use self::disks::{DataLoss, Disks};
-pub use self::outages::{AtMost, OutageTarget, Outages};
-pub use self::priorities::Priorities;
-pub use self::shapes::{Partitions, Shape};
-pub use self::traps::Traps;
-use crate::environment::fault::{Family, Fault, FaultKind};
-use crate::environment::world::{Endpoint, LinkSettings, Pace, World};
+pub use self::clogs::{Clogs, LinkStallSettings};
+pub use self::disks::{DataLoss, DiskFaultSettings, Disks};
+pub use self::outages::{AtMost, NodeLimit, OutageSettings, OutageTarget, Outages};
+pub use self::priorities::{Priorities, PrioritySettings};
+pub use self::shapes::{PartitionSettings, PartitionShape, Partitions, Shape};
+pub use self::traps::{Traps, TriggeredFaultSettings};
+use crate::environment::fault::{Fault, FaultCategory, FaultKind};
+use crate::environment::world::{Endpoint, LinkSettings, RequestPacing, World};
 use crate::values::chance::{Chance, Delay};
 use crate::values::hash::content;
-use crate::values::id::{ClientId, Seat};
-use crate::values::rng::{Draw, Key, Keys};
+use crate::values::id::{ClientId, MachineId};
+use crate::values::rng::{Key, KeyedRng, RootKeys};
 use crate::values::time::{Duration, Time};
 
 /// The former name of [`ByzantineNodes`], kept for backward compatibility.
@@ -42,15 +42,15 @@ pub use OutageTarget as Aim;
 pub type Span<T> = (T, T);
 
 /// A function that adds one kind of fault to the environment.
-type FaultGenerator = fn(&Swarm, &mut World, &mut Draw);
+type FaultGenerator = fn(&Swarm, &mut World, &mut KeyedRng);
 
 /// The kinds of faults that may be generated for a seed, and their bounds.
 ///
 /// ```
 /// use sim_core::chance::Chance;
-/// use sim_core::fault::Family;
-/// use sim_core::rng::Keys;
-/// use sim_core::swarm::{OutageTarget, AtMost, Outages, Swarm};
+/// use sim_core::fault::FaultCategory;
+/// use sim_core::rng::RootKeys;
+/// use sim_core::swarm::{OutageTarget, NodeLimit, OutageSettings, Swarm};
 /// use sim_core::world::World;
 /// use sim_core::{Duration, Time};
 ///
@@ -58,10 +58,10 @@ type FaultGenerator = fn(&Swarm, &mut World, &mut Draw);
 /// let swarm = Swarm {
 ///     keep_each: Chance::from_percent(50),
 ///     loss: Some((Chance::NEVER, Chance::from_percent(10))),
-///     crash: Some(Outages {
+///     crash: Some(OutageSettings {
 ///         every: (ms(500), secs(2)),
 ///         lasting: (ms(100), secs(1)),
-///         at_most: AtMost::Minority,
+///         at_most: NodeLimit::Minority,
 ///         mid_step: Chance::from_percent(50),
 ///         aims: vec![OutageTarget::Any, OutageTarget::Rolling],
 ///         for_ever: Chance::NEVER,
@@ -72,9 +72,9 @@ type FaultGenerator = fn(&Swarm, &mut World, &mut Draw);
 /// };
 /// let calm = World::calm(3, Time::ZERO + secs(30));
 /// let crashes = |seed: &u64| {
-///     let world = swarm.draw(&calm, &Keys::new(*seed));
+///     let world = swarm.draw(&calm, &RootKeys::new(*seed));
 ///     assert!(world.last_fault() <= swarm.chaos);
-///     world.faults.iter().any(|fault| fault.kind.family() == Family::Crash)
+///     world.faults.iter().any(|fault| fault.kind.family() == FaultCategory::Crash)
 /// };
 /// let seeds = (0..100).filter(crashes).count();
 /// assert!((25..75).contains(&seeds), "half of the seeds have crashes, not {seeds}%");
@@ -100,23 +100,23 @@ pub struct Swarm {
     /// The maximum clock drift, in parts per million.
     pub drift_ppm: Option<Span<u32>>,
     /// Network partitions.
-    pub partition: Option<Partitions>,
+    pub partition: Option<PartitionSettings>,
     /// Crashes, each followed by a restart.
-    pub crash: Option<Outages>,
+    pub crash: Option<OutageSettings>,
     /// Process pauses.
-    pub pause: Option<Outages>,
+    pub pause: Option<OutageSettings>,
     /// Links that temporarily hold back their messages.
-    pub clog: Option<Clogs>,
+    pub clog: Option<LinkStallSettings>,
     /// Clocks that stop.
-    pub clock_stops: Option<Outages>,
+    pub clock_stops: Option<OutageSettings>,
     /// Disk faults.
-    pub disks: Disks,
+    pub disks: DiskFaultSettings,
     /// Byzantine nodes.
     pub corrupt: Option<ByzantineNodes>,
     /// Random message priorities, which produce unusual delivery orders.
-    pub priorities: Option<Priorities>,
+    pub priorities: Option<PrioritySettings>,
     /// Faults that are triggered by protocol events.
-    pub traps: Option<Traps>,
+    pub traps: Option<TriggeredFaultSettings>,
     /// How long a closed-loop client waits between a reply and its next request.
     pub think: Option<Span<Duration>>,
     /// The key counts to choose from uniformly. If empty, the scenario's count is used.
@@ -192,7 +192,7 @@ impl Swarm {
             pause: None,
             clog: None,
             clock_stops: None,
-            disks: Disks::healthy(),
+            disks: DiskFaultSettings::healthy(),
             corrupt: None,
             priorities: None,
             traps: None,
@@ -209,32 +209,32 @@ impl Swarm {
     /// Returns the families of faults that this swarm can generate.
     ///
     /// ```
-    /// use sim_core::fault::Family;
-    /// use sim_core::swarm::{AtMost, DataLoss, Disks, Swarm};
+    /// use sim_core::fault::FaultCategory;
+    /// use sim_core::swarm::{NodeLimit, DataLoss, DiskFaultSettings, Swarm};
     /// # use sim_core::Duration;
     ///
     /// # let every = (Duration::from_secs(1), Duration::from_secs(2));
-    /// let rots = Some(DataLoss { every, at_most: AtMost::Minority });
-    /// let swarm = Swarm { disks: Disks { rots, ..Disks::healthy() }, ..Swarm::calm() };
-    /// assert_eq!(swarm.families(), [Family::DiskRots]);
+    /// let rots = Some(DataLoss { every, at_most: NodeLimit::Minority });
+    /// let swarm = Swarm { disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() }, ..Swarm::calm() };
+    /// assert_eq!(swarm.families(), [FaultCategory::DiskRots]);
     /// ```
     #[must_use]
-    pub fn families(&self) -> Vec<Family> {
-        let Disks { fails, full, slow, rots, forgets, .. } = &self.disks;
+    pub fn families(&self) -> Vec<FaultCategory> {
+        let DiskFaultSettings { fails, full, slow, rots, forgets, .. } = &self.disks;
         let may_come = [
-            (Family::Partition, self.partition.is_some()),
-            (Family::Cut, self.partition.is_some()),
-            (Family::Crash, self.crash.is_some() || self.traps.is_some()),
-            (Family::Pause, self.pause.is_some()),
-            (Family::Clog, self.clog.is_some()),
-            (Family::ClockStops, self.clock_stops.is_some()),
-            (Family::DiskFails, fails.is_some()),
-            (Family::DiskFull, full.is_some()),
-            (Family::DiskSlow, slow.is_some()),
-            (Family::DiskRots, rots.is_some()),
-            (Family::DiskForgets, forgets.is_some()),
-            (Family::Buggify, !self.sites.is_empty()),
-            (Family::Corrupt, self.corrupt.is_some()),
+            (FaultCategory::Partition, self.partition.is_some()),
+            (FaultCategory::Cut, self.partition.is_some()),
+            (FaultCategory::Crash, self.crash.is_some() || self.traps.is_some()),
+            (FaultCategory::Pause, self.pause.is_some()),
+            (FaultCategory::Clog, self.clog.is_some()),
+            (FaultCategory::ClockStops, self.clock_stops.is_some()),
+            (FaultCategory::DiskFails, fails.is_some()),
+            (FaultCategory::DiskFull, full.is_some()),
+            (FaultCategory::DiskSlow, slow.is_some()),
+            (FaultCategory::DiskRots, rots.is_some()),
+            (FaultCategory::DiskForgets, forgets.is_some()),
+            (FaultCategory::Buggify, !self.sites.is_empty()),
+            (FaultCategory::Corrupt, self.corrupt.is_some()),
         ];
         may_come.into_iter().filter(|(_, may)| *may).map(|(family, _)| family).collect()
     }
@@ -245,7 +245,7 @@ impl Swarm {
     ///
     /// If a range is reversed, or the list of partition shapes is empty.
     #[must_use]
-    pub fn draw(&self, base: &World, keys: &Keys) -> World {
+    pub fn draw(&self, base: &World, keys: &RootKeys) -> World {
         let mut world = base.clone();
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
@@ -293,7 +293,8 @@ impl Swarm {
     /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
     fn draw_severities(&self, world: &mut World, key: Key) -> LinkSettings {
         let mut link = world.network.link;
-        if let Some(longest) = self.severity(Feature::Latency, self.latency, key, Draw::between) {
+        if let Some(longest) = self.severity(Feature::Latency, self.latency, key, KeyedRng::between)
+        {
             let from = self.latency.map_or(Duration::ZERO, |span| span.0);
             link.latency = Delay::Uniform { from, to: longest };
         }
@@ -306,13 +307,13 @@ impl Swarm {
         if link != world.network.link {
             self.draw_network(world, link);
         }
-        if let Some(fsync) = self.severity(Feature::Fsync, self.fsync, key, Draw::between) {
+        if let Some(fsync) = self.severity(Feature::Fsync, self.fsync, key, KeyedRng::between) {
             world.disk.fsync = Delay::Fixed(fsync);
         }
         let (spans, disk) = (&self.disks, &mut world.disk);
         disk.torn_write = chance(Feature::TornWrite, spans.torn_write, disk.torn_write);
         disk.lose_unsynced = chance(Feature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
-        if let Some(skew) = self.severity(Feature::Skew, self.skew, key, Draw::between) {
+        if let Some(skew) = self.severity(Feature::Skew, self.skew, key, KeyedRng::between) {
             world.clocks.skew = (Duration::ZERO, skew);
         }
         if let Some(drift) = self.severity(Feature::Drift, self.drift_ppm, key, ppm_between) {
@@ -322,8 +323,8 @@ impl Swarm {
     }
 
     fn draw_workload(&self, world: &mut World, key: Key) {
-        if let Some(drawn) = self.severity(Feature::Think, self.think, key, Draw::between)
-            && let Pace::Closed { think } = &mut world.clients.pace
+        if let Some(drawn) = self.severity(Feature::Think, self.think, key, KeyedRng::between)
+            && let RequestPacing::Closed { think } = &mut world.clients.pace
         {
             *think = drawn.into();
         }
@@ -354,7 +355,7 @@ impl Swarm {
 
     /// Applies the degraded link settings as a fault, so that they end with the fault phase.
     fn draw_network(&self, world: &mut World, link: LinkSettings) {
-        let seats = (0..world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
+        let seats = (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let all: Vec<Endpoint> = seats.chain(clients).collect();
         let kind = FaultKind::Link { from: all.clone(), to: all, link };
@@ -367,7 +368,7 @@ impl Swarm {
         feature: Feature,
         span: Option<Span<T>>,
         key: Key,
-        between: impl Fn(&mut Draw, T, T) -> T,
+        between: impl Fn(&mut KeyedRng, T, T) -> T,
     ) -> Option<T> {
         let (from, to) = span?;
         let mut draw = key.about(feature as u64).draw();
@@ -375,7 +376,7 @@ impl Swarm {
     }
 
     /// Returns the random stream for a feature, or `None` if it is disabled in this run.
-    fn keeps(&self, feature: Feature, keys: &Keys) -> Option<Draw> {
+    fn keeps(&self, feature: Feature, keys: &RootKeys) -> Option<KeyedRng> {
         let kept = keys.swarm.about(feature as u64).draw().chance(self.keep_each);
         kept.then(|| keys.nemesis.about(feature as u64).draw())
     }
@@ -387,43 +388,43 @@ fn happens(feature: Feature, share: Chance, key: Key) -> bool {
 }
 
 /// Returns the nodes in a uniformly random order (Fisher–Yates shuffle).
-fn shuffled(nodes: u32, draw: &mut Draw) -> Vec<Seat> {
-    let mut order: Vec<Seat> = (0..nodes).map(Seat).collect();
+fn shuffled(nodes: u32, draw: &mut KeyedRng) -> Vec<MachineId> {
+    let mut order: Vec<MachineId> = (0..nodes).map(MachineId).collect();
     for last in (1..nodes).rev() {
         order.swap(last as usize, u32_below(draw, last + 1) as usize);
     }
     order
 }
 
-fn ends(seats: &[Seat]) -> Vec<Endpoint> {
+fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
     seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
 }
 
-fn between(draw: &mut Draw, span: Span<Duration>) -> Duration {
+fn between(draw: &mut KeyedRng, span: Span<Duration>) -> Duration {
     draw.between(span.0, span.1)
 }
 
-fn chance_between(draw: &mut Draw, from: Chance, to: Chance) -> Chance {
+fn chance_between(draw: &mut KeyedRng, from: Chance, to: Chance) -> Chance {
     Chance::from_ppm(ppm_between(draw, from.ppm(), to.ppm()))
         .expect("a value between two probabilities is a probability")
 }
 
-fn ppm_between(draw: &mut Draw, from: u32, to: u32) -> u32 {
+fn ppm_between(draw: &mut KeyedRng, from: u32, to: u32) -> u32 {
     from + u32_below(draw, to - from + 1)
 }
 
-fn u32_below(draw: &mut Draw, bound: u32) -> u32 {
+fn u32_below(draw: &mut KeyedRng, bound: u32) -> u32 {
     u32::try_from(draw.below(u64::from(bound))).expect("the value is less than a u32 bound")
 }
 
-fn pick<'a, T>(from: &'a [T], draw: &mut Draw) -> &'a T {
+fn pick<'a, T>(from: &'a [T], draw: &mut KeyedRng) -> &'a T {
     &from[draw.index(from.len())]
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::contract::protocol::Kind;
+    use crate::contract::protocol::MessageKindId;
     use crate::environment::trap::{Tampering, Trap, TrapAction, Trigger};
 
     fn swarm() -> Swarm {
@@ -434,15 +435,15 @@ mod tests {
             latency: Some((ms(1), ms(50))),
             loss: Some((Chance::NEVER, Chance::from_percent(10))),
             fsync: Some((ms(0), ms(20))),
-            partition: Some(Partitions {
+            partition: Some(PartitionSettings {
                 every: (ms(500), ms(2_000)),
                 lasting: (ms(100), ms(1_000)),
-                shapes: Shape::ALL.map(|(_, shape)| shape).to_vec(),
+                shapes: PartitionShape::ALL.map(|(_, shape)| shape).to_vec(),
             }),
-            crash: Some(Outages {
+            crash: Some(OutageSettings {
                 every: (ms(500), ms(2_000)),
                 lasting: (ms(100), ms(1_000)),
-                at_most: AtMost::Minority,
+                at_most: NodeLimit::Minority,
                 mid_step: Chance::from_percent(50),
                 aims: Vec::new(),
                 for_ever: Chance::NEVER,
@@ -457,10 +458,10 @@ mod tests {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
-            let world = swarm().draw(&base, &Keys::new(seed));
+            let world = swarm().draw(&base, &RootKeys::new(seed));
             let has = |family| world.faults.iter().any(|fault| fault.kind.family() == family);
-            let crash = has(Family::Crash);
-            let parted = has(Family::Partition) || has(Family::Cut);
+            let crash = has(FaultCategory::Crash);
+            let parted = has(FaultCategory::Partition) || has(FaultCategory::Cut);
             crashes += u32::from(crash);
             both += u32::from(crash && parted);
             none += u32::from(!crash && !parted);
@@ -475,14 +476,14 @@ mod tests {
     fn faults_end_in_time_and_respect_the_node_limit() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         for seed in 0..200 {
-            let world = swarm().draw(&base, &Keys::new(seed));
+            let world = swarm().draw(&base, &RootKeys::new(seed));
             let mut out: Vec<(Time, Time)> = Vec::new();
             for fault in &world.faults {
                 let until = fault.until.expect("every fault of a swarm ends");
                 assert!(until <= swarm().chaos);
                 if let FaultKind::Crash { .. } = fault.kind {
                     let at_once = out.iter().filter(|(_, back)| *back > fault.at).count();
-                    assert!(at_once < AtMost::Minority.of(world.nodes));
+                    assert!(at_once < NodeLimit::Minority.of(world.nodes));
                     out.push((fault.at, until));
                 }
             }
@@ -497,7 +498,7 @@ mod tests {
             world.faults.iter().filter(crash).cloned().collect()
         };
         for seed in 0..100 {
-            let keys = Keys::new(seed);
+            let keys = RootKeys::new(seed);
             let without = Swarm { partition: None, loss: None, ..swarm() };
             let (all, fewer) = (swarm().draw(&base, &keys), without.draw(&base, &keys));
             assert_eq!(crashes_of(&all), crashes_of(&fewer), "seed {seed}");
@@ -515,14 +516,14 @@ mod tests {
     fn late_duplicates_and_isolated_resumes_are_generated() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let pause = swarm().crash;
-        let at = vec![Trigger::Message(Kind(0)), Trigger::Role("leader")];
+        let at = vec![Trigger::Message(MessageKindId(0)), Trigger::Role("leader")];
         let span = (Duration::ZERO, Duration::from_secs(1));
-        let traps = Some(Traps { at, count: 1, after: span, lasting: span });
+        let traps = Some(TriggeredFaultSettings { at, count: 1, after: span, lasting: span });
         let duplicate = Some((Chance::NEVER, Chance::from_percent(10)));
         let swarm = Swarm { pause, traps, duplicate, crash: None, ..swarm() };
         let (mut alone, mut copies) = (0, 0);
         for seed in 0..1_000 {
-            let world = swarm.draw(&base, &Keys::new(seed));
+            let world = swarm.draw(&base, &RootKeys::new(seed));
             let wakes_alone = |pause: &Fault| {
                 let FaultKind::Pause { seats } = &pause.kind else { return false };
                 let it = ends(seats);
@@ -546,7 +547,7 @@ mod tests {
         let mut base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         base.clients.mix = vec![40, 0, 60];
         let some = Swarm { some_operations: true, ..swarm() };
-        let mixes = (0..1_000).map(|seed| some.draw(&base, &Keys::new(seed)).clients.mix);
+        let mixes = (0..1_000).map(|seed| some.draw(&base, &RootKeys::new(seed)).clients.mix);
         let mut count = [0; 3];
         for mix in mixes {
             let which = [[40, 0, 60], [40, 0, 0], [0, 0, 60]].iter().position(|one| *one == *mix);
@@ -564,8 +565,8 @@ mod tests {
         let remaining = Swarm { remains: Chance::from_percent(30), ..swarm() };
         let mut seeds = 0;
         for seed in 0..1_000 {
-            let world = remaining.draw(&base, &Keys::new(seed));
-            let whole = swarm().draw(&base, &Keys::new(seed));
+            let world = remaining.draw(&base, &RootKeys::new(seed));
+            let whole = swarm().draw(&base, &RootKeys::new(seed));
             let late = |fault: &&Fault| fault.at == remaining.chaos;
             let broken = world.faults.iter().filter(late).count();
             if world.core.is_empty() {
@@ -585,8 +586,8 @@ mod tests {
     #[test]
     fn crashes_can_coincide_but_at_most_a_minority_is_permanent() {
         let base = World::calm(5, Time::ZERO + Duration::from_secs(30));
-        let crash = swarm().crash.map(|crash| Outages {
-            at_most: AtMost::Any,
+        let crash = swarm().crash.map(|crash| OutageSettings {
+            at_most: NodeLimit::Any,
             aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
             for_ever: Chance::from_percent(30),
             ..crash
@@ -594,7 +595,7 @@ mod tests {
         let crashing = Swarm { crash, node_count: vec![5], partition: None, ..swarm() };
         let (mut gone, mut at_once) = (0, 0);
         for seed in 0..300 {
-            let world = crashing.draw(&base, &Keys::new(seed));
+            let world = crashing.draw(&base, &RootKeys::new(seed));
             let crashes =
                 world.faults.iter().filter(|it| matches!(it.kind, FaultKind::Crash { .. }));
             let for_ever = crashes.clone().filter(|fault| fault.until.is_none()).count();
@@ -612,7 +613,7 @@ mod tests {
         let beyond = Swarm { excess: Chance::ALWAYS, node_count: vec![3], ..swarm() };
         let mut most = 0;
         for seed in 0..200 {
-            let world = beyond.draw(&base, &Keys::new(seed));
+            let world = beyond.draw(&base, &RootKeys::new(seed));
             assert!(world.safety_only);
             let crashes: Vec<&Fault> = world
                 .faults
@@ -625,6 +626,6 @@ mod tests {
                 most = most.max(out.count());
             }
         }
-        assert!(most > AtMost::Minority.of(3), "no more than {most} were ever out");
+        assert!(most > NodeLimit::Minority.of(3), "no more than {most} were ever out");
     }
 }

@@ -8,32 +8,32 @@
 //! fires a limited number of times, with a pause after each. Its random numbers are keyed by its index and the number
 //! of occurrences so far (rule 6 in the crate docs). Each fault that it causes is added to the fault schedule.
 
-use crate::contract::protocol::Kind;
-use crate::environment::fault::{Family, FaultKind};
+use crate::contract::protocol::MessageKindId;
+use crate::environment::fault::{FaultCategory, FaultKind};
 use crate::environment::schedule::StepName;
 use crate::values::chance::{Chance, Delay};
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// A rule that injects a fault when a specific protocol event occurs, such as a node becoming leader.
 ///
 /// ```
-/// use sim_core::fault::{Family, FaultKind};
-/// use sim_core::protocol::Kind;
+/// use sim_core::fault::{FaultCategory, FaultKind};
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::trap::{TrapAction, IT, Trap, Trigger};
-/// use sim_core::{Duration, Seat, Simulation, Status, Time};
+/// use sim_core::{Duration, MachineId, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The sender of the third message crashes a millisecond later, and never restarts.
 /// let crash = FaultKind::Crash { seats: vec![IT], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(crash), Time::MAX);
+/// let trap = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(crash), Time::MAX);
 /// let after = Duration::from_millis(1).into();
 /// setup.world.traps.push(Trap { nth: Some(3), after, ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!(run.status(Seat(1)), Status::Down, "each of the three sends two at once");
-/// assert_eq!(run.counters().faults[Family::Crash as usize], 1);
+/// assert_eq!(run.status(MachineId(1)), Status::Down, "each of the three sends two at once");
+/// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
 /// assert_eq!(run.counters().sprung, [1]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -94,7 +94,7 @@ pub const MOST_TIMES: u32 = 10_000;
 /// The event that triggers a trap. The trap's fault can refer to the triggering node as [`IT`].
 ///
 /// ```
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::schedule::StepName;
 /// use sim_core::trap::Trigger;
 ///
@@ -102,12 +102,12 @@ pub const MOST_TIMES: u32 = 10_000;
 /// let says = |when: &Trigger| match when {
 ///     Trigger::Role(role) => format!("it becomes {role}"),
 ///     Trigger::Reached(point) => format!("it reaches {point}"),
-///     Trigger::Message(Kind(kind)) => format!("it sends {}", MESSAGES[usize::from(*kind)]),
+///     Trigger::Message(MessageKindId(kind)) => format!("it sends {}", MESSAGES[usize::from(*kind)]),
 ///     Trigger::Step(StepName::Start) => "it starts".to_owned(),
 ///     Trigger::Step(step) => format!("it begins a step for {step:?}"),
 ///     Trigger::Persisted => "what it wrote is durable".to_owned(),
 /// };
-/// assert_eq!(says(&Trigger::Message(Kind(0))), "it sends Number");
+/// assert_eq!(says(&Trigger::Message(MessageKindId(0))), "it sends Number");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trigger {
@@ -116,7 +116,7 @@ pub enum Trigger {
     /// A node reaches a coverage point.
     Reached(&'static str),
     /// A node sends a message of this kind. This occurs once per receiver.
-    Message(Kind),
+    Message(MessageKindId),
     /// A node starts to handle this kind of input.
     Step(StepName),
     /// A flush has completed, but the effects that were waiting for it have not been applied yet.
@@ -126,13 +126,13 @@ pub enum Trigger {
 /// The action that an event-triggered fault (a [`Trap`]) takes when it fires.
 ///
 /// ```
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::trap::{TrapAction, Trap, Trigger, Tampering};
 /// use sim_core::{Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first message is lost.
-/// let lost = Trap::set(Trigger::Message(Kind(0)), TrapAction::Tamper(Tampering::Drop), Time::MAX);
+/// let lost = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Tamper(Tampering::Drop), Time::MAX);
 /// setup.world.traps.push(Trap { nth: Some(1), ..lost });
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -155,13 +155,13 @@ pub use self::TrapAction as Blow;
 impl TrapAction {
     /// The fault family under which this action is counted.
     #[must_use]
-    pub const fn family(&self) -> Family {
+    pub const fn family(&self) -> FaultCategory {
         match self {
             Self::Fault(kind) => kind.family(),
-            Self::CutStep => Family::Crash,
-            Self::Tamper(Tampering::Drop) => Family::Drop,
-            Self::Tamper(Tampering::Delay(_)) => Family::Delay,
-            Self::Tamper(Tampering::Copy(_)) => Family::Copy,
+            Self::CutStep => FaultCategory::Crash,
+            Self::Tamper(Tampering::Drop) => FaultCategory::Drop,
+            Self::Tamper(Tampering::Delay(_)) => FaultCategory::Delay,
+            Self::Tamper(Tampering::Copy(_)) => FaultCategory::Copy,
         }
     }
 }
@@ -170,11 +170,11 @@ impl TrapAction {
 ///
 /// ```
 /// use sim_core::Duration;
-/// use sim_core::fault::Family;
+/// use sim_core::fault::FaultCategory;
 /// use sim_core::trap::{TrapAction, Tampering};
 ///
 /// let late = TrapAction::Tamper(Tampering::Delay(Duration::from_millis(120).into()));
-/// assert_eq!(late.family(), Family::Delay);
+/// assert_eq!(late.family(), FaultCategory::Delay);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tampering {
@@ -187,58 +187,58 @@ pub enum Tampering {
 }
 
 /// A placeholder for the node that triggered the trap.
-pub const IT: Seat = Seat(u32::MAX);
+pub const IT: MachineId = MachineId(u32::MAX);
 /// A placeholder for the receiver of the message that triggered the trap.
-pub const RECEIVER: Seat = Seat(u32::MAX - 1);
+pub const RECEIVER: MachineId = MachineId(u32::MAX - 1);
 /// A placeholder for all nodes that the fault does not otherwise name, except [`IT`].
-pub const REST: Seat = Seat(u32::MAX - 2);
+pub const REST: MachineId = MachineId(u32::MAX - 2);
 
 /// A placeholder for a random node that is neither [`IT`] nor named by the fault. Different numbers give different
 /// nodes.
 ///
 /// ```
 /// use sim_core::fault::FaultKind;
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 /// use sim_core::trap::{TrapAction, Trap, Trigger, another};
-/// use sim_core::{Seat, Simulation, Status, Time};
+/// use sim_core::{MachineId, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { seats: vec![another(0), another(1)], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(crash), Time::MAX);
+/// let trap = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(crash), Time::MAX);
 /// setup.world.traps.push(Trap { nth: Some(1), ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let down = (0..3).filter(|&seat| run.status(Seat(seat)) == Status::Down);
+/// let down = (0..3).filter(|&seat| run.status(MachineId(seat)) == Status::Down);
 /// assert_eq!(down.count(), 2);
 /// ```
 ///
 /// # Panics
 /// If the number is not below [`MOST_OTHERS`].
 #[must_use]
-pub const fn another(number: u32) -> Seat {
+pub const fn another(number: u32) -> MachineId {
     assert!(number < MOST_OTHERS, "a fault draws at most 1,000 random nodes");
-    Seat(REST.0 - 1 - number)
+    MachineId(REST.0 - 1 - number)
 }
 
 /// The maximum number of randomly chosen nodes that one fault can target.
 pub const MOST_OTHERS: u32 = 1_000;
 
-const fn is_placeholder(seat: Seat) -> bool {
+const fn is_placeholder(seat: MachineId) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS
 }
 
 /// The values for the placeholders in a trap's fault.
 pub(crate) struct TrapTargets {
-    pub(crate) it: Seat,
-    pub(crate) receiver: Option<Seat>,
+    pub(crate) it: MachineId,
+    pub(crate) receiver: Option<MachineId>,
     /// The number of machines in the cluster.
     pub(crate) seats: u32,
 }
 
 impl TrapTargets {
     /// Replaces the placeholders in a fault. Returns `None` if there are too few nodes to choose from.
-    pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut Draw) -> Option<FaultKind> {
+    pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut KeyedRng) -> Option<FaultKind> {
         // Exclude the triggering node from the random choice.
         let mut named = vec![self.it];
         let mut others = 0;
@@ -255,7 +255,7 @@ impl TrapTargets {
             }
             vec![seat]
         });
-        let mut left: Vec<Seat> = (0..self.seats).map(Seat).collect();
+        let mut left: Vec<MachineId> = (0..self.seats).map(MachineId).collect();
         left.retain(|seat| !named.contains(seat));
         let mut drawn = Vec::new();
         for _ in 0..others {
@@ -280,31 +280,31 @@ mod tests {
     use crate::values::id::Endpoint;
     use crate::values::rng::Key;
 
-    fn ends(seats: &[Seat]) -> Vec<Endpoint> {
+    fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
         seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
     }
 
     #[test]
     fn stand_ins_resolve_to_distinct_nodes_and_rest_to_all_others() {
-        let targets = TrapTargets { it: Seat(1), receiver: Some(Seat(2)), seats: 5 };
+        let targets = TrapTargets { it: MachineId(1), receiver: Some(MachineId(2)), seats: 5 };
         let groups = vec![ends(&[IT, another(0)]), ends(&[REST])];
         for key in 0..100 {
             let kind = FaultKind::Partition { groups: groups.clone() };
             let resolved =
                 targets.resolve(&kind, &mut Key::new(key).draw()).expect("there are enough");
             let FaultKind::Partition { groups } = resolved else { panic!("another fault") };
-            assert_eq!(groups[0][0], Endpoint::Seat(Seat(1)));
+            assert_eq!(groups[0][0], Endpoint::Seat(MachineId(1)));
             assert_eq!((groups[0].len(), groups[1].len()), (2, 3));
             assert!(!groups[1].contains(&groups[0][0]) && !groups[1].contains(&groups[0][1]));
         }
         let cut = FaultKind::Cut { from: ends(&[IT]), to: ends(&[RECEIVER]) };
-        let resolved = FaultKind::Cut { from: ends(&[Seat(1)]), to: ends(&[Seat(2)]) };
+        let resolved = FaultKind::Cut { from: ends(&[MachineId(1)]), to: ends(&[MachineId(2)]) };
         assert_eq!(targets.resolve(&cut, &mut Key::new(0).draw()), Some(resolved));
     }
 
     #[test]
     fn a_fault_with_too_few_nodes_to_draw_from_does_not_resolve() {
-        let targets = TrapTargets { it: Seat(0), receiver: None, seats: 2 };
+        let targets = TrapTargets { it: MachineId(0), receiver: None, seats: 2 };
         let kind = FaultKind::Pause { seats: vec![another(0), another(1)] };
         assert_eq!(targets.resolve(&kind, &mut Key::new(0).draw()), None);
     }

@@ -3,28 +3,30 @@
 use crate::environment::clock::Clock;
 use crate::environment::fault::Fault;
 use crate::environment::trap::Trap;
-use crate::values::id::{NodeId, Seat};
-use crate::values::rng::Keys;
+use crate::values::id::{MachineId, NodeId};
+use crate::values::rng::RootKeys;
 use crate::values::time::Time;
 
 // Each settings type is defined next to the component that it configures.
-pub use crate::contract::client::{ClientSettings, Pace};
+pub use crate::contract::client::{ClientSettings, Pace, RequestPacing};
 pub use crate::environment::clock::{ClockError, ClockSettings};
 pub use crate::environment::disk::DiskSettings;
-pub use crate::environment::network::{LinkSettings, NetworkSettings, Regions, Traffic};
+pub use crate::environment::network::{
+    LinkSettings, NetworkSettings, Regions, Traffic, TrafficLimits,
+};
 pub use crate::values::id::Endpoint;
 
 /// The environment of a run: everything except the protocol and the seed. A swarm generates a new one for each seed.
 ///
 /// ```
 /// use sim_core::world::World;
-/// use sim_core::{Duration, NodeId, Seat, Time};
+/// use sim_core::{Duration, NodeId, MachineId, Time};
 ///
 /// let mut world = World::calm(3, Time::ZERO + Duration::from_secs(10));
 /// world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(10)).into();
 /// world.twins = vec![NodeId(1)];
 /// assert_eq!(world.seats(), 4);
-/// assert_eq!(world.identity(Seat(3)), NodeId(1), "the seats of twins come last");
+/// assert_eq!(world.identity(MachineId(3)), NodeId(1), "the seats of twins come last");
 /// ```
 #[derive(Clone, Debug)]
 pub struct World {
@@ -109,7 +111,7 @@ impl World {
     ///
     /// If there is no such machine.
     #[must_use]
-    pub fn identity(&self, seat: Seat) -> NodeId {
+    pub fn identity(&self, seat: MachineId) -> NodeId {
         match seat.0.checked_sub(self.nodes) {
             None => NodeId(seat.0),
             Some(twin) => self.twins[twin as usize],
@@ -119,15 +121,15 @@ impl World {
     /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
     ///
     /// ```
-    /// use sim_core::{NodeId, Seat, Time, world::World};
+    /// use sim_core::{NodeId, MachineId, Time, world::World};
     ///
     /// let mut world = World::calm(3, Time::ZERO);
     /// world.twins = vec![NodeId(1)];
-    /// assert_eq!(world.seats_of(NodeId(1)).collect::<Vec<_>>(), [Seat(1), Seat(3)]);
+    /// assert_eq!(world.seats_of(NodeId(1)).collect::<Vec<_>>(), [MachineId(1), MachineId(3)]);
     /// ```
-    pub fn seats_of(&self, node: NodeId) -> impl Iterator<Item = Seat> + '_ {
+    pub fn seats_of(&self, node: NodeId) -> impl Iterator<Item = MachineId> + '_ {
         let twins = (self.nodes..).zip(&self.twins).filter(move |(_, twin)| **twin == node);
-        std::iter::once(Seat(node.0)).chain(twins.map(|(seat, _)| Seat(seat)))
+        std::iter::once(MachineId(node.0)).chain(twins.map(|(seat, _)| MachineId(seat)))
     }
 
     /// Adds a second machine for each node that a fault gives a Byzantine twin, unless it already has one.
@@ -135,11 +137,11 @@ impl World {
     /// ```
     /// use sim_core::adversary::{ByzantineBehaviour, Attack};
     /// use sim_core::fault::{Fault, FaultKind};
-    /// use sim_core::{NodeId, Seat, Time, world::World};
+    /// use sim_core::{NodeId, MachineId, Time, world::World};
     ///
     /// let mut world = World::calm(3, Time::ZERO);
     /// let lie = Attack { how: ByzantineBehaviour::Twins, towards: None };
-    /// let kind = FaultKind::Corrupt { seats: vec![Seat(1)], lie };
+    /// let kind = FaultKind::Corrupt { seats: vec![MachineId(1)], lie };
     /// world.faults.push(Fault { at: Time::ZERO, until: None, kind });
     /// world.seat_twins();
     /// assert_eq!(world.twins, [NodeId(1)]);
@@ -157,18 +159,18 @@ impl World {
     /// Returns the skew and drift of a machine's clock in the run with the given random keys.
     ///
     /// ```
-    /// use sim_core::rng::Keys;
-    /// use sim_core::{Duration, Seat, Time, world::World};
+    /// use sim_core::rng::RootKeys;
+    /// use sim_core::{Duration, MachineId, Time, world::World};
     ///
     /// let mut world = World::calm(3, Time::MAX);
     /// world.clocks.skew = (Duration::ZERO, Duration::from_secs(1));
-    /// let keys = Keys::new(1);
-    /// let (one, other) = (world.clock(Seat(0), &keys), world.clock(Seat(1), &keys));
+    /// let keys = RootKeys::new(1);
+    /// let (one, other) = (world.clock(MachineId(0), &keys), world.clock(MachineId(1), &keys));
     /// assert_ne!(one.offset_nanos, other.offset_nanos);
     /// assert!(one.offset_nanos.abs() <= 1_000_000_000);
     /// ```
     #[must_use]
-    pub fn clock(&self, seat: Seat, keys: &Keys) -> ClockError {
+    pub fn clock(&self, seat: MachineId, keys: &RootKeys) -> ClockError {
         let fixed = self.clocks.fixed.get(&seat).copied();
         fixed.unwrap_or_else(|| {
             Clock::drawn(&self.clocks, keys.clocks.about(u64::from(seat.0))).error()

@@ -1,4 +1,4 @@
-use sim_core::protocol::{Cluster, Recovered};
+use sim_core::protocol::{Cluster, RecoveredRecords};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 
 /// Gossips a maximum. Each node persists the highest number it has received, and broadcasts it periodically.
@@ -25,7 +25,7 @@ impl Protocol for Highest {
         Self { seen: 0, every: *cluster.config(me) }
     }
 
-    fn restore(&mut self, found: Recovered<u64>) {
+    fn restore(&mut self, found: RecoveredRecords<u64>) {
         self.seen = found.records().last().unwrap_or(0);
     }
 

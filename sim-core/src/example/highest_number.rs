@@ -1,4 +1,4 @@
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::example::Highest;
 use sim_core::subject::{Operations, OperationsOf, Property, Subject};
 
@@ -7,7 +7,7 @@ pub struct HighestNumber;
 
 impl Subject for HighestNumber {
     type Protocol = Highest;
-    type Client = OneReply<Highest>;
+    type Client = SingleReplyClient<Highest>;
 
     const NAME: &'static str = "highest";
     const PROMISE: &'static str = "every node gets to know the highest number";

@@ -5,14 +5,14 @@
 
 use std::fmt::Debug;
 
-use crate::check::{Judge, Judgement, builtin};
-use crate::contract::client::Expected;
+use crate::check::{HistoryChecker, HistoryVerdict, builtin};
+use crate::contract::client::ExpectedOutcome;
 use crate::observe::history::{History, Outcome};
 use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
 
 /// History checkers, each with the name of its property.
-pub(super) type HistoryCheckers<O, R> = Vec<(&'static str, Box<dyn Judge<O, R>>)>;
+pub(super) type HistoryCheckers<O, R> = Vec<(&'static str, Box<dyn HistoryChecker<O, R>>)>;
 
 /// A violated property, and the explanation.
 pub(super) type Violation = (&'static str, String);
@@ -31,7 +31,7 @@ pub(super) struct ScriptLine<R> {
     pub(super) client: ClientId,
     pub(super) at: Time,
     pub(super) task: String,
-    pub(super) expect: Option<Expected<R>>,
+    pub(super) expect: Option<ExpectedOutcome<R>>,
 }
 
 /// What the clients have observed on a path.
@@ -169,9 +169,9 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         }
         for ((property, judge), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
             match judge.judge(&history) {
-                Judgement::Holds => {}
-                Judgement::Violated(message) => return Err((property, message)),
-                Judgement::Unknown(reason) => drop(undecided.get_or_insert(reason)),
+                HistoryVerdict::Holds => {}
+                HistoryVerdict::Violated(message) => return Err((property, message)),
+                HistoryVerdict::Unknown(reason) => drop(undecided.get_or_insert(reason)),
             }
         }
         Ok(())

@@ -7,11 +7,11 @@ use super::node_state::{HandlerCall, Input, StepDecisions, StepResult};
 use super::search::Transition;
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
-use crate::contract::decide::{MidStepCrash, Sent, SurvivingWrites};
+use crate::contract::decide::{MidStepCrash, SurvivingWrites, TrafficHeader};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::schedule::{ScheduledDecision, ScheduledFate, StepName};
+use crate::environment::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
 use crate::values::hash::content;
-use crate::values::id::{NodeId, Seat};
+use crate::values::id::{MachineId, NodeId};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
@@ -77,7 +77,7 @@ pub(super) struct CounterexampleBuilder {
     messages: Vec<SentMessage>,
     timers: Vec<TimerRecord>,
     syncs: Vec<SyncRecord>,
-    sent: SmallMap<Sent, u64>,
+    sent: SmallMap<TrafficHeader, u64>,
     steps: SmallMap<(NodeId, StepName), u64>,
     set: SmallMap<(NodeId, String), u64>,
     choices: SmallMap<NodeId, u64>,
@@ -91,7 +91,7 @@ pub(super) struct CounterexampleBuilder {
 /// A message, request or reply that was sent.
 struct SentMessage {
     content: u64,
-    sent: Sent,
+    sent: TrafficHeader,
     nth: u64,
     at: Time,
     arrives: Option<Time>,
@@ -156,24 +156,24 @@ impl CounterexampleBuilder {
         }
         for envelope in &result.sent {
             let (from, to, what) = (envelope.from, envelope.receiver(), envelope.parcel());
-            self.sent(Sent { from, to, what }, content(envelope));
+            self.sent(TrafficHeader { from, to, what }, content(envelope));
         }
     }
 
     // Not generic, so that it is not compiled again for each protocol.
-    fn sent(&mut self, sent: Sent, content: u64) {
+    fn sent(&mut self, sent: TrafficHeader, content: u64) {
         let (nth, at) = (next(&mut self.sent, sent), self.now);
         self.messages.push(SentMessage { content, sent, nth, at, arrives: None, copy: None });
     }
 
     fn chose(&mut self, node: NodeId, picked: u64) {
         let nth = next(&mut self.choices, node);
-        self.overrides.push(ScheduledDecision::Choice { seat: Seat(node.0), nth, is: picked });
+        self.overrides.push(ScheduledDecision::Choice { seat: MachineId(node.0), nth, is: picked });
     }
 
     fn left(&mut self, node: NodeId, left: SurvivingWrites) {
         let nth = next(&mut self.lefts, node);
-        self.overrides.push(ScheduledDecision::Left { seat: Seat(node.0), nth, is: left });
+        self.overrides.push(ScheduledDecision::Left { seat: MachineId(node.0), nth, is: left });
     }
 
     fn step(&mut self, node: NodeId, step: &StepName, cut: Option<usize>) {
@@ -181,7 +181,7 @@ impl CounterexampleBuilder {
         if let Some(after) = cut {
             let crash = MidStepCrash { after, lasting: Some(BEAT) };
             self.overrides.push(ScheduledDecision::Crash {
-                seat: Seat(node.0),
+                seat: MachineId(node.0),
                 step: step.clone(),
                 nth,
                 crash,
@@ -219,7 +219,7 @@ impl CounterexampleBuilder {
     }
 
     fn crashed(&mut self, node: NodeId) {
-        let kind = FaultKind::Crash { seats: vec![Seat(node.0)], mid_step: false };
+        let kind = FaultKind::Crash { seats: vec![MachineId(node.0)], mid_step: false };
         self.crashes.push(Fault { at: self.now, until: Some(self.now + BEAT), kind });
     }
 
@@ -297,7 +297,7 @@ impl CounterexampleBuilder {
         decisions.extend(self.timers.iter().filter_map(|timer| timer.decision(end)));
         let syncs = self.syncs.iter().map(|sync| {
             let is = sync.over.unwrap_or(end + BEAT).since(sync.at);
-            ScheduledDecision::Sync { seat: Seat(sync.node.0), nth: sync.nth, is }
+            ScheduledDecision::Sync { seat: MachineId(sync.node.0), nth: sync.nth, is }
         });
         decisions.extend(syncs);
         let (crashes, asked) = (self.crashes, self.asked);
@@ -312,10 +312,10 @@ impl SentMessage {
         let after = |arrives: Time| Some(arrives.since(self.at));
         let fate = match (self.arrives, self.copy.flatten()) {
             (None, _) if self.at + BEAT >= end => return None,
-            (None, _) => ScheduledFate::Lost,
+            (None, _) => ScheduledDelivery::Lost,
             (Some(arrives), None) if arrives == self.at + BEAT => return None,
             (Some(arrives), copy) => {
-                ScheduledFate::Arrives { after: after(arrives), copy: copy.and_then(after) }
+                ScheduledDelivery::Arrives { after: after(arrives), copy: copy.and_then(after) }
             }
         };
         Some(ScheduledDecision::Message { sent: self.sent, nth: self.nth, fate })
@@ -331,7 +331,7 @@ impl TimerRecord {
             return None;
         }
         let is = if self.fires { over } else { end + BEAT }.since(self.at);
-        let (seat, timer, nth) = (Seat(self.node.0), self.timer.clone(), self.nth);
+        let (seat, timer, nth) = (MachineId(self.node.0), self.timer.clone(), self.nth);
         Some(ScheduledDecision::Timer { seat, timer, nth, is })
     }
 }

@@ -10,11 +10,11 @@ use crate::contract::choice::Choice;
 use crate::contract::client::{Answer, Client, ClientAction, ClientContext, ClientSetup};
 use crate::contract::context::{Context, Destination, Effect};
 use crate::contract::decide::{SurvivingWrites, TrafficKind};
-use crate::contract::protocol::{Cluster, DiskDone, Protocol, Tag};
+use crate::contract::protocol::{Cluster, Protocol, SyncOutcome, Tag};
 use crate::environment::disk::{Disk, UnsyncedWrites};
 use crate::environment::schedule::StepName;
 use crate::values::id::Endpoint;
-use crate::values::id::{ClientId, NodeId, RequestId, Seat};
+use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
 
@@ -147,7 +147,7 @@ enum NodeInput<P: Protocol> {
     Start,
     Message(NodeId, P::Message),
     Timer(P::Timer),
-    Disk(DiskDone),
+    Disk(SyncOutcome),
     Request(RequestId, P::Request),
 }
 
@@ -248,7 +248,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
             Input::Synced(which) => {
                 let (upto, tag) = local.syncs.remove(*which);
                 local.disk.settle(upto);
-                PendingCall::Node(NodeInput::Disk(DiskDone::Synced(tag)))
+                PendingCall::Node(NodeInput::Disk(SyncOutcome::Synced(tag)))
             }
             Input::Ask(line, task) => {
                 self.result.events.push(ClientEvent::Begin(*line));
@@ -380,7 +380,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
                 to.index() < self.cluster.len(),
                 "a message was sent to {to}, which does not exist"
             );
-            let (from, payload) = (Endpoint::Seat(Seat(me.0)), Payload::Message(message.clone()));
+            let (from, payload) =
+                (Endpoint::Seat(MachineId(me.0)), Payload::Message(message.clone()));
             self.result.sent.push(Envelope { from, to, payload });
         };
         match to {
@@ -397,7 +398,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         if to == me {
             return self.due.push_back(PendingCall::Answer(me, id, answer));
         }
-        let (from, payload) = (Endpoint::Seat(Seat(me.0)), Payload::Answer(id, answer));
+        let (from, payload) = (Endpoint::Seat(MachineId(me.0)), Payload::Answer(id, answer));
         self.result.sent.push(Envelope { from, to, payload });
     }
 
@@ -450,7 +451,7 @@ impl<P: Protocol> Envelope<P> {
     pub(super) const fn receiver(&self) -> Endpoint {
         match &self.payload {
             Payload::Answer(id, _) => Endpoint::Client(id.client),
-            _ => Endpoint::Seat(Seat(self.to.0)),
+            _ => Endpoint::Seat(MachineId(self.to.0)),
         }
     }
 }

@@ -16,7 +16,7 @@ use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number
 use super::stepper::DynStepper;
 use super::symmetry::PermutationHashes;
 use super::table::{HashSetShard, SHARDS, mix};
-use super::{Limits, Progress, SearchReport, SearchResult, StopReason, Unexplorable, Workers};
+use super::{ExplorationError, Limits, Progress, SearchReport, SearchResult, StopReason, Workers};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
@@ -430,7 +430,7 @@ impl Search {
         limits: &Limits,
         workers: &impl Workers,
         mut watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<SearchReport, Unexplorable> {
+    ) -> Result<SearchReport, ExplorationError> {
         let mut frontier = vec![self.begin(budget)];
         while !frontier.is_empty() {
             if self.found.depth == limits.depth {
@@ -494,7 +494,7 @@ impl Search {
         round: &[StateBatch],
         workers: &impl Workers,
         next: &mut Vec<StateBatch>,
-    ) -> Result<Option<(CandidateState, u32)>, Unexplorable> {
+    ) -> Result<Option<(CandidateState, u32)>, ExplorationError> {
         let all = |chunk| (chunk, (0..chunk_len(chunk)).collect());
         let mut todo: Vec<(&StateBatch, Vec<usize>)> = round.iter().map(all).collect();
         while !todo.is_empty() {
@@ -514,7 +514,7 @@ impl Search {
     }
 
     /// Computes the missing cache entries, in an order that does not depend on the threads.
-    fn fill_cache(&mut self, expansions: &mut [Expansion]) -> Result<(), Unexplorable> {
+    fn fill_cache(&mut self, expansions: &mut [Expansion]) -> Result<(), ExplorationError> {
         let mut misses: Vec<CacheMiss> =
             expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.misses)).collect();
         misses.sort_unstable();

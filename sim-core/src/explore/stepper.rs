@@ -11,15 +11,15 @@ use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number
 use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
 use super::search::Transition;
 use super::table::{IntegerMap, mix};
-use super::{Explorable, Model, Unexplorable};
+use super::{Explorable, ExplorationError, Model};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
-use crate::contract::client::{Client, Scripted};
+use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::run::panics::panic_message;
-use crate::values::hash::{Names, content};
-use crate::values::id::{ClientId, NodeId, Seat};
+use crate::values::hash::{NodePermutation, content};
+use crate::values::id::{ClientId, MachineId, NodeId};
 use crate::values::time::{Duration, Time};
 
 /// The type-erased interface to a [`Stepper`].
@@ -35,7 +35,7 @@ pub(super) trait DynStepper {
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
 
     /// Computes a missing entry and adds it to the cache.
-    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), Unexplorable>;
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), ExplorationError>;
 
     /// The coverage points that a handler reached.
     fn points(&self, call: u32) -> Vec<&'static str>;
@@ -99,7 +99,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     scripts: Vec<Vec<(usize, C::Task)>>,
     clients: Vec<Option<ClientId>>,
     /// All permutations of the interchangeable nodes, for symmetry reduction.
-    names: Vec<Names>,
+    names: Vec<NodePermutation>,
     budget: Budget,
     locals: Interner<NodeState<P, C>>,
     envelopes: Interner<Envelope<P>>,
@@ -117,10 +117,10 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
 const MAX_CHOICES: u64 = 1_000;
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
-    pub(super) fn new(model: Model<P, C>, names: Vec<Names>) -> Self {
+    pub(super) fn new(model: Model<P, C>, names: Vec<NodePermutation>) -> Self {
         let nodes = model.cluster.len();
         let mut scripts: Vec<Vec<(usize, C::Task)>> = vec![Vec::new(); nodes];
-        for (place, Scripted { through, task, .. }) in model.script.iter().enumerate() {
+        for (place, ScriptedTask { through, task, .. }) in model.script.iter().enumerate() {
             scripts[through.index()].push((place, task.clone()));
         }
         // Assign client IDs in the same way as a simulation does.
@@ -130,7 +130,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             false => ids.next(),
         });
         let clients: Vec<Option<ClientId>> = clients.collect();
-        let lines = model.script.into_iter().map(|Scripted { at, through, task, expect }| {
+        let lines = model.script.into_iter().map(|ScriptedTask { at, through, task, expect }| {
             let client = clients[through.index()].expect("each line of the script has a client");
             ScriptLine { client, at, task: format!("{task:?}"), expect }
         });
@@ -210,7 +210,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         input: &Input<P, C>,
         spends: u64,
         memo: &mut StepMemo,
-    ) -> Result<(), Unexplorable> {
+    ) -> Result<(), ExplorationError> {
         let mut picks = Vec::new();
         loop {
             let environment = StepDecisions { picks, ..StepDecisions::default() };
@@ -238,7 +238,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         mut result: Result<StepResult<P, C>, String>,
         spends: u64,
         memo: &mut StepMemo,
-    ) -> Result<(), Unexplorable> {
+    ) -> Result<(), ExplorationError> {
         loop {
             let ways =
                 |result: &StepResult<P, C>| result.left.iter().map(|it| it.way).collect::<Vec<_>>();
@@ -256,7 +256,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         number: u32,
         input: &Input<P, C>,
         environment: &StepDecisions,
-    ) -> Result<Result<StepResult<P, C>, String>, Unexplorable> {
+    ) -> Result<Result<StepResult<P, C>, String>, ExplorationError> {
         let local = self.locals.get(number);
         let execute = |environment: &StepDecisions| {
             let step = || local.step(&self.cluster, &self.clients, input, environment);
@@ -270,7 +270,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             Err(message) => return Ok(Err(message)),
         };
         if let Some(choice) = result.choices.iter().find(|choice| choice.of > MAX_CHOICES) {
-            return Err(Unexplorable::Chooses { node: local.me, of: choice.of });
+            return Err(ExplorationError::Chooses { node: local.me, of: choice.of });
         }
         // The search does not model time. Detect a dependency on the clock by repeating the step at a later time.
         let later = Time::ZERO + Duration::from_secs(1_000_000);
@@ -279,7 +279,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             content(&again.local) == content(&result.local)
                 && content(&again.sent) == content(&result.sent)
         });
-        if is_same { Ok(Ok(result)) } else { Err(Unexplorable::GoesByTime { node: local.me }) }
+        if is_same { Ok(Ok(result)) } else { Err(ExplorationError::GoesByTime { node: local.me }) }
     }
 
     fn add(
@@ -323,7 +323,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
                 let (name, mut invariant) = (*name, invariant.copy());
                 let step = Step {
                     time: Time::ZERO,
-                    seat: Seat(call.node.0),
+                    seat: MachineId(call.node.0),
                     node: call.node,
                     incarnation: call.incarnation,
                     state: call.state.as_ref(),
@@ -402,7 +402,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
         (checker_states, locals.into_iter().map(|local| self.local(local, memo)).collect())
     }
 
-    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), Unexplorable> {
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), ExplorationError> {
         match miss {
             CacheMiss::Moves { local, envelope: NO_ENVELOPE } => {
                 for (input, spends) in self.inputs(self.locals.get(local)) {
@@ -456,7 +456,7 @@ fn without_panic(
 }
 
 /// Returns a value's contribution to a state's hash under each renaming. Empty if there is no symmetry.
-fn terms(names: &[Names], hash: &dyn Fn(&Names) -> u64) -> Box<[u64]> {
+fn terms(names: &[NodePermutation], hash: &dyn Fn(&NodePermutation) -> u64) -> Box<[u64]> {
     let names = if names.len() > 1 { names } else { &[] };
     names.iter().map(|names| mix(hash(names))).collect()
 }

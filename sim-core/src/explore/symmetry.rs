@@ -9,14 +9,14 @@ use std::hash::Hash;
 use super::Model;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::values::hash::Names;
+use crate::values::hash::NodePermutation;
 use crate::values::id::NodeId;
 
 /// The maximum number of nodes to permute. Six nodes already have 720 permutations.
 const MAX_NODES: u32 = 6;
 
 /// Returns all permutations of interchangeable nodes that leave the script unchanged. The first is the identity.
-pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<Names>
+pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<NodePermutation>
 where
     C::Task: Hash,
 {
@@ -27,8 +27,8 @@ where
             && (model.alike)(&model.cluster, one, other);
         one == other || is_one
     };
-    let same = Names::same(nodes);
-    let preserves_script = |names: &Names| {
+    let same = NodePermutation::same(nodes);
+    let preserves_script = |names: &NodePermutation| {
         model.script.iter().all(|line| {
             names.of(line.through) == line.through
                 && names.hash(&line.task) == same.hash(&line.task)
@@ -41,8 +41,8 @@ where
 fn permutations(
     nodes: u32,
     can_be: &dyn Fn(NodeId, NodeId) -> bool,
-    is_kept: &dyn Fn(&Names) -> bool,
-) -> Vec<Names> {
+    is_kept: &dyn Fn(&NodePermutation) -> bool,
+) -> Vec<NodePermutation> {
     let mut begun: Vec<Vec<NodeId>> = vec![Vec::new()];
     for node in (0..nodes).map(NodeId) {
         let longer = begun.iter().flat_map(|names| {
@@ -51,7 +51,7 @@ fn permutations(
         });
         begun = longer.collect();
     }
-    begun.into_iter().map(Names::new).filter(is_kept).collect()
+    begun.into_iter().map(NodePermutation::new).filter(is_kept).collect()
 }
 
 /// A state's additive hash under each renaming. Empty if there is no symmetry, in which case the plain hash is enough.

@@ -13,17 +13,17 @@ use std::fmt::{self, Debug};
 
 use crate::contract::client::Answer;
 use crate::contract::context::Destination;
-use crate::contract::protocol::{DiskDone, Tag};
+use crate::contract::protocol::{SyncOutcome, Tag};
 use crate::environment::fault::Fault;
 use crate::observe::history::Outcome;
 use crate::observe::violation::Violation;
 use crate::values::chance::Delay;
-use crate::values::fate::Fate;
-use crate::values::id::{ClientId, Endpoint, NodeId, RequestId, Seat};
+use crate::values::fate::DeliveryOutcome;
+use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
-pub use crate::observe::trace::Undelivered;
+pub use crate::observe::trace::{NonDeliveryReason, Undelivered};
 pub use observer::Observer;
-pub use untyped::Untyped;
+pub use untyped::{ObserverAdapter, Untyped};
 pub use values::{Message, Payload, Process, Records, State};
 
 /// The former name of [`Observer`], kept for backward compatibility.
@@ -33,11 +33,11 @@ pub use Observer as Follower;
 /// An event in a run.
 ///
 /// ```
-/// use sim_core::Seat;
+/// use sim_core::MachineId;
 /// use sim_core::events::Event;
 ///
-/// let restarts = |event: &Event<'_>| matches!(event, Event::Crashed { seat: Seat(1), .. });
-/// assert!(restarts(&Event::Crashed { seat: Seat(1), cut: Some((2, 3)) }));
+/// let restarts = |event: &Event<'_>| matches!(event, Event::Crashed { seat: MachineId(1), .. });
+/// assert!(restarts(&Event::Crashed { seat: MachineId(1), cut: Some((2, 3)) }));
 /// ```
 #[non_exhaustive]
 #[derive(Debug)]
@@ -45,7 +45,7 @@ pub enum Event<'a> {
     /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
     Input {
         /// The machine whose process handles the input.
-        seat: Seat,
+        seat: MachineId,
         /// The handler's input.
         input: Input<'a>,
         /// The process, before the step.
@@ -54,7 +54,7 @@ pub enum Event<'a> {
     /// An effect took place.
     Effect {
         /// The machine whose process recorded the effect.
-        seat: Seat,
+        seat: MachineId,
         /// The effect that was applied.
         effect: Effect<'a>,
     },
@@ -63,17 +63,17 @@ pub enum Event<'a> {
         /// The receiver.
         to: Endpoint,
         /// Whether and when the message will arrive.
-        fate: Fate,
+        fate: DeliveryOutcome,
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The machine whose disk was flushed.
-        seat: Seat,
+        seat: MachineId,
     },
     /// A step is complete.
     Stepped {
         /// The machine whose process took the step.
-        seat: Seat,
+        seat: MachineId,
         /// The process, after the step.
         process: Process<'a>,
     },
@@ -84,7 +84,7 @@ pub enum Event<'a> {
         /// The sender.
         from: Endpoint,
         /// Why the message was not delivered.
-        why: Undelivered,
+        why: NonDeliveryReason,
     },
     /// A fault begins.
     FaultBegins {
@@ -99,7 +99,7 @@ pub enum Event<'a> {
     /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
     Sprung {
         /// The machine on which the trigger occurred.
-        seat: Seat,
+        seat: MachineId,
         /// The fault that will begin.
         fault: &'a Fault,
     },
@@ -108,7 +108,7 @@ pub enum Event<'a> {
     /// A Byzantine node deviates from its protocol.
     Lied {
         /// The machine on which the Byzantine node runs.
-        seat: Seat,
+        seat: MachineId,
         /// The effects that the process recorded.
         honest: &'a [Effect<'a>],
         /// The effects that are applied instead.
@@ -117,14 +117,14 @@ pub enum Event<'a> {
     /// A process crashed.
     Crashed {
         /// The machine whose process crashed.
-        seat: Seat,
+        seat: MachineId,
         /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash, or a sync that failed, lost writes that were not yet durable.
     DiskLost {
         /// The machine that the disk belongs to.
-        seat: Seat,
+        seat: MachineId,
         /// The lost or torn writes, formatted as text.
         writes: &'a [String],
     },
@@ -190,7 +190,7 @@ pub enum Input<'a> {
     /// A message arrives from another node.
     Message {
         /// The sender.
-        from: Seat,
+        from: MachineId,
         /// The message that was received.
         message: Message<'a>,
     },
@@ -209,7 +209,7 @@ pub enum Input<'a> {
     /// A sync completed.
     Disk {
         /// The result of the sync.
-        done: DiskDone,
+        done: SyncOutcome,
     },
 }
 

@@ -2,7 +2,7 @@
 
 mod reading;
 
-pub use reading::{Access, Reading, Value};
+pub use reading::{Access, GenericOperation, Reading, Value};
 
 pub use crate::values::outcome::Outcome;
 
@@ -12,21 +12,24 @@ use crate::values::time::Time;
 /// The timestamp of an invocation or completion. A sequence number orders events that have the same simulated time.
 ///
 /// ```
-/// use sim_core::history::Moment;
+/// use sim_core::history::HistoryTimestamp;
 /// use sim_core::Time;
 ///
 /// // Events with the same time are ordered by their sequence numbers.
 /// let (invoked, ended) =
-///     (Moment { time: Time::ZERO, order: 1 }, Moment { time: Time::ZERO, order: 2 });
+///     (HistoryTimestamp { time: Time::ZERO, order: 1 }, HistoryTimestamp { time: Time::ZERO, order: 2 });
 /// assert!(invoked < ended);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Moment {
+pub struct HistoryTimestamp {
     /// The simulated time.
     pub time: Time,
     /// The position among all invocations and completions of the run.
     pub order: u64,
 }
+
+/// The former name of [`HistoryTimestamp`], kept for backward compatibility.
+pub use self::HistoryTimestamp as Moment;
 
 /// An entry in a history: a client operation with its start and end times and its outcome.
 ///
@@ -50,10 +53,10 @@ pub struct Operation<O, R> {
     /// The operation that the client invoked.
     pub asked: O,
     /// When the operation was invoked.
-    pub invoked: Moment,
+    pub invoked: HistoryTimestamp,
     /// When the client got the result or gave up; `None` if it was still waiting at the end of the
     /// run.
-    pub ended: Option<Moment>,
+    pub ended: Option<HistoryTimestamp>,
     /// The outcome, which is [`Outcome::Unknown`] while the client is waiting.
     pub outcome: Outcome<R>,
 }
@@ -162,8 +165,8 @@ impl<O, R> History<O, R> {
         self.moments = 0;
     }
 
-    fn moment(&mut self, time: Time) -> Moment {
+    fn moment(&mut self, time: Time) -> HistoryTimestamp {
         self.moments += 1;
-        Moment { time, order: self.moments }
+        HistoryTimestamp { time, order: self.moments }
     }
 }

@@ -8,13 +8,13 @@ use std::rc::Rc;
 
 use crate::contract::client::{Answer, Client};
 use crate::contract::context::Effect;
-use crate::contract::protocol::{DiskDone, Protocol, Recovered};
+use crate::contract::protocol::{Protocol, RecoveredRecords, SyncOutcome};
 use crate::environment::fault::Fault;
 use crate::observe::history::Outcome;
 use crate::observe::violation::Violation;
-use crate::values::fate::Fate;
+use crate::values::fate::DeliveryOutcome;
 use crate::values::id::Endpoint;
-use crate::values::id::{ClientId, NodeId, RequestId, Seat};
+use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::time::Time;
 
 /// The former name of [`TraceEvent`], kept for backward compatibility.
@@ -50,9 +50,9 @@ pub use TraceEvent as Happening;
 /// run.follow(Box::new(log.clone()));
 /// run.run();
 /// assert_eq!(log.borrow().0[3..6], [
-///     "0.000ms Seat(0) write 7",
-///     "0.000ms Seat(0) flush",
-///     "0.000ms Seat(0) => c1#1 7",
+///     "0.000ms MachineId(0) write 7",
+///     "0.000ms MachineId(0) flush",
+///     "0.000ms MachineId(0) => c1#1 7",
 /// ]);
 /// ```
 pub trait Trace<P: Protocol, C: Client<P>> {
@@ -155,11 +155,11 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// ```
 /// use sim_core::client::Client;
 /// use sim_core::trace::TraceEvent;
-/// use sim_core::{Protocol, Seat};
-/// # use sim_core::{client::OneReply, example::Highest};
+/// use sim_core::{Protocol, MachineId};
+/// # use sim_core::{client::SingleReplyClient, example::Highest};
 ///
 /// /// Returns the machine on which an event occurred, if any.
-/// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<Seat> {
+/// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<MachineId> {
 ///     match what {
 ///         TraceEvent::Input { seat, .. }
 ///         | TraceEvent::Effect { seat, .. }
@@ -170,24 +170,24 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 ///         _ => None,
 ///     }
 /// }
-/// let crash: TraceEvent<'_, Highest, OneReply<Highest>> =
-///     TraceEvent::Crashed { seat: Seat(1), cut: Some((2, 3)) };
-/// assert_eq!(whose(&crash), Some(Seat(1)));
+/// let crash: TraceEvent<'_, Highest, SingleReplyClient<Highest>> =
+///     TraceEvent::Crashed { seat: MachineId(1), cut: Some((2, 3)) };
+/// assert_eq!(whose(&crash), Some(MachineId(1)));
 /// ```
 pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
     Input {
         /// The machine whose process handles the input.
-        seat: Seat,
+        seat: MachineId,
         /// The input that is passed to the handler.
-        cause: Cause<'a, P>,
+        cause: HandlerInput<'a, P>,
         /// The process, before the step.
         state: &'a P,
     },
     /// An effect took place.
     Effect {
         /// The machine whose process recorded the effect.
-        seat: Seat,
+        seat: MachineId,
         /// The effect that was applied.
         effect: &'a Effect<P>,
     },
@@ -196,17 +196,17 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The receiver.
         to: Endpoint,
         /// Whether and when the message will arrive.
-        fate: Fate,
+        fate: DeliveryOutcome,
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The machine whose disk was flushed.
-        seat: Seat,
+        seat: MachineId,
     },
     /// A step is complete.
     Stepped {
         /// The machine whose process took the step.
-        seat: Seat,
+        seat: MachineId,
         /// The process, after the step.
         state: &'a P,
     },
@@ -217,7 +217,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The sender.
         from: Endpoint,
         /// Why the message was not delivered.
-        why: Undelivered,
+        why: NonDeliveryReason,
     },
     /// A fault begins.
     FaultBegins {
@@ -232,7 +232,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
     Sprung {
         /// The machine on which the trigger occurred.
-        seat: Seat,
+        seat: MachineId,
         /// The fault that will begin.
         fault: &'a Fault,
     },
@@ -241,7 +241,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A Byzantine node deviates from its protocol.
     Lied {
         /// The machine on which the Byzantine node runs.
-        seat: Seat,
+        seat: MachineId,
         /// The effects that the process recorded.
         honest: &'a [Effect<P>],
         /// The effects that are applied instead.
@@ -250,14 +250,14 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A process crashed.
     Crashed {
         /// The machine whose process crashed.
-        seat: Seat,
+        seat: MachineId,
         /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash or a failed sync lost writes that were not yet durable.
     DiskLost {
         /// The machine that the disk belongs to.
-        seat: Seat,
+        seat: MachineId,
         /// The lost or torn writes (records or file system calls), formatted as text.
         writes: &'a [String],
     },
@@ -307,33 +307,33 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
 /// The input to a handler.
 ///
 /// ```
-/// use sim_core::trace::Cause;
-/// use sim_core::{Protocol, Seat};
+/// use sim_core::trace::HandlerInput;
+/// use sim_core::{Protocol, MachineId};
 /// # use sim_core::example::Highest;
 ///
-/// fn word<P: Protocol>(cause: &Cause<'_, P>) -> String {
+/// fn word<P: Protocol>(cause: &HandlerInput<'_, P>) -> String {
 ///     match cause {
-///         Cause::Start { found: None } => "starts".into(),
-///         Cause::Start { found: Some(_) } => "starts again".into(),
-///         Cause::Message { from, message } => format!("<- {} {message:?}", from.0),
-///         Cause::Timer { timer } => format!("{timer:?}"),
-///         Cause::Request { id, request } => format!("<= {id} {request:?}"),
-///         Cause::Disk { done } => format!("{done:?}"),
+///         HandlerInput::Start { found: None } => "starts".into(),
+///         HandlerInput::Start { found: Some(_) } => "starts again".into(),
+///         HandlerInput::Message { from, message } => format!("<- {} {message:?}", from.0),
+///         HandlerInput::Timer { timer } => format!("{timer:?}"),
+///         HandlerInput::Request { id, request } => format!("<= {id} {request:?}"),
+///         HandlerInput::Disk { done } => format!("{done:?}"),
 ///     }
 /// }
-/// let cause: Cause<'_, Highest> = Cause::Message { from: Seat(1), message: &7 };
+/// let cause: HandlerInput<'_, Highest> = HandlerInput::Message { from: MachineId(1), message: &7 };
 /// assert_eq!(word(&cause), "<- 1 7");
 /// ```
-pub enum Cause<'a, P: Protocol> {
+pub enum HandlerInput<'a, P: Protocol> {
     /// The process starts.
     Start {
         /// The records recovered from disk, if this is a restart.
-        found: Option<&'a Recovered<P::Record>>,
+        found: Option<&'a RecoveredRecords<P::Record>>,
     },
     /// A message arrives from another node.
     Message {
         /// The sender.
-        from: Seat,
+        from: MachineId,
         /// The message that was received.
         message: &'a P::Message,
     },
@@ -352,27 +352,30 @@ pub enum Cause<'a, P: Protocol> {
     /// A sync completed.
     Disk {
         /// The result of the sync.
-        done: DiskDone,
+        done: SyncOutcome,
     },
 }
+
+/// The former name of [`HandlerInput`], kept for backward compatibility.
+pub use self::HandlerInput as Cause;
 
 /// The reason why a message was not delivered.
 ///
 /// ```
-/// use sim_core::trace::Undelivered;
+/// use sim_core::trace::NonDeliveryReason;
 ///
 /// /// Whether the message may arrive later.
-/// fn may_still_arrive(why: Undelivered) -> bool {
+/// fn may_still_arrive(why: NonDeliveryReason) -> bool {
 ///     match why {
-///         Undelivered::Cut | Undelivered::Down => false,
-///         Undelivered::Held | Undelivered::PutOff { .. } => true,
+///         NonDeliveryReason::Cut | NonDeliveryReason::Down => false,
+///         NonDeliveryReason::Held | NonDeliveryReason::PutOff { .. } => true,
 ///     }
 /// }
-/// assert!(may_still_arrive(Undelivered::Held));
-/// assert!(!may_still_arrive(Undelivered::Down));
+/// assert!(may_still_arrive(NonDeliveryReason::Held));
+/// assert!(!may_still_arrive(NonDeliveryReason::Down));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Undelivered {
+pub enum NonDeliveryReason {
     /// The link was cut while the message was in flight.
     Cut,
     /// The receiver is down.
@@ -385,3 +388,6 @@ pub enum Undelivered {
         until: Time,
     },
 }
+
+/// The former name of [`NonDeliveryReason`], kept for backward compatibility.
+pub use self::NonDeliveryReason as Undelivered;

@@ -1,6 +1,6 @@
 //! The report of a violated property.
 
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::time::Time;
 
 /// A violated property.
@@ -26,7 +26,7 @@ pub struct Violation {
     /// The number of the event at which the violation was detected.
     pub event: u64,
     /// The machine whose step caused the violation, if any.
-    pub seat: Option<Seat>,
+    pub seat: Option<MachineId>,
     /// A human-readable explanation of what went wrong.
     pub message: String,
 }

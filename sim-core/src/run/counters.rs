@@ -1,6 +1,6 @@
 //! Counts of what happened in a run. They show whether a sweep without violations really exercised the protocol.
 
-use crate::environment::fault::Family;
+use crate::environment::fault::FaultCategory;
 
 /// Event, message and fault counts for one run, or summed over several runs.
 ///
@@ -47,8 +47,8 @@ pub struct Counters {
     /// How many times each event-triggered fault fired, indexed like [`World::traps`](crate::world::World::traps).
     /// Trailing zeros are omitted.
     pub sprung: Vec<u64>,
-    /// The number of faults that occurred in each category, indexed by [`Family`].
-    pub faults: [u64; Family::ALL.len()],
+    /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
+    pub faults: [u64; FaultCategory::ALL.len()],
     /// Steps that were interrupted by a crash.
     pub cut_steps: u64,
     /// Messages sent, by kind.
@@ -94,7 +94,7 @@ impl Counters {
         *self = Self { kinds, reached, sprung, ..Self::default() };
     }
 
-    pub(crate) fn fault(&mut self, family: Family) {
+    pub(crate) fn fault(&mut self, family: FaultCategory) {
         self.faults[family as usize] += 1;
     }
 

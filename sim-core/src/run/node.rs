@@ -4,14 +4,14 @@ use std::collections::VecDeque;
 
 use crate::contract::choice::ChoiceStream;
 use crate::contract::context::Effect;
-use crate::contract::protocol::{DiskDone, Protocol};
+use crate::contract::protocol::{Protocol, SyncOutcome};
 use crate::environment::adversary::Adversary;
 use crate::environment::clock::Clock;
 use crate::environment::disk::Disk;
 use crate::run::fault_causes::FaultCauses;
 use crate::run::timers::{Deadline, Timers};
-use crate::values::id::{NodeId, RequestId, Seat};
-use crate::values::rng::{Draw, Key};
+use crate::values::id::{MachineId, NodeId, RequestId};
+use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::{Duration, Time};
 
 /// A mid-step crash that is not part of the fault schedule.
@@ -50,7 +50,7 @@ pub(crate) struct Node<P: Protocol> {
     /// Why the process is paused.
     pub(crate) paused_by: FaultCauses,
     /// Set when a crash is scheduled for the middle of the next step. Holds the generator that picks the crash point.
-    pub(crate) pending_crash: Option<Draw>,
+    pub(crate) pending_crash: Option<KeyedRng>,
     /// An unscheduled crash that has been decided but has not happened yet.
     pub(crate) unplanned: Option<UnscheduledCrash>,
     /// The adversaries that rewrite the process's effects, in the order in which they are applied.
@@ -65,15 +65,15 @@ pub(crate) struct Node<P: Protocol> {
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{NodeId, Seat, Simulation, Status, Time};
+/// use sim_core::{NodeId, MachineId, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// setup.world.late = vec![NodeId(2)];
-/// let kind = FaultKind::Pause { seats: vec![Seat(1)] };
+/// let kind = FaultKind::Pause { seats: vec![MachineId(1)] };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let status = [0, 1, 2].map(|seat| run.status(Seat(seat)));
+/// let status = [0, 1, 2].map(|seat| run.status(MachineId(seat)));
 /// assert_eq!(status, [Status::Up, Status::Paused, Status::Absent]);
 /// assert_eq!(status.map(Status::is_alive), [true, true, false]);
 /// ```
@@ -101,10 +101,10 @@ impl Status {
 
 pub(crate) enum Input<P: Protocol> {
     Start,
-    Message { from: Seat, message: P::Message },
+    Message { from: MachineId, message: P::Message },
     Timer { slot: u32, due: Deadline },
     Request { id: RequestId, request: P::Request },
-    Disk { done: DiskDone },
+    Disk { done: SyncOutcome },
 }
 
 /// A step whose effects have only been partly applied.

@@ -10,7 +10,7 @@ use crate::run::node::Node;
 use crate::values::id::NodeId;
 
 /// A function that decides whether to delay a message that is about to be delivered.
-pub type DelayPredicate<P> = fn(&Due<'_, P>) -> bool;
+pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 
 /// The former name of [`DelayPredicate`], kept for backward compatibility.
 pub use self::DelayPredicate as PutsOff;
@@ -18,13 +18,13 @@ pub use self::DelayPredicate as PutsOff;
 /// A message that is about to be delivered, with access to the state of all nodes (rule 9 in the crate docs).
 ///
 /// ```
-/// use sim_core::scheduler::{Due, DelayPredicate};
-/// use sim_core::{Duration, Seat, Simulation, Time};
+/// use sim_core::scheduler::{DueMessage, DelayPredicate};
+/// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # use sim_core::example::Highest;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Delays numbers that the receiver does not know yet.
-/// fn keep_in_the_dark(due: &Due<'_, Highest>) -> bool {
+/// fn keep_in_the_dark(due: &DueMessage<'_, Highest>) -> bool {
 ///     let (_, receiver) = due.processes().find(|(node, _)| *node == due.to).expect("it is up");
 ///     receiver.seen < *due.message
 /// }
@@ -33,12 +33,12 @@ pub use self::DelayPredicate as PutsOff;
 /// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<Highest>)];
 /// setup.world.network.scheduler = Some(("keep_in_the_dark", late));
 /// let mut run = Simulation::new(setup);
-/// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
+/// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// // Without the delay it would arrive after 11 ms: `n0` broadcasts at 10 ms, and a message takes
 /// // 1 ms.
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(11) + late);
 /// ```
-pub struct Due<'a, P: Protocol> {
+pub struct DueMessage<'a, P: Protocol> {
     /// The sender.
     pub from: NodeId,
     /// The receiver.
@@ -48,7 +48,10 @@ pub struct Due<'a, P: Protocol> {
     pub(crate) nodes: &'a [Node<P>],
 }
 
-impl<'a, P: Protocol> Due<'a, P> {
+/// The former name of [`DueMessage`], kept for backward compatibility.
+pub use self::DueMessage as Due;
+
+impl<'a, P: Protocol> DueMessage<'a, P> {
     /// Iterates over the running processes and their node IDs.
     pub fn processes(&self) -> impl Iterator<Item = (NodeId, &'a P)> + use<'a, P> {
         self.nodes.iter().filter_map(|node| Some((node.identity, node.process.as_ref()?)))

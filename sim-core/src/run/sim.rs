@@ -24,10 +24,10 @@ mod traps;
 mod unplanned;
 
 use crate::check::Violation;
-use crate::contract::client::{Answer, Client, NoClient, Scripted};
+use crate::contract::client::{Answer, Client, NoClient, ScriptedTask};
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::{Cluster, Protocol, Tag};
-use crate::environment::adversary::Forge;
+use crate::environment::adversary::ForgeFn;
 use crate::environment::network::Link;
 use crate::environment::world::World;
 use crate::observe::history::History;
@@ -36,7 +36,7 @@ use crate::run::counters::Counters;
 use crate::run::node::{Node, Status};
 use crate::run::queue::Queue;
 use crate::run::scheduler::DelayPredicate;
-use crate::values::id::{ClientId, RequestId, Seat};
+use crate::values::id::{ClientId, MachineId, RequestId};
 use crate::values::time::{Duration, Time};
 
 use clients::ClientState;
@@ -50,7 +50,7 @@ pub use setup::{Setup, Workload};
 ///
 /// ```
 /// use sim_core::world::World;
-/// use sim_core::{Cluster, Duration, Seat, Setup, Simulation, Time};
+/// use sim_core::{Cluster, Duration, MachineId, Setup, Simulation, Time};
 /// # use sim_core::example::Highest;
 ///
 /// let world = World::calm(3, Time::ZERO + Duration::from_secs(1));
@@ -60,7 +60,7 @@ pub use setup::{Setup, Workload};
 /// assert_eq!(run.violation(), None);
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_secs(1));
 /// assert_eq!(run.counters().timers, 300);
-/// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(0), "there was no request");
+/// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(0), "there was no request");
 /// ```
 pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     /// Everything that does not depend on the types of the protocol.
@@ -71,7 +71,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     nodes: Vec<Node<P>>,
     clients: Vec<ClientState<P, C>>,
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
-    script: Vec<Scripted<C::Task, C::Told>>,
+    script: Vec<ScriptedTask<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
     /// The context that handlers run in. Each step takes it out, so that the recorded effects can be applied without
     /// copying them. It stays `None` if a step panics (rule 12 in the crate docs).
@@ -82,7 +82,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     held: Vec<(Link, Event<P>)>,
     properties: Properties<P>,
     trace: Option<Box<dyn Trace<P, C>>>,
-    forgeries: Vec<(&'static str, Forge<P>)>,
+    forgeries: Vec<(&'static str, ForgeFn<P>)>,
     /// The adversarial scheduler and the delay that it imposes, if one is configured.
     scheduler: Option<(DelayPredicate<P>, Duration)>,
     /// The kind of input that caused the current step. Only recorded if a `Decider` or a fault trigger needs it.
@@ -92,24 +92,24 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
 // An explicit tag is cheaper to read than one stored in the niche of a message.
 #[repr(u8)]
 enum Event<P: Protocol> {
-    Message { from: Seat, to: Seat, hash: u64, message: P::Message },
+    Message { from: MachineId, to: MachineId, hash: u64, message: P::Message },
     // A message that the scheduler or a busy receiver may still delay on arrival.
-    Scheduled { from: Seat, to: Seat, hash: u64, message: P::Message },
-    Timer { seat: Seat, slot: u32 },
-    Durable { seat: Seat, incarnation: u32, upto: u64 },
-    Synced { seat: Seat, incarnation: u32, upto: u64, tag: Tag },
-    Request { from: ClientId, to: Seat, id: RequestId, hash: u64, request: P::Request },
+    Scheduled { from: MachineId, to: MachineId, hash: u64, message: P::Message },
+    Timer { seat: MachineId, slot: u32 },
+    Durable { seat: MachineId, incarnation: u32, upto: u64 },
+    Synced { seat: MachineId, incarnation: u32, upto: u64, tag: Tag },
+    Request { from: ClientId, to: MachineId, id: RequestId, hash: u64, request: P::Request },
     // A request that has reached the front of its node's processing queue.
-    Turn { from: ClientId, to: Seat, id: RequestId, request: P::Request },
-    Answer { from: Seat, id: RequestId, hash: u64, answer: Answer<P::Reply> },
+    Turn { from: ClientId, to: MachineId, id: RequestId, request: P::Request },
+    Answer { from: MachineId, id: RequestId, hash: u64, answer: Answer<P::Reply> },
     ClientTimer { client: ClientId },
     Arrival { client: ClientId },
     Scripted { line: u32 },
     FaultBegins { fault: u32 },
     FaultEnds { fault: u32 },
     TrapSet { trap: u32 },
-    Start { seat: Seat },
-    CrashOver { seat: Seat, crash: u32 },
+    Start { seat: MachineId },
+    CrashOver { seat: MachineId, crash: u32 },
     Reseed { seed: u64 },
 }
 
@@ -214,18 +214,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Returns the process on a machine, or `None` if no process is running there.
     ///
     /// ```
-    /// # use sim_core::{Seat, Simulation, example::asking};
+    /// # use sim_core::{MachineId, Simulation, example::asking};
     /// # let mut run = Simulation::new(asking(&[7]));
-    /// assert!(run.process(Seat(2)).is_none(), "nothing has happened yet");
+    /// assert!(run.process(MachineId(2)).is_none(), "nothing has happened yet");
     /// run.run();
-    /// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(7));
+    /// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
     /// ```
     ///
     /// # Panics
     ///
     /// If there is no such machine.
     #[must_use]
-    pub fn process(&self, seat: Seat) -> Option<&P> {
+    pub fn process(&self, seat: MachineId) -> Option<&P> {
         self.nodes[seat.index()].process.as_ref()
     }
 
@@ -242,7 +242,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// If there is no such machine.
     #[must_use]
-    pub fn status(&self, seat: Seat) -> Status {
+    pub fn status(&self, seat: MachineId) -> Status {
         self.nodes[seat.index()].status
     }
 
@@ -268,7 +268,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[cold]
-    fn violate(&mut self, property: &'static str, seat: Option<Seat>, message: String) {
+    fn violate(&mut self, property: &'static str, seat: Option<MachineId>, message: String) {
         if self.state.violation.is_some() {
             return;
         }

@@ -1,8 +1,8 @@
 //! Client operations, and their syntax in scenarios and histories.
 
-use crate::observe::history::Reading;
+use crate::observe::history::GenericOperation;
 use crate::values::id::{NodeId, RequestId};
-use crate::values::rng::Draw;
+use crate::values::rng::KeyedRng;
 
 /// Finds a node by its name.
 pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
@@ -34,14 +34,14 @@ pub struct Operations<Task, Asked, Told> {
     /// `mix`.
     pub orders: usize,
     /// Generates a random operation of the given kind, which is an index into `names`.
-    pub draw: fn(usize, Scope, RequestId, &mut Draw) -> Task,
+    pub draw: fn(usize, OperationBounds, RequestId, &mut KeyedRng) -> Task,
     /// Parses an operation in a script. The error message describes the expected syntax.
     pub parse: fn(&str, NodeByName<'_>) -> Result<Task, String>,
     /// Parses an expected result in a script. The error message describes the expected syntax.
     pub parse_told: fn(&str) -> Result<Told, String>,
     /// Converts an operation and its result, if any, to a protocol-independent form for generic checkers. Returns
     /// `None` if there is no such form.
-    pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<Reading>,
+    pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<GenericOperation>,
 }
 
 impl<Task, Asked, Told> Operations<Task, Asked, Told> {
@@ -68,17 +68,20 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
 ///
 /// ```
 /// use sim_core::rng::Key;
-/// use sim_core::subject::Scope;
+/// use sim_core::subject::OperationBounds;
 ///
 /// // Pick one of the keys uniformly at random.
-/// let scope = Scope { keys: 5, nodes: 3 };
+/// let scope = OperationBounds { keys: 5, nodes: 3 };
 /// let key = Key::new(1).draw().below(u64::from(scope.keys));
 /// assert!(key < 5);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct Scope {
+pub struct OperationBounds {
     /// The number of keys.
     pub keys: u32,
     /// The number of nodes, including those that are down.
     pub nodes: u32,
 }
+
+/// The former name of [`OperationBounds`], kept for backward compatibility.
+pub use self::OperationBounds as Scope;

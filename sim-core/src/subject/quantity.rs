@@ -13,14 +13,14 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 ///
 /// ```
 /// use sim_core::subject::{Gauge, Quantity, RunOf};
-/// use sim_core::{Seat, Simulation};
+/// use sim_core::{MachineId, Simulation};
 /// # use sim_core::example::{HighestNumber, asking};
 ///
 /// const INFORMED: Quantity<HighestNumber> = Quantity {
 ///     name: "informed",
 ///     about: "how many of the nodes have heard of a number",
 ///     gauge: Gauge::Share(|run: &RunOf<HighestNumber>| {
-///         let nodes = (0..3).filter_map(|seat| run.process(Seat(seat)));
+///         let nodes = (0..3).filter_map(|seat| run.process(MachineId(seat)));
 ///         (nodes.filter(|node| node.seen > 0).count() as u64, 3)
 ///     }),
 /// };
@@ -66,11 +66,11 @@ pub enum Gauge<S: Subject + ?Sized> {
 /// The theoretical value of a coverage point or quantity, to which a long sweep should converge.
 ///
 /// ```
-/// use sim_core::subject::Law;
+/// use sim_core::subject::TheoreticalValue;
 /// use sim_core::{Cluster, Duration, Time, world::World};
 /// # use sim_core::example::HighestNumber;
 ///
-/// const ALL_HEAR: Law<HighestNumber> = Law {
+/// const ALL_HEAR: TheoreticalValue<HighestNumber> = TheoreticalValue {
 ///     of: "informed",
 ///     source: "nothing is lost here",
 ///     says: |world, _| (world.network.link.loss.ppm() == 0).then_some(1.0),
@@ -79,7 +79,7 @@ pub enum Gauge<S: Subject + ?Sized> {
 /// let (world, cluster) = (World::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
 /// assert_eq!((ALL_HEAR.says)(&world, &cluster), Some(1.0));
 /// ```
-pub struct Law<S: Subject + ?Sized> {
+pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// The name of the point or the quantity.
     pub of: &'static str,
     /// A citation for the proof.
@@ -88,3 +88,6 @@ pub struct Law<S: Subject + ?Sized> {
     /// seconds. Returns `None` if the proof does not apply.
     pub says: fn(&World, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }
+
+/// The former name of [`TheoreticalValue`], kept for backward compatibility.
+pub use self::TheoreticalValue as Law;

@@ -28,7 +28,7 @@ use crate::values::id::NodeId;
 #[derive(Debug)]
 pub struct Review<'a, C> {
     cluster: &'a Cluster<C>,
-    remarks: Vec<Remark>,
+    remarks: Vec<ConfigDiagnostic>,
 }
 
 /// One finding of a [`Review`].
@@ -44,7 +44,7 @@ pub struct Review<'a, C> {
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Remark {
+pub struct ConfigDiagnostic {
     /// The node whose config has the problem.
     pub node: NodeId,
     /// The kind of problem.
@@ -53,7 +53,7 @@ pub struct Remark {
     pub reason: String,
 }
 
-/// The kinds of [`Remark`].
+/// The kinds of [`ConfigDiagnostic`].
 ///
 /// ```
 /// use sim_core::subject::Finding;
@@ -120,7 +120,7 @@ impl<'a, C> Review<'a, C> {
 
     /// Adds a remark about one node.
     pub fn remark(&mut self, node: NodeId, finding: Finding, reason: &str) {
-        self.remarks.push(Remark { node, finding, reason: reason.into() });
+        self.remarks.push(ConfigDiagnostic { node, finding, reason: reason.into() });
     }
 
     /// Reports the nodes whose effective value differs from the configured one. `values` returns (configured,
@@ -193,7 +193,7 @@ impl<'a, C> Review<'a, C> {
 
     /// The remarks, in the order in which they were made.
     #[must_use]
-    pub fn remarks(self) -> Vec<Remark> {
+    pub fn remarks(self) -> Vec<ConfigDiagnostic> {
         self.remarks
     }
 

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use crate::values::rng::{Draw, Key};
+use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::Duration;
 
 /// A probability in parts per million. It parses the format that it prints: `2%` or `20ppm`.
@@ -161,7 +161,7 @@ impl Delay {
     /// # Panics
     /// If the range of a uniform delay is reversed.
     #[inline(always)]
-    pub fn draw(self, draw: &mut Draw) -> Duration {
+    pub fn draw(self, draw: &mut KeyedRng) -> Duration {
         match self {
             Self::Uniform { from, to } => draw.between(from, to),
             _ => self.draw_other(draw),
@@ -180,7 +180,7 @@ impl Delay {
 
     /// Samples any distribution. This is not inlined, because a call costs little compared with computing a logarithm.
     #[inline(never)]
-    fn draw_other(&self, draw: &mut Draw) -> Duration {
+    fn draw_other(&self, draw: &mut KeyedRng) -> Duration {
         match *self {
             Self::Fixed(length) => length,
             Self::Uniform { from, to } => draw.between(from, to),
@@ -228,13 +228,13 @@ impl fmt::Debug for Delay {
 }
 
 #[expect(clippy::float_arithmetic, reason = "a logarithm; libm's is the same everywhere")]
-fn exponential(draw: &mut Draw, mean: Duration) -> Duration {
+fn exponential(draw: &mut KeyedRng, mean: Duration) -> Duration {
     scale(mean, -libm::log(unit(draw)))
 }
 
 /// Samples a log-normal duration, by exponentiating a normal sample from the Box–Muller transform (1958).
 #[expect(clippy::float_arithmetic, reason = "logarithms; libm's are the same everywhere")]
-fn log_normal(draw: &mut Draw, median: Duration, p99: Duration) -> Duration {
+fn log_normal(draw: &mut KeyedRng, median: Duration, p99: Duration) -> Duration {
     /// The 99th percentile of the standard normal distribution.
     const Z99: f64 = 2.326_347_874_040_841;
     let ratio = as_f64(p99) / as_f64(median);
@@ -246,7 +246,7 @@ fn log_normal(draw: &mut Draw, median: Duration, p99: Duration) -> Duration {
 
 /// Returns a uniformly random number in (0, 1], in steps of 2⁻⁵³. Zero is excluded so that the logarithm is finite.
 #[expect(clippy::float_arithmetic, reason = "53 bits fit exactly")]
-fn unit(draw: &mut Draw) -> f64 {
+fn unit(draw: &mut KeyedRng) -> f64 {
     const STEP: f64 = 1.0 / (1u64 << 53) as f64;
     ((draw.word() >> 11) + 1) as f64 * STEP
 }

@@ -5,21 +5,21 @@ use crate::values::time::Duration;
 /// Whether and when a message is delivered.
 ///
 /// ```
-/// use sim_core::{Duration, Fate};
+/// use sim_core::{Duration, DeliveryOutcome};
 ///
 /// /// The number of times that a message arrives.
-/// fn arrivals(fate: Fate) -> u32 {
+/// fn arrivals(fate: DeliveryOutcome) -> u32 {
 ///     match fate {
-///         Fate::Cut | Fate::Lost => 0,
-///         Fate::Arrives { copy, .. } => 1 + u32::from(copy.is_some()),
+///         DeliveryOutcome::Cut | DeliveryOutcome::Lost => 0,
+///         DeliveryOutcome::Arrives { copy, .. } => 1 + u32::from(copy.is_some()),
 ///     }
 /// }
 /// let ms = Duration::from_millis;
-/// assert_eq!(arrivals(Fate::Arrives { after: ms(1), copy: Some(ms(4)) }), 2);
-/// assert_eq!(arrivals(Fate::Lost), 0);
+/// assert_eq!(arrivals(DeliveryOutcome::Arrives { after: ms(1), copy: Some(ms(4)) }), 2);
+/// assert_eq!(arrivals(DeliveryOutcome::Lost), 0);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fate {
+pub enum DeliveryOutcome {
     /// The message is dropped, because a partition or another fault blocks its link.
     Cut,
     /// The message is lost in transit.
@@ -32,3 +32,6 @@ pub enum Fate {
         copy: Option<Duration>,
     },
 }
+
+/// The former name of [`DeliveryOutcome`], kept for backward compatibility.
+pub use self::DeliveryOutcome as Fate;

@@ -8,7 +8,7 @@ mod marks;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-pub use self::marks::MarkedText;
+pub use self::marks::TextWithNodeIds;
 use crate::values::hash::{write_node, write_nodes};
 
 /// The identity of a node, to which protocols address messages. Numbered from zero without gaps, in
@@ -59,18 +59,21 @@ impl fmt::Display for NodeId {
 /// see node IDs.
 ///
 /// ```
-/// use sim_core::{NodeId, Seat, Time, world::World};
+/// use sim_core::{NodeId, MachineId, Time, world::World};
 ///
 /// let mut world = World::calm(3, Time::MAX);
 /// world.twins = vec![NodeId(0)];
-/// let seats = (0..world.seats()).map(Seat);
-/// let twins: Vec<Seat> = seats.filter(|&seat| world.identity(seat) == NodeId(0)).collect();
-/// assert_eq!(twins, [Seat(0), Seat(3)]);
+/// let seats = (0..world.seats()).map(MachineId);
+/// let twins: Vec<MachineId> = seats.filter(|&seat| world.identity(seat) == NodeId(0)).collect();
+/// assert_eq!(twins, [MachineId(0), MachineId(3)]);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Seat(pub u32);
+pub struct MachineId(pub u32);
 
-impl Seat {
+/// The former name of [`MachineId`], kept for backward compatibility.
+pub use self::MachineId as Seat;
+
+impl MachineId {
     /// Returns the ID as an index into a per-machine table.
     #[must_use]
     pub const fn index(self) -> usize {
@@ -79,7 +82,7 @@ impl Seat {
 }
 
 /// Hashed like a node ID. Symmetry reduction only applies to clusters without twins, where the two numbers are equal.
-impl Hash for Seat {
+impl Hash for MachineId {
     #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
         write_node(self.0, state);
@@ -432,19 +435,19 @@ impl fmt::Debug for NodeSet {
 /// ```
 /// use sim_core::id::ClientId;
 /// use sim_core::world::Endpoint;
-/// use sim_core::Seat;
+/// use sim_core::MachineId;
 ///
 /// let name = |end| match end {
-///     Endpoint::Seat(Seat(seat)) => format!("seat {seat}"),
+///     Endpoint::Seat(MachineId(seat)) => format!("seat {seat}"),
 ///     Endpoint::Client(client) => client.to_string(),
 /// };
 /// assert_eq!(name(Endpoint::Client(ClientId(0))), "c1");
-/// assert!(Endpoint::Seat(Seat(9)) < Endpoint::Client(ClientId(0)));
+/// assert!(Endpoint::Seat(MachineId(9)) < Endpoint::Client(ClientId(0)));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Endpoint {
     /// A machine in the cluster.
-    Seat(Seat),
+    Seat(MachineId),
     /// A client outside the cluster.
     Client(ClientId),
 }

@@ -57,8 +57,8 @@ impl Key {
     /// Returns the random number generator that this key seeds.
     #[must_use]
     #[inline]
-    pub const fn draw(self) -> Draw {
-        Draw { state: self.0 }
+    pub const fn draw(self) -> KeyedRng {
+        KeyedRng { state: self.0 }
     }
 }
 
@@ -76,11 +76,14 @@ impl Key {
 /// assert!((from..=to).contains(&draw.between(from, to)));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Draw {
+pub struct KeyedRng {
     state: u64,
 }
 
-impl Draw {
+/// The former name of [`KeyedRng`], kept for backward compatibility.
+pub use self::KeyedRng as Draw;
+
+impl KeyedRng {
     /// Returns a key whose generator continues from this one's current position.
     pub(crate) const fn key(&self) -> Key {
         Key(self.state)
@@ -159,15 +162,15 @@ fn reversed_range(from: Duration, to: Duration) -> ! {
 /// The root keys of a run, one for each category of random decisions.
 ///
 /// ```
-/// use sim_core::rng::Keys;
+/// use sim_core::rng::RootKeys;
 ///
-/// let keys = Keys::new(42);
-/// assert_eq!(keys, Keys::new(42));
-/// assert_ne!(keys, Keys::new(43));
+/// let keys = RootKeys::new(42);
+/// assert_eq!(keys, RootKeys::new(42));
+/// assert_ne!(keys, RootKeys::new(43));
 /// assert_ne!(keys.network, keys.disks, "each category has its own key");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Keys {
+pub struct RootKeys {
     /// The key for message loss, latency, duplication and reordering.
     pub network: Key,
     /// The key for the nodes' random choices and timer durations.
@@ -188,7 +191,10 @@ pub struct Keys {
     pub adversary: Key,
 }
 
-impl Keys {
+/// The former name of [`RootKeys`], kept for backward compatibility.
+pub use self::RootKeys as Keys;
+
+impl RootKeys {
     /// Expands a seed into its keys. New keys must be added at the end, so that existing ones keep their values.
     #[must_use]
     pub fn new(seed: u64) -> Self {
@@ -242,7 +248,7 @@ mod tests {
         let golden =
             [12_578_764_544_318_200_737, 17_529_487_244_874_322_312, 7_886_285_670_807_131_020];
         assert_eq!(words, golden);
-        let keys = Keys::new(42);
+        let keys = RootKeys::new(42);
         assert_eq!([keys.network.0, keys.nodes.0, keys.disks.0], golden);
     }
 

@@ -10,7 +10,7 @@ use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use crate::values::chance::{Chance, Delay};
 use crate::values::time::Duration;
 use crate::values::units::{
-    Bandwidth, Between, DelayParameters, Drift, Ppm, Rate, Shift, UnitError,
+    Bandwidth, ClockJump, DelayParameters, Drift, InclusiveRange, Ppm, Rate, UnitError,
 };
 
 /// Implements `Deserialize` through `FromStr`, given a description of the expected syntax.
@@ -30,11 +30,11 @@ deserialize_from_str! {
     Rate: "a rate, such as `50/s`",
     Bandwidth: "a bandwidth, such as `10Mbit/s`",
     Ppm: "a clock drift, such as `200ppm`",
-    Shift: "a clock jump, such as `+2s` or `-500ms`",
+    ClockJump: "a clock jump, such as `+2s` or `-500ms`",
     Drift: "a clock drift, such as `+50ppm` or `-50ppm`",
-    Between<Duration>: "a range of durations, such as `1ms..10ms`",
-    Between<Chance>: "a range of probabilities, such as `0%..20%`",
-    Between<Ppm>: "a range of clock drifts, such as `0ppm..200ppm`",
+    InclusiveRange<Duration>: "a range of durations, such as `1ms..10ms`",
+    InclusiveRange<Chance>: "a range of probabilities, such as `0%..20%`",
+    InclusiveRange<Ppm>: "a range of clock drifts, such as `0ppm..200ppm`",
 }
 
 impl<'de> Deserialize<'de> for Delay {

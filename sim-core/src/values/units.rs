@@ -84,21 +84,24 @@ impl Rate {
 /// An inclusive range, such as `1ms..10ms`. A single value is parsed as a range with equal bounds.
 ///
 /// ```
-/// use sim_core::units::Between;
+/// use sim_core::units::InclusiveRange;
 /// use sim_core::{Duration, chance::Chance};
 ///
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
-/// assert_eq!("1ms..10ms".parse(), Ok(Between { from, to }));
-/// assert_eq!("10ms".parse(), Ok(Between { from: to, to }));
-/// assert!("20%..5%".parse::<Between<Chance>>().is_err(), "it is reversed");
+/// assert_eq!("1ms..10ms".parse(), Ok(InclusiveRange { from, to }));
+/// assert_eq!("10ms".parse(), Ok(InclusiveRange { from: to, to }));
+/// assert!("20%..5%".parse::<InclusiveRange<Chance>>().is_err(), "it is reversed");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Between<T> {
+pub struct InclusiveRange<T> {
     /// The lower end.
     pub from: T,
     /// The upper end.
     pub to: T,
 }
+
+/// The former name of [`InclusiveRange`], kept for backward compatibility.
+pub use self::InclusiveRange as Between;
 
 /// The magnitude of a clock drift, in parts per million.
 ///
@@ -120,13 +123,16 @@ impl fmt::Display for Ppm {
 /// A signed clock jump in nanoseconds, written as `+2s` or `-500ms`.
 ///
 /// ```
-/// use sim_core::units::Shift;
+/// use sim_core::units::ClockJump;
 ///
-/// assert_eq!("-500ms".parse(), Ok(Shift(-500_000_000)));
-/// assert!("500ms".parse::<Shift>().is_err(), "it has no sign");
+/// assert_eq!("-500ms".parse(), Ok(ClockJump(-500_000_000)));
+/// assert!("500ms".parse::<ClockJump>().is_err(), "it has no sign");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Shift(pub i64);
+pub struct ClockJump(pub i64);
+
+/// The former name of [`ClockJump`], kept for backward compatibility.
+pub use self::ClockJump as Shift;
 
 /// A clock drift, faster (`+50ppm`) or slower (`-50ppm`), in parts per million.
 ///
@@ -171,7 +177,7 @@ impl FromStr for Rate {
     }
 }
 
-impl<T> FromStr for Between<T>
+impl<T> FromStr for InclusiveRange<T>
 where
     T: FromStr<Err = UnitError> + PartialOrd + Copy + fmt::Display,
 {
@@ -305,20 +311,20 @@ mod tests {
 
     #[test]
     fn ranges_have_two_ends_in_order() {
-        let range = |text: &str| text.parse::<Between<Duration>>();
+        let range = |text: &str| text.parse::<InclusiveRange<Duration>>();
         let ms = Duration::from_millis;
-        assert_eq!(range("1ms..10ms"), Ok(Between { from: ms(1), to: ms(10) }));
-        assert_eq!(range("5ms"), Ok(Between { from: ms(5), to: ms(5) }));
+        assert_eq!(range("1ms..10ms"), Ok(InclusiveRange { from: ms(1), to: ms(10) }));
+        assert_eq!(range("5ms"), Ok(InclusiveRange { from: ms(5), to: ms(5) }));
         assert_eq!(
-            wrong::<Between<Duration>>("1..10ms"),
+            wrong::<InclusiveRange<Duration>>("1..10ms"),
             "`1` has no unit; both bounds need a unit: `1ms..10ms`"
         );
         assert_eq!(
-            wrong::<Between<Chance>>("20%..5%"),
+            wrong::<InclusiveRange<Chance>>("20%..5%"),
             "the range `20%..5%` is reversed; put the lower bound first: `5%..20%`"
         );
         for text in ["..", "1ms..", "..1ms", "1ms...2ms", "1ms..=2ms", "1ms-2ms", "1ms..2"] {
-            assert_ne!(wrong::<Between<Duration>>(text), "accepted", "{text}");
+            assert_ne!(wrong::<InclusiveRange<Duration>>(text), "accepted", "{text}");
         }
     }
 
@@ -347,10 +353,10 @@ mod tests {
         assert_eq!(rate.gap(3), Some(Duration::from_millis(60)));
         assert_eq!("1/2s".parse(), Ok(Rate { times: 1, per: Duration::from_secs(2) }));
         assert_eq!(wrong::<Rate>("50"), "`50` has no unit; add a unit of time, as in `50/s`");
-        assert_eq!("-500ms".parse(), Ok(Shift(-500_000_000)));
-        assert_eq!("+2s".parse(), Ok(Shift(2_000_000_000)));
+        assert_eq!("-500ms".parse(), Ok(ClockJump(-500_000_000)));
+        assert_eq!("+2s".parse(), Ok(ClockJump(2_000_000_000)));
         assert_eq!(
-            wrong::<Shift>("2s"),
+            wrong::<ClockJump>("2s"),
             "`2s` has no sign; write `+2s` to jump forwards or `-2s` to jump backwards"
         );
         assert_eq!("200ppm".parse(), Ok(Ppm(200)));

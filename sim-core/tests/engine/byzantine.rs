@@ -3,9 +3,9 @@
 use crate::common::*;
 use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::check::Invariant;
-use sim_core::fault::{Family, FaultKind};
+use sim_core::fault::{FaultCategory, FaultKind};
 use sim_core::world::World;
-use sim_core::{Context, NodeId, Seat, Simulation};
+use sim_core::{Context, MachineId, NodeId, Simulation};
 
 /// Every 10 ms, persists a record and broadcasts a counter prefixed with the node's ID, so 1003 is n1's third message.
 /// Also stores every number received.
@@ -27,7 +27,7 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Corrupt { seats: vec![Seat(1)], lie: Attack { how, towards } }
+    FaultKind::Corrupt { seats: vec![MachineId(1)], lie: Attack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
@@ -37,7 +37,7 @@ fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> World {
 
 /// The numbers that a node received from n1, in order.
 fn received(run: &TestSimulation, seat: u32) -> Vec<u64> {
-    let memory = &run.process(Seat(seat)).unwrap().memory;
+    let memory = &run.process(MachineId(seat)).unwrap().memory;
     memory.iter().filter(|&&it| it / 1_000_000 == 1).map(|&it| it % 1_000_000).collect()
 }
 
@@ -51,7 +51,7 @@ fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
         simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, None), counts));
     let left = [1_001, 1_002, 1_007, 1_008, 1_009];
     assert_eq!((received(&run, 0), received(&run, 2)), (left.to_vec(), left.to_vec()));
-    assert_eq!(run.counters().faults[Family::Corrupt as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Corrupt as usize], 1);
     assert!(log.has(
         "s1! forges [write 1, flush, timer 1 in 10ms] instead of \
                        [write 1, flush, -> * 1003, timer 1 in 10ms]"
@@ -154,7 +154,7 @@ fn a_node_with_amnesia_restarts_with_an_empty_disk() {
     assert_eq!(received(&run, 0)[..4], [1_001, 1_002, 1_001, 1_001], "twice from the beginning");
     // Once the fault has ended, the disk survives crashes again.
     let (run, _) = simulate(test_setup(1, &with_fault(world, 85, 86, crash(1)), counts));
-    assert_eq!(run.process(Seat(1)).unwrap().found.len(), 3);
+    assert_eq!(run.process(MachineId(1)).unwrap().found.len(), 3);
 }
 
 /// Records which nodes are reported as Byzantine, and fails if it is shown any of their later steps.

@@ -6,11 +6,11 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
 use sim_core::check::{Violation, builtin};
-use sim_core::client::{Expected, OneReply, Scripted};
+use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::history::{Operation, Outcome};
 use sim_core::id::{ClientId, RequestId};
-use sim_core::world::{Endpoint, Pace, World};
+use sim_core::world::{Endpoint, RequestPacing, World};
 use sim_core::{Context, Duration, NodeId, Setup, Simulation, Time};
 
 /// Replies to each request with its number plus one.
@@ -39,7 +39,7 @@ fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// A setup with `count` clients that send requests at this pace.
-fn with_clients(mut world: World, count: u32, pace: Pace, handler: Handler) -> TestSetup {
+fn with_clients(mut world: World, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
     world.clients.count = count;
     world.clients.pace = pace;
     let mut setup = test_setup(1, &world, handler);
@@ -50,7 +50,7 @@ fn with_clients(mut world: World, count: u32, pace: Pace, handler: Handler) -> T
 fn scripted(
     world: &World,
     handler: Handler,
-    script: Vec<Scripted<u64, u64>>,
+    script: Vec<ScriptedTask<u64, u64>>,
 ) -> (TestSimulation, EventLog) {
     let mut setup = test_setup(1, world, handler);
     setup.script = script;
@@ -61,11 +61,12 @@ fn operations(run: &TestSimulation) -> Vec<Operation<u64, u64>> {
     run.history().operations().to_vec()
 }
 
-const CLOSED: Pace = Pace::Closed { think: Delay::Fixed(Duration::from_millis(10)) };
+const CLOSED: RequestPacing =
+    RequestPacing::Closed { think: Delay::Fixed(Duration::from_millis(10)) };
 
 #[test]
 fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers() {
-    let pace = Pace::Open { every: ms(20) };
+    let pace = RequestPacing::Open { every: ms(20) };
     let (run, _) = simulate(with_clients(world(1, us(10), 100_000), 4, pace, answers));
     // Expect 4 clients · 100 s / 20 ms = 20,000 with σ = 141, and allow 5σ.
     let count = run.history().operations().len();
@@ -109,7 +110,10 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
         &with_permanent(
             slow,
             0,
-            FaultKind::Crash { seats: vec![sim_core::Seat(0), sim_core::Seat(1)], mid_step: false },
+            FaultKind::Crash {
+                seats: vec![sim_core::MachineId(0), sim_core::MachineId(1)],
+                mid_step: false,
+            },
         ),
         answers,
         script,
@@ -146,7 +150,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
     let late = Delay::Fixed(ms(600));
     let mut world = world(2, ms(1), 5_000);
     world.network.overrides.insert(
-        (Endpoint::Seat(sim_core::Seat(0)), Endpoint::Client(ClientId(0))),
+        (Endpoint::Seat(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
         sim_core::world::LinkSettings { latency: late, ..world.network.link },
     );
     let (run, log) = simulate(with_clients(world, 1, CLOSED, answers));
@@ -207,25 +211,27 @@ fn violated(run: &TestSimulation) -> Option<&'static str> {
 
 #[test]
 fn a_scripted_request_must_end_as_expected() {
-    let line = |expect: Expected<u64>| vec![Scripted { expect: Some(expect), ..request(10, 0, 7) }];
-    type Case = (Handler, Expected<u64>, Option<&'static str>);
+    let line = |expect: ExpectedOutcome<u64>| {
+        vec![ScriptedTask { expect: Some(expect), ..request(10, 0, 7) }]
+    };
+    type Case = (Handler, ExpectedOutcome<u64>, Option<&'static str>);
     let cases: [Case; 10] = [
-        (answers, Expected::Ok, None),
-        (answers, Expected::Value(8), None),
-        (answers, Expected::Value(7), Some(builtin::SCRIPT)),
-        (answers, Expected::NotOk, Some(builtin::SCRIPT)),
-        (answers, Expected::Refused, Some(builtin::SCRIPT)),
-        (redirects, Expected::Refused, None),
-        (redirects, Expected::NotOk, None),
-        (silent, Expected::NotOk, None),
-        (silent, Expected::Refused, Some(builtin::SCRIPT)),
-        (silent, Expected::Ok, Some(builtin::SCRIPT)),
+        (answers, ExpectedOutcome::Ok, None),
+        (answers, ExpectedOutcome::Value(8), None),
+        (answers, ExpectedOutcome::Value(7), Some(builtin::SCRIPT)),
+        (answers, ExpectedOutcome::NotOk, Some(builtin::SCRIPT)),
+        (answers, ExpectedOutcome::Refused, Some(builtin::SCRIPT)),
+        (redirects, ExpectedOutcome::Refused, None),
+        (redirects, ExpectedOutcome::NotOk, None),
+        (silent, ExpectedOutcome::NotOk, None),
+        (silent, ExpectedOutcome::Refused, Some(builtin::SCRIPT)),
+        (silent, ExpectedOutcome::Ok, Some(builtin::SCRIPT)),
     ];
     for (number, (handler, expect, violation)) in cases.into_iter().enumerate() {
         let (run, _) = scripted(&world(3, ms(1), 2_000), handler, line(expect));
         assert_eq!(violated(&run), violation, "case {number}: {:?}", run.violation());
     }
-    let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(Expected::Ok));
+    let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(ExpectedOutcome::Ok));
     let Violation { message, .. } = run.violation().unwrap();
     assert_eq!(message, "c1#1 7: expected ok, got unknown");
 }
@@ -233,19 +239,23 @@ fn a_scripted_request_must_end_as_expected() {
 #[test]
 fn a_scripted_request_that_has_not_ended_violates_the_script() {
     let run = |at, expect, handler| {
-        let line = Scripted { expect: Some(expect), ..request(at, 0, 7) };
+        let line = ScriptedTask { expect: Some(expect), ..request(at, 0, 7) };
         scripted(&world(3, ms(1), 500), handler, vec![request(5, 0, 1), line]).0
     };
-    let under_way = run(10, Expected::Ok, silent);
+    let under_way = run(10, ExpectedOutcome::Ok, silent);
     assert_eq!(violated(&under_way), Some(builtin::SCRIPT));
     assert_eq!(under_way.violation().unwrap().message, "7: expected ok, but it did not complete");
     assert_eq!(
-        violated(&run(600, Expected::Value(1), answers)),
+        violated(&run(600, ExpectedOutcome::Value(1), answers)),
         Some(builtin::SCRIPT),
         "due after the end"
     );
-    assert_eq!(violated(&run(10, Expected::NotOk, silent)), None, "it was never acknowledged");
-    assert_eq!(violated(&run(10, Expected::Ok, answers)), None);
+    assert_eq!(
+        violated(&run(10, ExpectedOutcome::NotOk, silent)),
+        None,
+        "it was never acknowledged"
+    );
+    assert_eq!(violated(&run(10, ExpectedOutcome::Ok, answers)), None);
 }
 
 #[test]
@@ -293,7 +303,8 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
 
 /// Runs with all nodes down from 100 ms to 500 ms, or permanently if `for_ever` is set.
 fn outage(for_ever: bool, within: u64) -> TestSimulation {
-    let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
+    let down =
+        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut world = world(3, ms(1), 4_000);
     world =
         if for_ever { with_permanent(world, 100, down) } else { with_fault(world, 100, 500, down) };
@@ -316,7 +327,8 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
 
 #[test]
 fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
-    let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
+    let down =
+        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup =
         with_clients(with_permanent(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
     setup.world.clients.timeout = ms(1_500);
@@ -328,7 +340,8 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
 
 #[test]
 fn an_answer_before_the_last_fault_does_not_count() {
-    let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
+    let down =
+        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup = test_setup(1, &with_permanent(world(3, ms(1), 4_000), 100, down), answers);
     setup.script = vec![request(1, 0, 7)];
     setup.reply_within = Some(ms(1_000));
@@ -376,7 +389,8 @@ fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
 #[test]
 fn a_request_that_is_expected_to_fail_needs_no_answer() {
     let mut setup = test_setup(1, &world(3, ms(1), 4_000), silent);
-    setup.script = vec![Scripted { expect: Some(Expected::NotOk), ..request(1_500, 0, 7) }];
+    setup.script =
+        vec![ScriptedTask { expect: Some(ExpectedOutcome::NotOk), ..request(1_500, 0, 7) }];
     setup.reply_within = Some(ms(1_000));
     assert_eq!(simulate(setup).0.violation(), None);
 }
@@ -443,7 +457,7 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     let never =
         Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
     assert_eq!(checked(&cut, None, 300, 500), never, "both windows end with the run");
-    let (seats, ails) = (vec![sim_core::Seat(1)], DiskFault::Slow { fsync: ms(10).into() });
+    let (seats, ails) = (vec![sim_core::MachineId(1)], DiskFault::Slow { fsync: ms(10).into() });
     for kind in [FaultKind::Leave { seats: seats.clone() }, FaultKind::Disk { seats, ails }] {
         assert_eq!(checked(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
     }
@@ -487,7 +501,7 @@ fn messages_between_clients_and_nodes_are_never_duplicated() {
 fn a_workload_is_drawn_for_each_client_and_operation() {
     let drawn = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&drawn);
-    let mut setup: Setup<TestNode, OneReply<TestNode>> =
+    let mut setup: Setup<TestNode, SingleReplyClient<TestNode>> =
         with_clients(world(1, ms(1), 300), 2, CLOSED, answers);
     setup.workload = Some(Rc::new(move |id: RequestId, draw| {
         let task = draw.below(1 << 30);

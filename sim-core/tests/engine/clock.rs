@@ -3,7 +3,7 @@
 use crate::common::*;
 use sim_core::fault::FaultKind;
 use sim_core::world::{ClockError, World};
-use sim_core::{Context, Duration, Seat, Simulation};
+use sim_core::{Context, Duration, MachineId, Simulation};
 
 /// A handler that records the node's monotonic and wall clocks every 100 ms.
 fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -15,7 +15,7 @@ fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn with_clock(drift_ppm: i32, offset_nanos: i64) -> World {
     let mut world = world(1, ms(1), 1_050);
-    world.clocks.fixed.insert(Seat(0), ClockError { offset_nanos, drift_ppm });
+    world.clocks.fixed.insert(MachineId(0), ClockError { offset_nanos, drift_ppm });
     world
 }
 
@@ -23,7 +23,7 @@ fn with_clock(drift_ppm: i32, offset_nanos: i64) -> World {
 fn readings(world: &World) -> Vec<(u64, u64, u64)> {
     let (run, log) = simulate(test_setup(1, world, records_clocks));
     let times = std::iter::once(0).chain(log.when_nanos("s0 timer 1"));
-    let shown = run.process(Seat(0)).unwrap().memory.chunks(2);
+    let shown = run.process(MachineId(0)).unwrap().memory.chunks(2);
     times
         .zip(shown)
         .map(|(time, shown)| (time / 1_000, shown[0] / 1_000, shown[1] / 1_000))
@@ -62,7 +62,7 @@ fn an_offset_moves_the_wall_clock_only() {
 
 #[test]
 fn a_jump_moves_the_wall_clock_but_no_timer() {
-    let jump = |by_nanos| FaultKind::Jump { seats: vec![Seat(0)], by_nanos };
+    let jump = |by_nanos| FaultKind::Jump { seats: vec![MachineId(0)], by_nanos };
     let world = with_permanent(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
     let readings = readings(&with_permanent(world, 550, jump(-1_300_000_000)));
     let expected = |time: u64| match time {
@@ -79,7 +79,7 @@ fn a_jump_moves_the_wall_clock_but_no_timer() {
 
 #[test]
 fn timers_wait_while_their_clock_is_stopped() {
-    let stops = || FaultKind::ClockStops { seats: vec![Seat(0)] };
+    let stops = || FaultKind::ClockStops { seats: vec![MachineId(0)] };
     let readings = readings(&with_fault(world(1, ms(1), 640), 250, 300, stops()));
     let expected = [0, 100, 200, 350, 450, 550].map(|time| {
         let shown = if time > 250 { time - 50 } else { time };
@@ -108,16 +108,16 @@ fn a_clock_runs_on_while_its_process_is_down_or_paused() {
         records_clocks,
     ));
     assert_eq!(
-        run.process(Seat(0)).unwrap().memory,
+        run.process(MachineId(0)).unwrap().memory,
         [at(400).as_nanos(); 2],
         "read by a new process"
     );
-    let pause = FaultKind::Pause { seats: vec![Seat(0)] };
+    let pause = FaultKind::Pause { seats: vec![MachineId(0)] };
     let (run, log) =
         simulate(test_setup(1, &with_fault(world(1, ms(1), 450), 250, 380, pause), records_clocks));
     assert_eq!(log.when("s0 timer 1"), [100_000, 200_000, 380_000]);
     assert_eq!(
-        run.process(Seat(0)).unwrap().memory[6],
+        run.process(MachineId(0)).unwrap().memory[6],
         at(380).as_nanos(),
         "the timer fires after the pause"
     );
@@ -132,7 +132,7 @@ fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
         let mut run: TestSimulation = Simulation::new(test_setup(seed, &world, records_clocks));
         run.run();
         let error = |seat| {
-            let memory = &run.process(Seat(seat)).unwrap().memory;
+            let memory = &run.process(MachineId(seat)).unwrap().memory;
             (memory[5].cast_signed() - memory[4].cast_signed(), seat)
         };
         (0..50).map(error).map(|(skew, seat)| (skew, i64::from(seat))).collect()

@@ -4,14 +4,14 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::client::{Client, OneReply, Scripted};
+use sim_core::check::{Invariant, LivenessChecker, Step};
+use sim_core::client::{Client, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
-use sim_core::protocol::{Cluster, DiskDone, Recovered, RecoveredEntry};
-use sim_core::trace::{Cause, Trace, TraceEvent};
+use sim_core::protocol::{Cluster, RecoveredEntry, RecoveredRecords, SyncOutcome};
+use sim_core::trace::{HandlerInput, Trace, TraceEvent};
 use sim_core::world::{Endpoint, LinkSettings, World};
-use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 
 /// The input of a step.
 #[derive(Clone, Copy, Debug)]
@@ -20,7 +20,7 @@ pub(crate) enum Input {
     Message(NodeId, u64),
     Timer(u8),
     Request(RequestId, u64),
-    Disk(DiskDone),
+    Disk(SyncOutcome),
 }
 
 /// The behaviour of a node: one function for all inputs.
@@ -48,7 +48,7 @@ impl Protocol for TestNode {
         Self { me, handler: *cluster.config(me), found: Vec::new(), memory: Vec::new() }
     }
 
-    fn restore(&mut self, found: Recovered<u64>) {
+    fn restore(&mut self, found: RecoveredRecords<u64>) {
         self.found = found.into_iter().collect();
     }
 
@@ -68,7 +68,7 @@ impl Protocol for TestNode {
         (self.handler)(self, cx, Input::Request(id, request));
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         (self.handler)(self, cx, Input::Disk(done));
     }
 }
@@ -79,8 +79,8 @@ impl fmt::Debug for TestNode {
     }
 }
 
-pub(crate) type TestSimulation = Simulation<TestNode, OneReply<TestNode>>;
-pub(crate) type TestSetup = Setup<TestNode, OneReply<TestNode>>;
+pub(crate) type TestSimulation = Simulation<TestNode, SingleReplyClient<TestNode>>;
+pub(crate) type TestSetup = Setup<TestNode, SingleReplyClient<TestNode>>;
 
 /// A setup in which all nodes have the same handler, which can tell them apart by `me`.
 pub(crate) fn test_setup(seed: u64, world: &World, handler: Handler) -> TestSetup {
@@ -163,37 +163,39 @@ impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
 /// disk.
 fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
     let named = |endpoint: &Endpoint| match endpoint {
-        Endpoint::Seat(Seat(seat)) => format!("s{seat}"),
+        Endpoint::Seat(MachineId(seat)) => format!("s{seat}"),
         Endpoint::Client(client) => client.to_string(),
     };
     match what {
-        TraceEvent::Input { seat: Seat(me), cause, .. } => match cause {
-            Cause::Start { found: None } => format!("s{me}! starts"),
-            Cause::Start { found: Some(_) } => format!("s{me}! restarts"),
-            Cause::Message { from: Seat(from), message } => format!("s{me} <- s{from} {message:?}"),
-            Cause::Timer { timer } => format!("s{me} timer {timer:?}"),
-            Cause::Request { id, request } => format!("s{me} <= {id} {request:?}"),
-            Cause::Disk { done } => format!("s{me} disk {done:?}"),
+        TraceEvent::Input { seat: MachineId(me), cause, .. } => match cause {
+            HandlerInput::Start { found: None } => format!("s{me}! starts"),
+            HandlerInput::Start { found: Some(_) } => format!("s{me}! restarts"),
+            HandlerInput::Message { from: MachineId(from), message } => {
+                format!("s{me} <- s{from} {message:?}")
+            }
+            HandlerInput::Timer { timer } => format!("s{me} timer {timer:?}"),
+            HandlerInput::Request { id, request } => format!("s{me} <= {id} {request:?}"),
+            HandlerInput::Disk { done } => format!("s{me} disk {done:?}"),
         },
-        TraceEvent::Effect { seat: Seat(me), effect } => format!("s{me}: {effect:?}"),
+        TraceEvent::Effect { seat: MachineId(me), effect } => format!("s{me}: {effect:?}"),
         TraceEvent::Fate { to, fate } => format!("fate to {}: {fate:?}", named(to)),
-        TraceEvent::Durable { seat: Seat(me) } => format!("s{me}! durable"),
-        TraceEvent::Stepped { seat: Seat(me), .. } => format!("s{me}! stepped"),
+        TraceEvent::Durable { seat: MachineId(me) } => format!("s{me}! durable"),
+        TraceEvent::Stepped { seat: MachineId(me), .. } => format!("s{me}! stepped"),
         TraceEvent::Undelivered { to, from, why } => {
             format!("undelivered {} -> {} {why:?}", named(from), named(to))
         }
         TraceEvent::FaultBegins { fault } => format!("{} begins", fault.kind.family().name()),
         TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
-        TraceEvent::Sprung { seat: Seat(me), .. } => format!("s{me}! springs a trap"),
+        TraceEvent::Sprung { seat: MachineId(me), .. } => format!("s{me}! springs a trap"),
         TraceEvent::Tampered => "tampered".to_owned(),
-        TraceEvent::Lied { seat: Seat(me), honest, lied } => {
+        TraceEvent::Lied { seat: MachineId(me), honest, lied } => {
             format!("s{me}! forges {lied:?} instead of {honest:?}")
         }
-        TraceEvent::Crashed { seat: Seat(me), cut: None } => format!("s{me}! crashes"),
-        TraceEvent::Crashed { seat: Seat(me), cut: Some((done, of)) } => {
+        TraceEvent::Crashed { seat: MachineId(me), cut: None } => format!("s{me}! crashes"),
+        TraceEvent::Crashed { seat: MachineId(me), cut: Some((done, of)) } => {
             format!("s{me}! crashes after {done} of {of}")
         }
-        TraceEvent::DiskLost { seat: Seat(me), writes } => format!("s{me}! loses {writes:?}"),
+        TraceEvent::DiskLost { seat: MachineId(me), writes } => format!("s{me}! loses {writes:?}"),
         TraceEvent::Invoked { id, asked } => format!("{id} invokes {asked:?}"),
         TraceEvent::Asked { id, to, .. } => format!("{id} -> {to}"),
         TraceEvent::Answered { from, id, answer, .. } => format!("{id} <- {from} {answer:?}"),
@@ -220,7 +222,7 @@ pub(crate) struct StoredValueChecker {
     pub(crate) lasting: bool,
 }
 
-impl Goal<TestNode> for StoredValueChecker {
+impl LivenessChecker<TestNode> for StoredValueChecker {
     fn observe(&mut self, step: &Step<'_, TestNode>) {
         let there = step.state.is_some_and(|node| node.memory.contains(&self.what));
         self.since = there.then(|| self.since.unwrap_or(step.time));
@@ -280,22 +282,22 @@ pub(crate) fn with_permanent(mut world: World, from: u64, kind: FaultKind) -> Wo
 }
 
 pub(crate) fn crash(seat: u32) -> FaultKind {
-    FaultKind::Crash { seats: vec![Seat(seat)], mid_step: false }
+    FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false }
 }
 
 pub(crate) fn disk_fault(seat: u32, ails: DiskFault) -> FaultKind {
-    FaultKind::Disk { seats: vec![Seat(seat)], ails }
+    FaultKind::Disk { seats: vec![MachineId(seat)], ails }
 }
 
 pub(crate) fn crash_mid_step(seat: u32) -> FaultKind {
-    FaultKind::Crash { seats: vec![Seat(seat)], mid_step: true }
+    FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: true }
 }
 
 pub(crate) fn seats(seats: &[u32]) -> Vec<Endpoint> {
-    seats.iter().map(|&seat| Endpoint::Seat(Seat(seat))).collect()
+    seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect()
 }
 
 /// Builds a scripted request from a node's colocated client, with no expected outcome.
-pub(crate) fn request(millis: u64, through: u32, task: u64) -> Scripted<u64, u64> {
-    Scripted { at: at(millis), through: NodeId(through), task, expect: None }
+pub(crate) fn request(millis: u64, through: u32, task: u64) -> ScriptedTask<u64, u64> {
+    ScriptedTask { at: at(millis), through: NodeId(through), task, expect: None }
 }

@@ -8,16 +8,17 @@ use crate::common::*;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::FaultKind;
-use sim_core::protocol::{Cluster, DiskDone, Tag};
-use sim_core::rng::Keys;
+use sim_core::protocol::{Cluster, SyncOutcome, Tag};
+use sim_core::rng::RootKeys;
 use sim_core::sim::Reseed;
 use sim_core::swarm::{
-    AtMost, ByzantineNodes, Clogs, DataLoss, Disks, OutageTarget, Outages, Partitions, Priorities,
-    Shape, Swarm, Traps,
+    ByzantineNodes, DataLoss, DiskFaultSettings, LinkStallSettings, NodeLimit, OutageSettings,
+    OutageTarget, PartitionSettings, PartitionShape, PrioritySettings, Swarm,
+    TriggeredFaultSettings,
 };
 use sim_core::trap::Trigger;
-use sim_core::world::{Pace, World};
-use sim_core::{Context, NodeId, Seat, Simulation};
+use sim_core::world::{RequestPacing, World};
+use sim_core::{Context, MachineId, NodeId, Simulation};
 
 /// Uses nearly every operation that a context offers.
 fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -54,8 +55,8 @@ fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
             cx.reply(id, asked);
         }
         Input::Request(id, _) => cx.redirect(id, Some(NodeId(0))),
-        Input::Disk(DiskDone::Failed(_)) => me.memory.clear(),
-        Input::Disk(DiskDone::Synced(_)) => {}
+        Input::Disk(SyncOutcome::Failed(_)) => me.memory.clear(),
+        Input::Disk(SyncOutcome::Synced(_)) => {}
     }
     if DIVERGES_AT.get().is_some_and(|time| cx.now() >= time && me.me == NodeId(1)) {
         cx.broadcast(1_000);
@@ -72,7 +73,7 @@ thread_local! {
 fn drawn(seed: u64) -> World {
     let span = |from, to| Some((ms(from), ms(to)));
     let ppm = |most| Some((Chance::NEVER, Chance::from_percent(most)));
-    let outages = |at_most| Outages {
+    let outages = |at_most| OutageSettings {
         every: (ms(100), ms(400)),
         lasting: (ms(10), ms(200)),
         at_most,
@@ -90,26 +91,26 @@ fn drawn(seed: u64) -> World {
         fsync: span(0, 20),
         skew: span(0, 50),
         drift_ppm: Some((0, 5_000)),
-        partition: Some(Partitions {
+        partition: Some(PartitionSettings {
             every: (ms(50), ms(300)),
             lasting: (ms(20), ms(300)),
-            shapes: Shape::ALL.map(|(_, shape)| shape).to_vec(),
+            shapes: PartitionShape::ALL.map(|(_, shape)| shape).to_vec(),
         }),
-        crash: Some(outages(AtMost::Any)),
-        pause: Some(outages(AtMost::Minority)),
-        clog: Some(Clogs {
+        crash: Some(outages(NodeLimit::Any)),
+        pause: Some(outages(NodeLimit::Minority)),
+        clog: Some(LinkStallSettings {
             every: (ms(50), ms(300)),
             lasting: (ms(20), ms(300)),
             swizzle: Chance::from_percent(50),
         }),
-        clock_stops: Some(outages(AtMost::Any)),
-        disks: Disks {
-            fails: Some(outages(AtMost::Minority)),
-            full: Some(outages(AtMost::Minority)),
-            slow: Some(outages(AtMost::Any)),
+        clock_stops: Some(outages(NodeLimit::Any)),
+        disks: DiskFaultSettings {
+            fails: Some(outages(NodeLimit::Minority)),
+            full: Some(outages(NodeLimit::Minority)),
+            slow: Some(outages(NodeLimit::Any)),
             slow_fsync: (ms(20), ms(90)),
-            rots: Some(DataLoss { every: (ms(100), ms(400)), at_most: AtMost::Minority }),
-            forgets: Some(DataLoss { every: (ms(100), ms(400)), at_most: AtMost::One }),
+            rots: Some(DataLoss { every: (ms(100), ms(400)), at_most: NodeLimit::Minority }),
+            forgets: Some(DataLoss { every: (ms(100), ms(400)), at_most: NodeLimit::One }),
             torn_write: ppm(50),
             lose_unsynced: ppm(100),
         },
@@ -126,8 +127,8 @@ fn drawn(seed: u64) -> World {
                 .collect(),
             late: (ms(1), ms(100)),
         }),
-        priorities: Some(Priorities { latency: (ms(1), ms(50)), changes: 2 }),
-        traps: Some(Traps {
+        priorities: Some(PrioritySettings { latency: (ms(1), ms(50)), changes: 2 }),
+        traps: Some(TriggeredFaultSettings {
             at: vec![Trigger::Role("node")],
             count: 3,
             after: (ms(0), ms(50)),
@@ -139,15 +140,15 @@ fn drawn(seed: u64) -> World {
     };
     let mut base = world(3, ms(1), 1_500);
     base.clients.count = 2;
-    base.clients.pace = Pace::Open { every: ms(20) };
+    base.clients.pace = RequestPacing::Open { every: ms(20) };
     base.seeded_ties = seed.is_multiple_of(2);
     base.disk.lose_unsynced = Chance::from_percent(50);
     base.disk.torn_write = Chance::from_percent(50);
-    let mut world = swarm.draw(&base, &Keys::new(seed));
+    let mut world = swarm.draw(&base, &RootKeys::new(seed));
     if seed.is_multiple_of(3) {
         world.twins = vec![NodeId(1)];
         world.late = vec![NodeId(2)];
-        world = with_permanent(world, 300, FaultKind::Start { seats: vec![Seat(2)] });
+        world = with_permanent(world, 300, FaultKind::Start { seats: vec![MachineId(2)] });
         let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1, 2]) };
         world = with_fault(world, 50, 700, clog);
     }

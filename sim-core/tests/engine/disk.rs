@@ -5,7 +5,7 @@ use sim_core::chance::{Chance, Delay};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::protocol::{RecoveredEntry, Tag};
 use sim_core::world::World;
-use sim_core::{Context, NodeId, Seat};
+use sim_core::{Context, MachineId, NodeId};
 
 fn disk(fsync: impl Into<Delay>) -> World {
     let mut world = world(1, ms(1), 1_000);
@@ -36,7 +36,7 @@ fn saves(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 fn found_after_a_crash(seed: u64, at: u64) -> Vec<u64> {
     let world = with_fault(disk(ms(5)), at, at + 1, crash(0));
     let (run, _) = simulate(test_setup(seed, &world, saves));
-    let found = run.process(Seat(0)).unwrap().found.iter();
+    let found = run.process(MachineId(0)).unwrap().found.iter();
     found
         .map(|found| if let RecoveredEntry::Record(record) = found { *record } else { 0 })
         .collect()
@@ -103,7 +103,7 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
     world.disk.torn_write = Chance::from_percent(30);
     let torn = |seed: &u64| {
         let (run, _) = simulate(test_setup(*seed, &world, saves));
-        run.process(Seat(0)).unwrap().found == [RecoveredEntry::Torn]
+        run.process(MachineId(0)).unwrap().found == [RecoveredEntry::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
     // 30% of the 1,000 crashes should tear the record, with σ = 14.5. Allow 5σ.
@@ -118,12 +118,12 @@ fn a_failing_disk_reports_the_failed_sync_and_drops_its_writes() {
     assert_eq!(log.when("s0 disk Failed(Tag(1))"), [15_000]);
     assert_eq!(log.when("s0 disk Synced(Tag(2))"), [25_000], "it works again");
     assert!(!log.has("s0! crashes after 1 of 2"));
-    let found = &run.process(Seat(0)).unwrap().found;
+    let found = &run.process(MachineId(0)).unwrap().found;
     assert_eq!(*found, [30, 31, 4].map(RecoveredEntry::Record));
     let only_two = with_fault(disk(ms(5)), 12, 18, disk_fault(0, DiskFault::Fails));
     let (run, _) = simulate(test_setup(1, &with_fault(only_two, 28, 29, crash(0)), saves));
     assert_eq!(
-        run.process(Seat(0)).unwrap().found,
+        run.process(MachineId(0)).unwrap().found,
         [RecoveredEntry::Record(2)],
         "the next sync does not bring it back"
     );
@@ -135,7 +135,7 @@ fn a_process_that_crashed_on_a_failing_disk_restarts_when_the_disk_works_again()
     let (run, log) = simulate(test_setup(1, &with_fault(disk(ms(5)), 38, 90, broken), saves));
     assert_eq!(log.when("s0! crashes after 1 of 2"), [45_000]);
     assert_eq!(log.when("s0! restarts"), [90_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
+    assert_eq!(run.process(MachineId(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
 }
 
 #[test]
@@ -161,10 +161,11 @@ fn a_disk_belongs_to_its_seat() {
         world,
         50,
         51,
-        FaultKind::Crash { seats: vec![Seat(1), Seat(2)], mid_step: false },
+        FaultKind::Crash { seats: vec![MachineId(1), MachineId(2)], mid_step: false },
     );
     let (run, _) = simulate(test_setup(1, &world, saves_its_draw));
-    let found: Vec<_> = (0..3).map(|seat| run.process(Seat(seat)).unwrap().found.clone()).collect();
+    let found: Vec<_> =
+        (0..3).map(|seat| run.process(MachineId(seat)).unwrap().found.clone()).collect();
     assert!(found.iter().all(|found| found.len() == 1), "{found:?}");
     assert!(found[0] != found[1] && found[0] != found[2], "twins share a name but no disk");
 }
@@ -185,7 +186,7 @@ fn a_full_disk_accepts_a_checkpoint_that_needs_no_more_room() {
     assert!(log.has("s0 disk Synced(Tag(3))"), "two records in the place of two");
     assert_eq!(log.when("s0! crashes after 1 of 2"), [45_000], "no room for a third");
     assert_eq!(log.when("s0! restarts"), [60_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
+    assert_eq!(run.process(MachineId(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
 }
 
 #[test]
@@ -193,7 +194,7 @@ fn bit_rot_leaves_a_corrupt_record_and_a_lost_disk_is_found_empty() {
     let found = |ails| {
         let world = with_permanent(disk(ms(5)), 50, disk_fault(0, ails));
         let (run, _) = simulate(test_setup(1, &with_fault(world, 60, 61, crash(0)), saves));
-        run.process(Seat(0)).unwrap().found.clone()
+        run.process(MachineId(0)).unwrap().found.clone()
     };
     let rotten = found(DiskFault::Rots { place: Chance::from_percent(50) });
     assert_eq!(
@@ -218,7 +219,7 @@ fn writes_of_a_failed_sync_may_still_reach_the_disk() {
     let found = |seed| {
         let (run, log) = simulate(test_setup(seed, &world, writes_two));
         assert!(log.has("s0 disk Failed(Tag(1))"));
-        run.process(Seat(0)).unwrap().found.len()
+        run.process(MachineId(0)).unwrap().found.len()
     };
     let mut lengths: Vec<usize> = (0..50).map(found).collect();
     lengths.sort_unstable();
@@ -242,11 +243,11 @@ fn a_halted_process_is_down_until_a_restart() {
             _ => {}
         }
     }
-    let restart = FaultKind::Restart { seats: vec![Seat(0)] };
+    let restart = FaultKind::Restart { seats: vec![MachineId(0)] };
     let mut world = with_permanent(disk(ms(0)), 50, restart);
     world.nodes = 2;
     let (run, log) = simulate(test_setup(1, &world, halts));
     assert!(log.has("s0: -> * 1") && !log.has("s0: -> * 2"));
     assert_eq!(log.when("s0! restarts"), [50_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [RecoveredEntry::Record(1)]);
+    assert_eq!(run.process(MachineId(0)).unwrap().found, [RecoveredEntry::Record(1)]);
 }

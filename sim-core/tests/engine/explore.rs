@@ -8,13 +8,13 @@ use std::thread;
 
 use sim_core::chance::Chance;
 use sim_core::check::{Invariant, Step, builtin};
-use sim_core::client::{NoClient, OneReply, Scripted};
+use sim_core::client::{NoClient, ScriptedTask, SingleReplyClient};
 use sim_core::context::Effect;
 use sim_core::explore::{
-    Budget, Counterexample, Explorable, Exploration, Limits, Model, SearchResult, SingleThread,
-    StopReason, Unexplorable, Workers,
+    Budget, Counterexample, Explorable, Exploration, ExplorationError, Limits, Model, SearchResult,
+    SingleThread, StopReason, Workers,
 };
-use sim_core::protocol::{Never, Recovered, Tag};
+use sim_core::protocol::{Never, RecoveredRecords, Tag};
 use sim_core::schedule::Schedule;
 use sim_core::world::World;
 use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Setup, Simulation, Time};
@@ -65,7 +65,7 @@ impl Protocol for Node {
         Self { plan: *cluster.config(me), received, written, chosen: 0, waits: None }
     }
 
-    fn restore(&mut self, found: Recovered<u32>) {
+    fn restore(&mut self, found: RecoveredRecords<u32>) {
         self.written = found.records().collect();
     }
 
@@ -111,7 +111,7 @@ impl Protocol for Node {
         }
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, _: sim_core::protocol::DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, _: sim_core::protocol::SyncOutcome) {
         if let Some(id) = self.waits.take() {
             cx.broadcast(8);
             cx.reply(id, ());
@@ -119,14 +119,14 @@ impl Protocol for Node {
     }
 }
 
-fn model(plan: Behaviour, nodes: usize) -> Model<Node, OneReply<Node>> {
+fn model(plan: Behaviour, nodes: usize) -> Model<Node, SingleReplyClient<Node>> {
     Model::new(Cluster::new(vec![plan; nodes]))
 }
 
 /// Like `model`, but with one request to each node in `through`.
-fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, OneReply<Node>> {
+fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, SingleReplyClient<Node>> {
     let mut model = model(plan, nodes);
-    let line = |(task, &node): (u32, &u32)| Scripted {
+    let line = |(task, &node): (u32, &u32)| ScriptedTask {
         at: Time::ZERO,
         through: NodeId(node),
         task,
@@ -136,16 +136,16 @@ fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, OneRepl
     model
 }
 
-fn search(model: Model<Node, OneReply<Node>>) -> SearchResult {
+fn search(model: Model<Node, SingleReplyClient<Node>>) -> SearchResult {
     search_by(model, &SingleThread)
 }
 
-fn search_by(model: Model<Node, OneReply<Node>>, workers: &impl Workers) -> SearchResult {
+fn search_by(model: Model<Node, SingleReplyClient<Node>>, workers: &impl Workers) -> SearchResult {
     let go_on = |_: &_| ControlFlow::Continue(());
     Exploration::of(model).run(&Limits::default(), workers, go_on).expect("the model is explorable")
 }
 
-fn complete(model: Model<Node, OneReply<Node>>) -> (u64, u64) {
+fn complete(model: Model<Node, SingleReplyClient<Node>>) -> (u64, u64) {
     let found = search(model);
     assert_eq!(found.ending, StopReason::Complete);
     (found.states, found.transitions)
@@ -230,7 +230,7 @@ impl Invariant<Node> for ForbiddenSequence {
 
 /// Explores a model, and replays the counterexample in a simulation.
 fn violation_replays_in_a_run(
-    make: impl Fn() -> Model<Node, OneReply<Node>>,
+    make: impl Fn() -> Model<Node, SingleReplyClient<Node>>,
     property: &'static str,
     make_invariant: impl Fn() -> Box<dyn sim_core::check::ExplorableInvariant<Node>>,
 ) -> SearchResult {
@@ -244,9 +244,9 @@ fn violation_replays_in_a_run(
     let mut world = World::calm(cluster.size(), *end);
     world.network.link.latency = Counterexample::BEAT.into();
     world.faults.clone_from(crashes);
-    let mut setup = Setup::<Node, OneReply<Node>>::new(1, world, cluster);
+    let mut setup = Setup::<Node, SingleReplyClient<Node>>::new(1, world, cluster);
     setup.script =
-        asked.iter().map(|&(line, at)| Scripted { at, ..script[line].clone() }).collect();
+        asked.iter().map(|&(line, at)| ScriptedTask { at, ..script[line].clone() }).collect();
     setup.invariants.push((property, make_invariant()));
     let schedule = Rc::new(RefCell::new(Schedule::new(decisions)));
     setup.decider = Some(schedule.clone());
@@ -330,8 +330,8 @@ fn protocols_that_cannot_be_explored_are_rejected() {
         Exploration::of(model(plan, 2)).run(&Limits::default(), &SingleThread, go_on)
     };
     let node = NodeId(0);
-    assert_eq!(run(Behaviour::Clock), Err(Unexplorable::GoesByTime { node }));
-    assert_eq!(run(Behaviour::Roll), Err(Unexplorable::Chooses { node, of: 1 << 40 }));
+    assert_eq!(run(Behaviour::Clock), Err(ExplorationError::GoesByTime { node }));
+    assert_eq!(run(Behaviour::Roll), Err(ExplorationError::Chooses { node, of: 1 << 40 }));
 }
 
 #[test]

@@ -2,9 +2,9 @@
 
 use crate::common::*;
 use sim_core::check::builtin;
-use sim_core::fault::{DiskFault, Family, FaultKind};
+use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::world::World;
-use sim_core::{Context, NodeId, Seat, Status};
+use sim_core::{Context, MachineId, NodeId, Status};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -21,27 +21,27 @@ fn two(until: u64) -> World {
     world(2, ms(1), until)
 }
 
-fn at_seat(seat: u32, kind: fn(Vec<Seat>) -> FaultKind) -> FaultKind {
-    kind(vec![Seat(seat)])
+fn at_seat(seat: u32, kind: fn(Vec<MachineId>) -> FaultKind) -> FaultKind {
+    kind(vec![MachineId(seat)])
 }
 
-fn pause(seats: Vec<Seat>) -> FaultKind {
+fn pause(seats: Vec<MachineId>) -> FaultKind {
     FaultKind::Pause { seats }
 }
 
-fn resume(seats: Vec<Seat>) -> FaultKind {
+fn resume(seats: Vec<MachineId>) -> FaultKind {
     FaultKind::Resume { seats }
 }
 
-fn restart(seats: Vec<Seat>) -> FaultKind {
+fn restart(seats: Vec<MachineId>) -> FaultKind {
     FaultKind::Restart { seats }
 }
 
-fn leave(seats: Vec<Seat>) -> FaultKind {
+fn leave(seats: Vec<MachineId>) -> FaultKind {
     FaultKind::Leave { seats }
 }
 
-fn start(seats: Vec<Seat>) -> FaultKind {
+fn start(seats: Vec<MachineId>) -> FaultKind {
     FaultKind::Start { seats }
 }
 
@@ -51,7 +51,7 @@ fn a_crashed_process_sends_and_receives_nothing_until_it_restarts() {
     assert_eq!(log.timed("s1 <- s0").len(), 3 + 4, "until 30 ms, and from 65 ms on");
     assert_eq!(log.when("s1 <- s0 1"), [11_000, 66_000], "after the restart it counts from one");
     assert_eq!(run.counters().to_the_down, 2, "the messages of 41 and 51 ms");
-    assert_eq!(run.counters().faults[Family::Crash as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
 }
 
 #[test]
@@ -61,7 +61,11 @@ fn the_end_of_one_outage_does_not_end_another() {
     let world = with_fault(with_fault(world, 40, 50, crash(0)), 45, 60, disk);
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [75_000]);
-    assert_eq!(run.counters().faults[Family::Crash as usize], 1, "the process was already down");
+    assert_eq!(
+        run.counters().faults[FaultCategory::Crash as usize],
+        1,
+        "the process was already down"
+    );
 }
 
 #[test]
@@ -84,8 +88,8 @@ fn a_crash_without_an_end_lasts_until_a_restart() {
     let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_seat(0, restart));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
-    assert_eq!(run.status(Seat(0)), Status::Up);
-    assert_eq!(run.counters().faults[Family::Restart as usize], 1);
+    assert_eq!(run.status(MachineId(0)), Status::Up);
+    assert_eq!(run.counters().faults[FaultCategory::Restart as usize], 1);
 }
 
 #[test]
@@ -140,7 +144,7 @@ fn a_pause_without_an_end_lasts_until_it_is_resumed() {
     assert_eq!(log_of(1, &world, heartbeats).when("s0 timer 1")[1], 45_000);
     let forever = with_permanent(two(100), 15, at_seat(0, pause));
     let (run, log) = simulate(test_setup(1, &forever, heartbeats));
-    assert_eq!((log.when("s0 timer 1").len(), run.status(Seat(0))), (1, Status::Paused));
+    assert_eq!((log.when("s0 timer 1").len(), run.status(MachineId(0))), (1, Status::Paused));
 }
 
 #[test]
@@ -166,7 +170,7 @@ fn a_node_that_left_never_returns() {
     let world =
         with_permanent(with_permanent(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
     let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), heartbeats));
-    assert_eq!(run.status(Seat(0)), Status::Left);
+    assert_eq!(run.status(MachineId(0)), Status::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
     assert!(!log.has("s0! restarts"));
 }
@@ -175,7 +179,7 @@ fn a_node_that_left_never_returns() {
 fn a_crashed_node_can_leave_too() {
     let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
-    assert_eq!(run.status(Seat(0)), Status::Left);
+    assert_eq!(run.status(MachineId(0)), Status::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
 
@@ -198,7 +202,7 @@ fn upgraded(world: &World) -> (TestSimulation, EventLog) {
 }
 
 fn upgrade() -> FaultKind {
-    FaultKind::Upgrade { seat: Seat(0), to: 0 }
+    FaultKind::Upgrade { seat: MachineId(0), to: 0 }
 }
 
 #[test]
@@ -210,9 +214,9 @@ fn an_upgraded_node_restarts_with_the_new_version_and_keeps_it() {
     assert_eq!(log.when("s1 <- s0 101"), [56_000, 76_000], "after the crash too");
     assert_eq!(log.when("s1 <- s0 1"), [11_000], "the old version, before the upgrade");
     assert!(!log.has("s0 <- s1 101"), "the other node keeps the old version");
-    assert_eq!(run.counters().faults[Family::Upgrade as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Upgrade as usize], 1);
     assert_eq!(
-        run.counters().faults[Family::Crash as usize],
+        run.counters().faults[FaultCategory::Crash as usize],
         1,
         "an upgrade does not count as a crash"
     );
@@ -275,15 +279,15 @@ fn a_mid_step_crash_without_such_a_step_happens_at_the_end_of_the_fault() {
         simulate(test_setup(1, &with_fault(two(100), 15, 60, crash_mid_step(0)), idle));
     assert_eq!(log.when("s0! crashes"), [60_000]);
     assert_eq!(log.when("s0! restarts"), [60_000]);
-    assert_eq!((run.counters().cut_steps, run.status(Seat(0))), (0, Status::Up));
+    assert_eq!((run.counters().cut_steps, run.status(MachineId(0))), (0, Status::Up));
 }
 
 #[test]
 fn a_fault_of_several_seats_affects_all_of_them() {
-    let both = FaultKind::Crash { seats: vec![Seat(0), Seat(1)], mid_step: false };
+    let both = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
     let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, both), heartbeats));
     assert_eq!(log.when("s1! restarts"), log.when("s0! restarts"));
-    assert_eq!(run.counters().faults[Family::Crash as usize], 2);
+    assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 2);
 }
 
 #[test]

@@ -5,20 +5,20 @@ use std::ops::ControlFlow;
 
 use sim_core::chance::Chance;
 use sim_core::check::{Invariant, Step};
-use sim_core::client::{NoClient, Scripted};
+use sim_core::client::{NoClient, ScriptedTask};
 use sim_core::explore::{Budget, Exploration, Limits, Model, SingleThread, StopReason};
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::files::{Call, Files, SECTOR};
-use sim_core::protocol::{DiskDone, Medium, Never, Recovered, Tag};
+use sim_core::protocol::{Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::world::World;
-use sim_core::{Cluster, Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use sim_core::{Cluster, Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 
 /// Writes to two sectors of a file at its first start, and syncs what its config lists.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Writer {
     syncs: &'static [&'static str],
     found: Files,
-    told: Vec<DiskDone>,
+    told: Vec<SyncOutcome>,
 }
 
 impl Protocol for Writer {
@@ -29,13 +29,13 @@ impl Protocol for Writer {
     type Reply = Never;
     type Record = Call;
 
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self {
         Self { syncs: cluster.config(me), found: Files::default(), told: Vec::new() }
     }
 
-    fn restore(&mut self, found: Recovered<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<Call>) {
         self.found = found.into();
     }
 
@@ -58,7 +58,7 @@ impl Protocol for Writer {
         match message {}
     }
 
-    fn on_disk(&mut self, _: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, _: &mut Context<Self>, done: SyncOutcome) {
         self.told.push(done);
     }
 }
@@ -75,14 +75,14 @@ fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -
     world.disk.fsync = Duration::from_millis(5).into();
     world.disk.lose_unsynced = Chance::from_percent(50);
     world.disk.torn_write = Chance::from_percent(20);
-    let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults = faults.to_vec();
     world.faults.push(Fault { at: ms(at), until: Some(ms(at + 1)), kind });
     let setup = Setup::<Writer, NoClient>::new(seed, world, Cluster::new(vec![syncs]));
     let mut run = Simulation::new(setup);
     run.run();
     assert_eq!(run.violation(), None);
-    run.process(Seat(0)).unwrap().found.read("a").map(<[u8]>::to_vec)
+    run.process(MachineId(0)).unwrap().found.read("a").map(<[u8]>::to_vec)
 }
 
 fn all_found(syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> BTreeSet<Option<usize>> {
@@ -102,7 +102,8 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 
 #[test]
 fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
-    let kill = |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(Seat(0)) };
+    let kill =
+        |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(MachineId(0)) };
     // Schedule the crash after the end of the run, so that only the kill takes place.
     assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
     let any = all_found(&[], 50, &[]);
@@ -116,7 +117,7 @@ fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
 
 #[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
-    let kind = FaultKind::Disk { seats: vec![Seat(0)], ails: DiskFault::Fails };
+    let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails: DiskFault::Fails };
     let refuses = Fault { at: ms(1), until: Some(ms(10)), kind };
     let some = [None, Some(0), Some(14), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 50, &[refuses]), some, "but none of them torn");
@@ -125,7 +126,7 @@ fn a_failing_disk_may_keep_some_of_the_writes() {
 #[test]
 fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
     let disk = |at, until, ails| {
-        let kind = FaultKind::Disk { seats: vec![Seat(0)], ails };
+        let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails };
         Fault { at: ms(at), until, kind }
     };
     assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());
@@ -171,7 +172,7 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     let mut setup = Setup::<Writer, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
     setup.decider = Some(std::rc::Rc::new(std::cell::RefCell::new(schedule)));
     setup.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
-    setup.script = Vec::<Scripted<_, _>>::new();
+    setup.script = Vec::<ScriptedTask<_, _>>::new();
     let mut run = Simulation::new(setup);
     run.run();
     assert_eq!(run.violation().map(|violation| violation.property), Some("in_order"));

@@ -7,7 +7,7 @@ use sim_core::chance::{Chance, Delay};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
 use sim_core::world::{Endpoint, LinkSettings, World};
-use sim_core::{Context, Duration, NodeId, Seat};
+use sim_core::{Context, Duration, MachineId, NodeId};
 
 /// Each node broadcasts its next number every millisecond.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -37,7 +37,7 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::Counters) {
     let world = with_link(world(2, Duration::ZERO, 1_000), link);
     let (run, _) = simulate(test_setup(1, &world, streams));
-    (run.process(Seat(1)).unwrap().memory.clone(), run.counters().clone())
+    (run.process(MachineId(1)).unwrap().memory.clone(), run.counters().clone())
 }
 
 /// Runs `streams`, and returns each message's latency in nanoseconds.
@@ -214,7 +214,7 @@ fn overlapping_clogs_release_their_messages_with_the_last_one() {
 #[test]
 fn one_link_may_differ_from_all_others() {
     let mut world = world(3, ms(1), 50);
-    let ends = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
+    let ends = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
     let slow = LinkSettings { latency: ms(20).into(), ..LinkSettings::default() };
     world.network.overrides.insert(ends, slow);
     let log = log_of(1, &world, heartbeats);

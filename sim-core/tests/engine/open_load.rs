@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::check::builtin;
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup, OneReply};
+use sim_core::client::{Answer, Client, ClientContext, ClientSetup, SingleReplyClient};
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
-use sim_core::world::{Pace, World};
+use sim_core::world::{RequestPacing, World};
 use sim_core::{Context, NodeId, Setup, Simulation, Time};
 
 /// Replies to each request with its number plus one.
@@ -53,7 +53,7 @@ impl Client<TestNode> for SequentialClient {
 fn busy<C: Client<TestNode, Task = u64>>() -> Setup<TestNode, C> {
     let mut far: World = world(1, ms(50), 10_000);
     far.clients.count = 1;
-    far.clients.pace = Pace::Open { every: ms(10) };
+    far.clients.pace = RequestPacing::Open { every: ms(10) };
     far.clients.timeout = ms(5_000);
     far.clients.retry = ms(5_000);
     let like = test_setup(1, &far, answers);
@@ -74,7 +74,7 @@ fn arrivals<C: Client<TestNode>>(run: &Simulation<TestNode, C>) -> Vec<Time> {
 
 #[test]
 fn an_extra_client_sends_the_request_as_soon_as_it_arrives() {
-    let run = ran(busy::<OneReply<TestNode>>());
+    let run = ran(busy::<SingleReplyClient<TestNode>>());
     let operations = run.history().operations();
     // Expect 10 s / 10 ms = 1,000 with σ = 32, and allow 5σ.
     assert!((842..1_158).contains(&operations.len()), "{} requests", operations.len());
@@ -108,7 +108,7 @@ fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
 
 #[test]
 fn a_recorded_run_begins_each_request_when_its_client_is_free() {
-    let mut run = Simulation::new(busy::<OneReply<TestNode>>());
+    let mut run = Simulation::new(busy::<SingleReplyClient<TestNode>>());
     run.begin_when_free();
     run.run();
     let operations = run.history().operations();

@@ -1,6 +1,6 @@
 //! A property whose precondition is not met must be reported as not checked, rather than as violated.
 
-use sim_core::check::{Goal, Step};
+use sim_core::check::{LivenessChecker, Step};
 use sim_core::{Context, Time};
 
 use crate::common::*;
@@ -26,7 +26,7 @@ struct QuiescenceChecker {
     lacks: Option<&'static str>,
 }
 
-impl Goal<TestNode> for QuiescenceChecker {
+impl LivenessChecker<TestNode> for QuiescenceChecker {
     fn observe(&mut self, step: &Step<'_, TestNode>) {
         let is_idle = step.state.is_some_and(|node| node.memory.is_empty());
         self.since = is_idle.then(|| self.since.unwrap_or(step.time));

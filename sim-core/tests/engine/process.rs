@@ -13,11 +13,11 @@ use futures_util::future::{join, join_all};
 use futures_util::{FutureExt, join, select, select_biased};
 use sim_core::chance::Chance;
 use sim_core::check::builtin;
-use sim_core::client::{OneReply, Scripted};
+use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
 use sim_core::process::{DiskFailed, Either, Node, Process, Program, channel, race};
 use sim_core::world::World;
-use sim_core::{Cluster, NodeId, Seat, Setup, Simulation};
+use sim_core::{Cluster, MachineId, NodeId, Setup, Simulation};
 
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
@@ -47,18 +47,20 @@ impl Program for TestProgram {
     }
 }
 
-type Run = Simulation<Process<TestProgram>, OneReply<Process<TestProgram>>>;
+type Run = Simulation<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>>;
 
 fn setup(
     seed: u64,
     world: World,
     act: fn(Node<TestProgram>) -> BoxedFuture,
-) -> Setup<Process<TestProgram>, OneReply<Process<TestProgram>>> {
+) -> Setup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>> {
     let cluster = Cluster::new(vec![ProgramFn(act); world.nodes as usize]);
     Setup::new(seed, world, cluster)
 }
 
-fn finished(setup: Setup<Process<TestProgram>, OneReply<Process<TestProgram>>>) -> (Run, EventLog) {
+fn finished(
+    setup: Setup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>>,
+) -> (Run, EventLog) {
     let mut run = Simulation::new(setup);
     let log = EventLog::default();
     run.follow(Box::new(log.clone()));
@@ -74,7 +76,7 @@ fn play(seed: u64, world: World, act: fn(Node<TestProgram>) -> BoxedFuture) -> (
 }
 
 fn state(run: &Run, seat: u32) -> Vec<u64> {
-    run.process(Seat(seat)).expect("the node is up").state().clone()
+    run.process(MachineId(seat)).expect("the node is up").state().clone()
 }
 
 /// Exercises most of the `Node` API.
@@ -131,7 +133,7 @@ fn a_run_of_one_seed_is_the_same_twice() {
         let mut setup = setup(seed, with_fault(world, 200, 210, crash(0)), everything);
         for turn in 0..20 {
             let (at, through) = (at(turn * 20), NodeId(turn as u32 % 3));
-            setup.script.push(Scripted { at, through, task: turn, expect: None });
+            setup.script.push(ScriptedTask { at, through, task: turn, expect: None });
         }
         setup
     };
@@ -201,11 +203,11 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
         let mut world = with_fault(world, 5, 20, crash(0));
         world.faults[0].at = at(5) + us(micros * 17);
         let mut run: Run = Simulation::new(setup(micros, world, durable_log));
-        while run.process(Seat(0)).is_none() {
+        while run.process(MachineId(0)).is_none() {
             assert!(run.next_event());
         }
         let mut durable = Vec::new();
-        while let Some(process) = run.process(Seat(0)) {
+        while let Some(process) = run.process(MachineId(0)) {
             durable.clone_from(&process.state());
             assert!(run.next_event());
         }
@@ -213,7 +215,7 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
         // one.
         in_a_sync += u64::from(run.counters().syncs > durable.len() as u64 * 2);
         assert_eq!(ALIVE.get(), 2, "the tasks of the other node");
-        while run.process(Seat(0)).is_none() {
+        while run.process(MachineId(0)).is_none() {
             assert!(run.next_event());
         }
         let found = state(&run, 0);
@@ -341,7 +343,7 @@ fn a_panic_in_a_task_is_a_violation_of_its_node() {
         })
     }));
     let violation = run.violation().expect("a task panicked");
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(Seat(2))));
+    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(2))));
     assert_eq!(violation.time, at(10));
     assert!(violation.message.contains("no such file"), "{}", violation.message);
 }
@@ -364,7 +366,7 @@ fn a_busy_looping_task_is_reported() {
         })
     }));
     let violation = run.violation().expect("the task loops forever");
-    assert_eq!(violation.seat, Some(Seat(0)));
+    assert_eq!(violation.seat, Some(MachineId(0)));
     assert!(
         violation.message.contains("a task is looping without waiting"),
         "{}",
@@ -388,7 +390,7 @@ fn a_node_that_acts_through_the_handle_of_another_is_reported() {
         })
     }));
     let violation = run.violation().expect("n1 used the handle of n0");
-    assert_eq!(violation.seat, Some(Seat(1)));
+    assert_eq!(violation.seat, Some(MachineId(1)));
     assert!(violation.message.contains("the handle of n0"), "{}", violation.message);
 }
 
@@ -435,7 +437,7 @@ fn on_a_failing_disk_sync_returns_an_error_and_persist_crashes() {
         })
     });
     assert_eq!(state(&run, 0), [2]);
-    assert!(run.process(Seat(1)).is_none() && log.has("s1: halt"), "{log:?}");
+    assert!(run.process(MachineId(1)).is_none() && log.has("s1: halt"), "{log:?}");
     assert_eq!(run.counters().sent, 0);
 }
 

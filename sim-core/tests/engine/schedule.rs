@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
-use sim_core::decide::{Decider, MidStepCrash, Sent, SurvivingWrites, TrafficKind};
+use sim_core::decide::{Decider, MidStepCrash, SurvivingWrites, TrafficHeader, TrafficKind};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
-use sim_core::protocol::Kind;
-use sim_core::schedule::{Schedule, ScheduledDecision, ScheduledFate, StepName};
-use sim_core::world::{Endpoint, LinkSettings, Pace, World};
-use sim_core::{Context, Duration, Fate, NodeId, Seat};
+use sim_core::protocol::MessageKindId;
+use sim_core::schedule::{Schedule, ScheduledDecision, ScheduledDelivery, StepName};
+use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
+use sim_core::{Context, DeliveryOutcome, Duration, MachineId, NodeId};
 
 /// n0 sends a random number to n1 about every ten milliseconds; n1 persists it and sends it back.
 fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -48,10 +48,10 @@ fn scheduled(
     (run, log, taken)
 }
 
-fn message(nth: u64, fate: ScheduledFate) -> ScheduledDecision {
-    let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
+fn message(nth: u64, fate: ScheduledDelivery) -> ScheduledDecision {
+    let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
     ScheduledDecision::Message {
-        sent: Sent { from, to, what: TrafficKind::Message(Kind(0)) },
+        sent: TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) },
         nth,
         fate,
     }
@@ -72,19 +72,19 @@ fn an_empty_schedule_changes_nothing() {
 #[test]
 fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
     let usual = received(&scheduled(&two(), &[]).1);
-    let (_, log, taken) = scheduled(&two(), &[message(3, ScheduledFate::Lost)]);
+    let (_, log, taken) = scheduled(&two(), &[message(3, ScheduledDelivery::Lost)]);
     let mut without = usual.clone();
     let third = without.remove(2);
     assert_eq!((received(&log), taken), (without.clone(), vec![true]));
 
-    let late = ScheduledFate::Arrives { after: Some(ms(5)), copy: None };
+    let late = ScheduledDelivery::Arrives { after: Some(ms(5)), copy: None };
     let (_, log, _) = scheduled(&two(), &[message(3, late)]);
     let sent = log.when_nanos("s0 timer 1")[2];
     let mut expected = without;
     expected.insert(2, (sent + 5_000_000, third.1.clone()));
     assert_eq!(received(&log), expected);
 
-    let twice = ScheduledFate::Arrives { after: None, copy: Some(ms(6)) };
+    let twice = ScheduledDelivery::Arrives { after: None, copy: Some(ms(6)) };
     let (_, log, _) = scheduled(&two(), &[message(3, twice)]);
     let mut expected = usual;
     expected.insert(3, (sent + 6_000_000, third.1));
@@ -95,8 +95,8 @@ fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
 fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
     let mut world = two();
     world.network.link.loss = Chance::ALWAYS;
-    let arrives = ScheduledFate::Arrives { after: Some(ms(3)), copy: None };
-    let copied = ScheduledFate::Arrives { after: None, copy: Some(ms(4)) };
+    let arrives = ScheduledDelivery::Arrives { after: Some(ms(3)), copy: None };
+    let copied = ScheduledDelivery::Arrives { after: None, copy: Some(ms(4)) };
     let (_, log, taken) = scheduled(&world, &[message(1, arrives), message(2, copied)]);
     assert_eq!((received(&log).len(), taken), (2, vec![true, true]));
 }
@@ -105,15 +105,16 @@ fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
 fn a_cut_link_stays_cut_and_the_decision_is_not_taken() {
     let groups = vec![seats(&[0]), seats(&[1])];
     let world = with_fault(two(), 0, 200, FaultKind::Partition { groups });
-    let late = ScheduledFate::Arrives { after: Some(ms(5)), copy: None };
+    let late = ScheduledDelivery::Arrives { after: Some(ms(5)), copy: None };
     let (_, log, taken) = scheduled(&world, &[message(1, late)]);
     assert_eq!((received(&log).len(), taken), (0, vec![false]));
 }
 
 #[test]
 fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
-    let timer = |nth, is| ScheduledDecision::Timer { seat: Seat(0), timer: "1".into(), nth, is };
-    let choice = |nth, is| ScheduledDecision::Choice { seat: Seat(0), nth, is };
+    let timer =
+        |nth, is| ScheduledDecision::Timer { seat: MachineId(0), timer: "1".into(), nth, is };
+    let choice = |nth, is| ScheduledDecision::Choice { seat: MachineId(0), nth, is };
     let decisions = [timer(2, ms(20)), choice(2, 7), choice(3, 1_000), timer(99, ms(1))];
     let (_, log, taken) = scheduled(&two(), &decisions);
     assert_eq!(log.when("s0 timer 1")[..2], [10_000, 30_000]);
@@ -127,7 +128,7 @@ fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
 
 #[test]
 fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
-    let sync = |nth, is| ScheduledDecision::Sync { seat: Seat(1), nth, is };
+    let sync = |nth, is| ScheduledDecision::Sync { seat: MachineId(1), nth, is };
     let mut world = two();
     world.disk.fsync = ms(1).into();
     let (_, log, taken) = scheduled(&world, &[sync(2, ms(5)), sync(99, ms(5))]);
@@ -137,7 +138,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
     assert_eq!(taken, [true, false]);
 
     world.clients.count = 1;
-    world.clients.pace = Pace::Open { every: ms(10) };
+    world.clients.pace = RequestPacing::Open { every: ms(10) };
     let gap = |nth, is| ScheduledDecision::Gap { client: ClientId(0), nth, is };
     let decisions = [gap(1, ms(30)), gap(2, ms(7)), gap(3, Duration::MAX)];
     let schedule = Rc::new(RefCell::new(Schedule::new(&decisions)));
@@ -153,8 +154,8 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
 #[test]
 fn a_crash_happens_between_the_chosen_effects() {
     let crash = |after, lasting| ScheduledDecision::Crash {
-        seat: Seat(1),
-        step: StepName::Message(Kind(0)),
+        seat: MachineId(1),
+        step: StepName::Message(MessageKindId(0)),
         nth: 3,
         crash: MidStepCrash { after, lasting },
     };
@@ -179,10 +180,10 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     let goal = |setup: &mut TestSetup| {
         let goal = StoredValueChecker { what: 5, since: None, lasting: false };
         setup.goals.push(("five", ms(30), Box::new(goal)));
-        let choice = ScheduledDecision::Choice { seat: Seat(0), nth: 4, is: 5 };
-        let step = StepName::Message(Kind(0));
+        let choice = ScheduledDecision::Choice { seat: MachineId(0), nth: 4, is: 5 };
+        let step = StepName::Message(MessageKindId(0));
         let crash = MidStepCrash { after: 1, lasting: Some(ms(1)) };
-        let crash = ScheduledDecision::Crash { seat: Seat(1), step, nth: 2, crash };
+        let crash = ScheduledDecision::Crash { seat: MachineId(1), step, nth: 2, crash };
         let schedule = Schedule::new(&[choice, crash]);
         setup.decider = Some(Rc::new(RefCell::new(schedule)));
     };
@@ -205,25 +206,25 @@ struct FixedDecider {
 }
 
 impl Decider for FixedDecider {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         self.seen.push(format!("{sent:?}"));
         drawn
     }
 
-    fn left(&mut self, _: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
+    fn left(&mut self, _: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         self.seen.push(format!("{drawn:?}"));
         SurvivingWrites { kept: 1, torn: true }
     }
 
-    fn crash_point(&mut self, _: Seat, effects: usize, _: usize) -> usize {
+    fn crash_point(&mut self, _: MachineId, effects: usize, _: usize) -> usize {
         effects
     }
 
-    fn fsync(&mut self, _: Seat, _: Duration) -> Duration {
+    fn fsync(&mut self, _: MachineId, _: Duration) -> Duration {
         ms(7)
     }
 
-    fn entropy(&mut self, _: Seat, _: u64) -> u64 {
+    fn entropy(&mut self, _: MachineId, _: u64) -> u64 {
         self.seen.push("entropy".into());
         1
     }

@@ -6,13 +6,13 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
 use sim_core::decide::Decider;
-use sim_core::fault::{Family, Fault, FaultKind};
-use sim_core::protocol::Kind;
+use sim_core::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::protocol::MessageKindId;
 use sim_core::rng::Key;
 use sim_core::schedule::StepName;
 use sim_core::trap::{IT, RECEIVER, Tampering, Trap, TrapAction, Trigger};
 use sim_core::world::{Endpoint, World};
-use sim_core::{Context, NodeId, Seat, Status, Time};
+use sim_core::{Context, MachineId, NodeId, Status, Time};
 
 /// n0 sends a message every ten milliseconds; n1 persists it, and then answers.
 fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -37,7 +37,7 @@ fn two() -> World {
     world
 }
 
-fn crash(seats: &[Seat]) -> TrapAction {
+fn crash(seats: &[MachineId]) -> TrapAction {
     TrapAction::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
 }
 
@@ -60,7 +60,7 @@ fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
     // 13 ms.
     assert_eq!(log.when("s1! springs a trap"), [13_000]);
     assert_eq!((log.when("crash begins"), log.when("crash ends")), (vec![17_000], vec![22_000]));
-    assert_eq!(run.counters().faults[Family::Crash as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
     assert_eq!(run.counters().sprung, [1]);
 }
 
@@ -92,7 +92,7 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
         let mut world = two();
         world.traps = vec![Trap { nth, from: at(50), times: 1, ..set }];
         // Both nodes are down from 40 ms until this time.
-        let down = FaultKind::Crash { seats: vec![Seat(0), Seat(1)], mid_step: false };
+        let down = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault { at: at(40), until: Some(until), kind: down });
         world.faults.extend(down);
         simulate(test_setup(3, &world, sends)).1.when_nanos("crash begins")
@@ -105,24 +105,28 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
 #[test]
 fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
     let with = |tampering, nth| {
-        let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Tamper(tampering), at(90));
+        let set =
+            Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Tamper(tampering), at(90));
         trapped(&[Trap { nth: Some(nth), ..set }])
     };
     let (run, log) = with(Tampering::Drop, 1);
     assert_eq!(log.when("s1 <- s0 1")[0], 21_000, "the first is lost");
-    assert_eq!(run.counters().faults[Family::Drop as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Drop as usize], 1);
     let (run, log) = with(Tampering::Delay(ms(5).into()), 1);
     assert_eq!(log.when("s1 <- s0 1")[0], 15_000);
-    assert_eq!(run.counters().faults[Family::Delay as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Delay as usize], 1);
     let (run, log) = with(Tampering::Copy(ms(5).into()), 3);
     assert_eq!(log.when("s1 <- s0 1")[..3], [11_000, 21_000, 25_000]);
-    assert_eq!((run.counters().duplicated, run.counters().faults[Family::Copy as usize]), (1, 1));
+    assert_eq!(
+        (run.counters().duplicated, run.counters().faults[FaultCategory::Copy as usize]),
+        (1, 1)
+    );
 }
 
 #[test]
 fn a_trap_respects_its_limit_cooldown_and_window() {
     let sprung = |trap: Trap| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
-    let pause = FaultKind::Pause { seats: vec![Seat(1)] };
+    let pause = FaultKind::Pause { seats: vec![MachineId(1)] };
     let set = Trap::set(started(), TrapAction::Fault(pause), at(1_000));
     let set = Trap { lasting: Some(ms(1).into()), ..set };
     // The timer fires at 10, 20, …, 90 and 100 ms.
@@ -137,7 +141,7 @@ fn a_trap_respects_its_limit_cooldown_and_window() {
 
 #[test]
 fn the_faults_of_a_trap_end_with_it() {
-    let set = Trap::set(started(), crash(&[Seat(1)]), at(40));
+    let set = Trap::set(started(), crash(&[MachineId(1)]), at(40));
     let (_, log) = trapped(&[Trap { lasting: Some(ms(500).into()), times: 1, ..set }]);
     assert_eq!(log.when_nanos("crash ends"), [39_999_999]);
 }
@@ -147,21 +151,21 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     let cut = Trap::set(Trigger::Reached("kept"), TrapAction::CutStep, at(40));
     let mut world = two();
     world.traps = vec![Trap { lasting: Some(ms(500).into()), times: 1, ..cut }];
-    let kind = FaultKind::Pause { seats: vec![Seat(1)] };
+    let kind = FaultKind::Pause { seats: vec![MachineId(1)] };
     world.faults = vec![Fault { at: at(40), until: None, kind }];
     let (run, log) = simulate(test_setup(3, &world, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
-    assert_eq!(run.status(Seat(1)), Status::Paused, "the fault is permanent");
+    assert_eq!(run.status(MachineId(1)), Status::Paused, "the fault is permanent");
 }
 
 #[test]
 fn a_trap_can_affect_the_receiver_of_the_message() {
     let ends = |seat| vec![Endpoint::Seat(seat)];
     let cut = FaultKind::Cut { from: ends(RECEIVER), to: ends(IT) };
-    let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(cut), at(90));
+    let set = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(cut), at(90));
     let (run, log) = trapped(&[Trap { nth: Some(1), ..set }]);
     assert_eq!(log.when("s0 <- s1 2").len(), 0);
-    assert_eq!(run.counters().faults[Family::Cut as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Cut as usize], 1);
 }
 
 #[test]
@@ -177,7 +181,7 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     let latency = Delay::Uniform { from: ms(1), to: ms(7) };
     world.network.link.latency = latency;
     let pause = FaultKind::Pause { seats: vec![IT] };
-    let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(pause), at(90));
+    let set = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(pause), at(90));
     let (after, lasting) = (Delay::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
     world.traps = vec![Trap { after, lasting, chance: Chance::from_percent(60), ..set }];
     let (run, trapped) = simulate(test_setup(3, &world, sends));
@@ -209,7 +213,7 @@ fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
     }
 
     let mut world = two();
-    let set = Trap::set(started(), crash(&[Seat(1)]), at(90));
+    let set = Trap::set(started(), crash(&[MachineId(1)]), at(90));
     world.traps = vec![Trap { chance: Chance::from_percent(50), ..set }];
     let mut setup = test_setup(3, &world, sends);
     let decider = Rc::new(RefCell::new(FixedKeyDecider(Vec::new())));

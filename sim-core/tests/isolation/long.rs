@@ -16,15 +16,15 @@ fn list(position: u64) -> char {
     char::from_u32(0x100 + (position / 10) as u32).expect("a letter")
 }
 
-fn assert_two_are_shown(level: Level, transactions: &[Transaction]) {
+fn assert_two_are_shown(level: IsolationLevel, transactions: &[Transaction]) {
     let judgement = check(level, transactions);
-    let is_it = matches!(&judgement, Judgement::Violated(why) if why.starts_with("these 2 "));
+    let is_it = matches!(&judgement, HistoryVerdict::Violated(why) if why.starts_with("these 2 "));
     assert!(is_it, "{level:?}, {} transactions: {judgement:?}", transactions.len());
 }
 
 #[test]
 fn a_lost_update_is_found_wherever_it_is() {
-    for level in [Level::StrongSnapshot, Level::StrictSerializable] {
+    for level in [IsolationLevel::StrongSnapshot, IsolationLevel::StrictSerializable] {
         for stale in [105, 5_005, 9_905] {
             // Every transaction reads its list first, and the stale one misses the latest append.
             let mut transactions = appends(10_000);
@@ -40,7 +40,7 @@ fn a_lost_update_is_found_wherever_it_is() {
 #[test]
 fn appends_that_no_read_shows_do_not_exhaust_the_search() {
     let mut transactions = appends(10_000);
-    LEVELS.iter().for_each(|level| assert_eq!(check(*level, &transactions), Judgement::Holds));
+    LEVELS.iter().for_each(|level| assert_eq!(check(*level, &transactions), HistoryVerdict::Holds));
     // Make two concurrent transactions append to different lists and miss each other's append.
     for (position, missed, list) in [(5_003, 'x', 'y'), (5_007, 'y', 'x')] {
         let skewed = [Operation::Read(missed, Vec::new()), Operation::Append(list, 1)];

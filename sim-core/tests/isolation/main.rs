@@ -11,16 +11,20 @@ mod randomised;
 mod reference;
 mod text;
 
-use sim_core::check::isolation::{Isolation, Level};
-use sim_core::check::{Judge, Judgement};
+use sim_core::check::isolation::{Isolation, IsolationLevel};
+use sim_core::check::{HistoryChecker, HistoryVerdict};
 
 use reference::*;
 use text::*;
 
-const LEVELS: [Level; 4] =
-    [Level::Snapshot, Level::StrongSnapshot, Level::Serializable, Level::StrictSerializable];
+const LEVELS: [IsolationLevel; 4] = [
+    IsolationLevel::Snapshot,
+    IsolationLevel::StrongSnapshot,
+    IsolationLevel::Serializable,
+    IsolationLevel::StrictSerializable,
+];
 
 /// Runs the checker under test.
-fn check(level: Level, transactions: &[Transaction]) -> Judgement {
+fn check(level: IsolationLevel, transactions: &[Transaction]) -> HistoryVerdict {
     Isolation::new(level, reading).judge(&history(transactions))
 }

@@ -1,6 +1,6 @@
 //! Compares the checker with the reference checker on thousands of small random histories.
 
-use sim_core::rng::{Draw, Key};
+use sim_core::rng::{Key, KeyedRng};
 
 use super::*;
 
@@ -17,7 +17,7 @@ struct HistoryParameters {
 /// Generates a history from a simulated buggy store. Transactions usually read from a snapshot, but sometimes from the
 /// current state. Committed appends are sometimes lost, and aborted ones sometimes kept. `garble` adds impossible
 /// reads. There is no final read of all lists.
-fn random_transactions(draw: &mut Draw, shape: HistoryParameters) -> Vec<Transaction> {
+fn random_transactions(draw: &mut KeyedRng, shape: HistoryParameters) -> Vec<Transaction> {
     let mut below = |bound: usize| draw.below(bound as u64) as usize;
     let many = shape.transactions;
     let mut lists = [vec![], vec![], vec![]];
@@ -122,9 +122,9 @@ fn the_checker_agrees_with_the_definition_of_each_level() {
             let expected = allows(level, &transactions);
             let text = || format!("{level:?}, {expected}: {}", written(&transactions));
             match check(level, &transactions) {
-                Judgement::Holds => assert!(expected, "{}", text()),
-                Judgement::Violated(why) => assert!(!expected, "{}\n{why}", text()),
-                Judgement::Unknown(why) => panic!("{}\n{why}", text()),
+                HistoryVerdict::Holds => assert!(expected, "{}", text()),
+                HistoryVerdict::Violated(why) => assert!(!expected, "{}\n{why}", text()),
+                HistoryVerdict::Unknown(why) => panic!("{}\n{why}", text()),
             }
             verdicts[usize::from(expected)] += 1;
         }

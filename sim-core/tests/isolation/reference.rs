@@ -17,13 +17,13 @@
 use super::*;
 
 /// Whether some order explains the results of the transactions.
-pub(crate) fn allows(level: Level, transactions: &[Transaction]) -> bool {
+pub(crate) fn allows(level: IsolationLevel, transactions: &[Transaction]) -> bool {
     let phases = vec![Phase::Waiting; transactions.len()];
     Search { level, transactions, phases, committed: Vec::new() }.can_go_on()
 }
 
 struct Search<'a> {
-    level: Level,
+    level: IsolationLevel,
     transactions: &'a [Transaction],
     phases: Vec<Phase>,
     /// The transactions that have committed, in order.
@@ -74,8 +74,16 @@ impl Search<'_> {
         match end {
             Completion::Refused | Completion::Declined => false,
             Completion::Unknown | Completion::Committed => {
-                (in_time || matches!(self.level, Level::Snapshot | Level::Serializable))
-                    && (alone || matches!(self.level, Level::Snapshot | Level::StrongSnapshot))
+                (in_time
+                    || matches!(
+                        self.level,
+                        IsolationLevel::Snapshot | IsolationLevel::Serializable
+                    ))
+                    && (alone
+                        || matches!(
+                            self.level,
+                            IsolationLevel::Snapshot | IsolationLevel::StrongSnapshot
+                        ))
                     && (end == Completion::Unknown || self.reads_the_snapshot(one))
             }
         }

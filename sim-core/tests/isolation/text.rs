@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use sim_core::history::{Access, History, Outcome, Reading, Value};
+use sim_core::history::{Access, GenericOperation, History, Outcome, Value};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::time::Time;
 
@@ -118,7 +118,11 @@ pub(crate) fn history(transactions: &[Transaction]) -> History<Request, Reply> {
     history
 }
 
-pub(crate) fn reading(_: RequestId, asked: &Request, reply: Option<&Reply>) -> Option<Reading> {
+pub(crate) fn reading(
+    _: RequestId,
+    asked: &Request,
+    reply: Option<&Reply>,
+) -> Option<GenericOperation> {
     let mut seen = reply.and_then(Option::as_ref).into_iter().flatten();
     let name = |list: &char| Value::Name(list.to_string());
     let values = |seen: &Vec<u64>| Value::List(seen.iter().copied().map(Value::Number).collect());
@@ -130,7 +134,7 @@ pub(crate) fn reading(_: RequestId, asked: &Request, reply: Option<&Reply>) -> O
             Access::Append { object: name(list), value: Value::Number(*value) }
         }
     };
-    Some(Reading {
+    Some(GenericOperation {
         function: "transaction",
         object: None,
         given: Value::Nil,

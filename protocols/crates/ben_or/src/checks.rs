@@ -84,7 +84,7 @@ pub struct Termination {
     has_proposal: bool,
 }
 
-impl Goal<BenOr> for Termination {
+impl LivenessChecker<BenOr> for Termination {
     fn observe(&mut self, step: &Step<'_, BenOr>) {
         let Some(state) = step.state else { return };
         self.has_proposal |= state.value.is_some();

@@ -188,7 +188,7 @@ impl Protocol for BenOr {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -1,6 +1,6 @@
 //! An adversarial scheduler that prevents any decision, as Fischer, Lynch and Paterson (1985) proved to be possible.
 
-use sim_core::scheduler::Due;
+use sim_core::scheduler::DueMessage;
 use sim_core::subject::Scheduler;
 use sim_protocol_parts::prelude::*;
 
@@ -23,7 +23,7 @@ pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
 /// The larger group then receives the single vote and keeps its value, because one vote is not enough to decide. The
 /// smaller group does not receive the vote, and guesses. If it guesses its previous value, the round has changed
 /// nothing.
-fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
+fn keep_undecided(due: &DueMessage<'_, BenOr>) -> bool {
     let phase = match due.message {
         Message::Report { .. } => Phase::Report,
         Message::Vote { .. } => Phase::Vote,
@@ -54,10 +54,10 @@ fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::client::{OneReply, Scripted};
+    use sim_core::client::{ScriptedTask, SingleReplyClient};
     use sim_core::protocol::Cluster;
     use sim_core::world::World;
-    use sim_core::{Duration, Seat, Setup, Simulation, Time};
+    use sim_core::{Duration, MachineId, Setup, Simulation, Time};
 
     use super::super::wire::Request;
     use super::super::{Config, TerminationStrategy};
@@ -69,20 +69,21 @@ mod tests {
         let config = Config { escape, timeout: ms(5), ..Config::default() };
         let world = World::calm(nodes, Time::ZERO + ms(500));
         let cluster = Cluster::new(vec![config; nodes as usize]);
-        let mut setup = Setup::<BenOr, OneReply<BenOr>>::new(seed, world, cluster);
+        let mut setup = Setup::<BenOr, SingleReplyClient<BenOr>>::new(seed, world, cluster);
         setup.world.network.link.latency = (ms(1)..=ms(2)).into();
         setup.world.network.scheduler = Some(("keep_undecided", ms(10)));
         setup.schedulers = vec![("keep_undecided", keep_undecided)];
         let proposal = |node| if node <= nodes / 2 { BinaryValue::Zero } else { BinaryValue::One };
         let lines = (0..nodes).map(|node| {
             let (at, through) = (Time::ZERO, NodeId(node));
-            Scripted { at, through, task: Request(proposal(node)), expect: None }
+            ScriptedTask { at, through, task: Request(proposal(node)), expect: None }
         });
         setup.script = lines.collect();
         let mut run = Simulation::new(setup);
         run.run();
         assert_eq!(run.violation(), None);
-        (0..nodes).any(|node| run.process(Seat(node)).is_some_and(|node| node.decided().is_some()))
+        (0..nodes)
+            .any(|node| run.process(MachineId(node)).is_some_and(|node| node.decided().is_some()))
     }
 
     #[test]

@@ -18,7 +18,7 @@ pub struct BinaryConsensus;
 
 impl Subject for BinaryConsensus {
     type Protocol = BenOr;
-    type Client = OneReply<BenOr>;
+    type Client = SingleReplyClient<BenOr>;
 
     const NAME: &'static str = "ben_or";
     const PROMISE: &'static str =

@@ -215,7 +215,7 @@ impl DeliveryTracker {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Totality(DeliveryTracker);
 
-impl Goal<Bracha> for Totality {
+impl LivenessChecker<Bracha> for Totality {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
         self.0.update(step, |_, broadcast| broadcast.delivered().is_some());
     }
@@ -243,7 +243,7 @@ pub struct Validity {
     deliveries: DeliveryTracker,
 }
 
-impl Goal<Bracha> for Validity {
+impl LivenessChecker<Bracha> for Validity {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
         // Require delivery only if this node really sent `Initial`, because a Byzantine node can invent a broadcast in
         // its name.

@@ -16,7 +16,7 @@ pub struct ReliableBroadcast;
 
 impl Subject for ReliableBroadcast {
     type Protocol = Bracha;
-    type Client = OneReply<Bracha>;
+    type Client = SingleReplyClient<Bracha>;
 
     const NAME: &'static str = "bracha";
     const PROMISE: &'static str =

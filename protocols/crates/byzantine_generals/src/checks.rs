@@ -68,7 +68,7 @@ pub struct Termination {
     undecided: BlockedNodeTracker<()>,
 }
 
-impl Goal<General> for Termination {
+impl LivenessChecker<General> for Termination {
     fn observe(&mut self, step: &Step<'_, General>) {
         let Some(state) = step.state else { return };
         self.undecided.see(step.time, step.node, state.obeys().is_none().then_some(()));

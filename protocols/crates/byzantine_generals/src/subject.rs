@@ -18,7 +18,7 @@ pub struct ByzantineGenerals;
 
 impl Subject for ByzantineGenerals {
     type Protocol = General;
-    type Client = OneReply<General>;
+    type Client = SingleReplyClient<General>;
 
     const NAME: &'static str = "byzantine_generals";
     const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order: the \

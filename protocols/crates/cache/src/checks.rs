@@ -176,7 +176,7 @@ impl CacheConvergence {
     }
 }
 
-impl Goal<Cache> for CacheConvergence {
+impl LivenessChecker<Cache> for CacheConvergence {
     fn observe(&mut self, step: &Step<'_, Cache>) {
         match step.state {
             Some(Cache::Database(database)) => {
@@ -292,7 +292,7 @@ mod tests {
     #[test]
     fn the_goal_is_met_when_no_copy_differs_from_the_database() {
         let (mut database, node) = (node(0, None), serves(None));
-        let goal: &mut dyn Goal<Cache> = &mut CacheConvergence::default();
+        let goal: &mut dyn LivenessChecker<Cache> = &mut CacheConvergence::default();
         goal.observe(&step(1, &node, &[]));
         assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
         database.deliver_message(1, Message::Write(request(1), PUT));

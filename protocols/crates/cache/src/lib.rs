@@ -183,7 +183,7 @@ impl Protocol for Cache {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match (&mut *self, record) {
                 (Self::Database(database), Record::Row(id, key, row)) => {
@@ -226,7 +226,7 @@ impl Protocol for Cache {
         node.sweep(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

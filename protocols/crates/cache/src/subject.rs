@@ -19,7 +19,7 @@ pub struct DistributedCache;
 
 impl Subject for DistributedCache {
     type Protocol = Cache;
-    type Client = OneReply<Cache>;
+    type Client = SingleReplyClient<Cache>;
 
     const NAME: &'static str = "cache";
     const PROMISE: &'static str = "a linearizable cache in front of a database, available while \

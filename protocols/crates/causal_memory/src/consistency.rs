@@ -4,7 +4,7 @@
 //! is sound because every write has a later timestamp than its dependencies.
 
 use sim_core::check::consistency::{
-    Access, Fate, Finding, Level, RequiredOrder, Transactions, Verdict,
+    Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict,
 };
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -13,15 +13,17 @@ use sim_protocol_parts::prelude::*;
 use super::{OperationResult, Request};
 
 /// Returns a history checker for the given consistency level.
-pub(super) fn checker_for(level: Level) -> Box<dyn Judge<Request, OperationResult>> {
+pub(super) fn checker_for(
+    level: ConsistencyModel,
+) -> Box<dyn HistoryChecker<Request, OperationResult>> {
     Box::new(ConsistencyChecker(level))
 }
 
 /// Checks a history against one consistency level.
-struct ConsistencyChecker(Level);
+struct ConsistencyChecker(ConsistencyModel);
 
-impl Judge<Request, OperationResult> for ConsistencyChecker {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
+impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
         let operations = history.operations();
         // Index the operations by client and request number. Request numbers increase, so each insertion is a cheap
         // append.
@@ -33,9 +35,9 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
         for (operation, index) in operations.iter().zip(0..) {
             let command = operation.asked.command;
             let (fate, result) = match &operation.outcome {
-                Outcome::Ok(result) => (Fate::Committed, Some(result)),
-                Outcome::Refused => (Fate::Undone, None),
-                Outcome::Unknown => (Fate::Unknown, None),
+                Outcome::Ok(result) => (CommitStatus::Committed, Some(result)),
+                Outcome::Refused => (CommitStatus::Undone, None),
+                Outcome::Unknown => (CommitStatus::Unknown, None),
             };
             let access = command.key().map(|key| match command.is_read() {
                 // Give every write a unique value, including deletions.
@@ -53,10 +55,10 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
         }
         // The search budget is zero, because these consistency levels are checked without a search.
         match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
-            Verdict::Holds => Judgement::Holds,
-            Verdict::Violated(finding) => Judgement::Violated(explain(history, &finding)),
-            Verdict::Exhausted => Judgement::Unknown("the history is too long".into()),
-            Verdict::Unknown(why) => Judgement::Unknown(why),
+            Verdict::Holds => HistoryVerdict::Holds,
+            Verdict::Violated(finding) => HistoryVerdict::Violated(explain(history, &finding)),
+            Verdict::Exhausted => HistoryVerdict::Unknown("the history is too long".into()),
+            Verdict::Unknown(why) => HistoryVerdict::Unknown(why),
         }
     }
 }
@@ -89,7 +91,7 @@ mod tests {
 
     /// Simulates three nodes with one client each. Messages arrive in random order, and clients occasionally switch
     /// nodes. Returns the results of the invariant and of the history checker.
-    fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, Judgement) {
+    fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, HistoryVerdict) {
         let mut draw = Key::new(seed).draw();
         let mut below =
             |all: usize| usize::try_from(draw.below(all as u64)).expect("the number is small");
@@ -148,14 +150,14 @@ mod tests {
                 }
             }
         }
-        (invariant_result, checker_for(Level::Causal).judge(&history))
+        (invariant_result, checker_for(ConsistencyModel::Causal).judge(&history))
     }
 
     /// Counts the runs in which a violation is found by the invariant, by the history checker, and by both.
     fn found(runs: u64, flaw: Option<Flaw>) -> [usize; 3] {
         let runs: Vec<_> = (0..runs).map(|seed| check_run(seed, flaw)).collect();
         let found = runs.iter().map(|(invariant_result, history)| {
-            [invariant_result.is_err(), *history != Judgement::Holds]
+            [invariant_result.is_err(), *history != HistoryVerdict::Holds]
         });
         let count = |is: fn(&[bool; 2]) -> bool| found.clone().filter(is).count();
         [count(|run| run[0]), count(|run| run[1]), count(|run| run[0] && run[1])]

@@ -199,7 +199,7 @@ impl Protocol for CausalMemory {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match record {
                 Record::Write(write) => self.apply(write),
@@ -231,7 +231,7 @@ impl Protocol for CausalMemory {
         self.start_anti_entropy(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

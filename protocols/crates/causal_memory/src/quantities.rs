@@ -80,7 +80,7 @@ fn lost_to_earlier(run: &Run, node: &CausalMemory) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::client::Scripted;
+    use sim_core::client::ScriptedTask;
     use sim_core::id::NodeId;
     use sim_core::protocol::Cluster;
     use sim_core::time::Duration;
@@ -98,12 +98,12 @@ mod tests {
         let mut world = World::calm(2, at(200));
         world.network.link.latency = Duration::from_millis(10).into();
         let fast = ClockError { offset_nanos: ahead * 1_000_000, drift_ppm: 0 };
-        world.clocks.fixed.insert(Seat(0), fast);
+        world.clocks.fixed.insert(MachineId(0), fast);
         let cluster = Cluster::new(vec![Config { resolve, ..Config::default() }; 2]);
         let mut setup = Setup::new(1, world, cluster);
         for (millis, through, write) in [(100, 0, "put x 1"), (105, 1, "put x 2")] {
             let (at, through) = (at(millis), NodeId(through));
-            setup.script.push(Scripted { at, through, task: parsed(write), expect: None });
+            setup.script.push(ScriptedTask { at, through, task: parsed(write), expect: None });
         }
         let mut run: Run = Simulation::new(setup);
         run.run();

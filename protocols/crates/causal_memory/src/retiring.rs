@@ -62,7 +62,7 @@ impl CausalMemory {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Protocol as _, Recovered, RecoveredEntry};
+    use sim_core::protocol::{Protocol as _, RecoveredEntry, RecoveredRecords};
 
     use super::super::Flaw;
     use super::super::testing::{Node, TestClient, node};
@@ -133,7 +133,9 @@ mod tests {
         let records = before.log.values().map(|write| Record::Write(Rc::clone(write)));
         for records in [records.collect(), vec![Record::Retires]] {
             let mut node = node(0, None);
-            node.restore(Recovered::new(records.into_iter().map(RecoveredEntry::Record).collect()));
+            node.restore(RecoveredRecords::new(
+                records.into_iter().map(RecoveredEntry::Record).collect(),
+            ));
             assert_eq!(
                 node.deliver_request(1, TestClient::default().request_for("put x 1")),
                 ["=> c1#1 ask another"]

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `causal_memory` scenarios can use.
 
 use sim_causal_store::CausalKv;
-use sim_core::check::consistency::Level;
+use sim_core::check::consistency::ConsistencyModel;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
 use sim_protocol_parts::copies::EventualReplicaEquality;
@@ -109,28 +109,28 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
     Property::of_the_history(
         "read_your_writes",
         "a client that has written a key reads that write or a later one",
-        || checker_for(Level::ReadYourWrites),
+        || checker_for(ConsistencyModel::ReadYourWrites),
     ),
     Property::of_the_history(
         "monotonic_reads",
         "a client that has read a value of a key never reads an older one",
-        || checker_for(Level::MonotonicReads),
+        || checker_for(ConsistencyModel::MonotonicReads),
     ),
     Property::of_the_history(
         "monotonic_writes",
         "a client's writes to a key take effect in the order in which it made them",
-        || checker_for(Level::MonotonicWrites),
+        || checker_for(ConsistencyModel::MonotonicWrites),
     ),
     Property::of_the_history(
         "writes_follow_reads",
         "a write takes effect after the writes to the same key that its client had read",
-        || checker_for(Level::WritesFollowReads),
+        || checker_for(ConsistencyModel::WritesFollowReads),
     ),
     Property::of_the_history(
         "causal",
         "the history is causally consistent: a read reflects every write \
          that causally precedes it, across all keys",
-        || checker_for(Level::Causal),
+        || checker_for(ConsistencyModel::Causal),
     ),
     Property::goal::<EventualReplicaEquality<_>>(),
     Property::invariant::<StateDurability<CausalMemory>>(),

@@ -197,19 +197,19 @@ impl Invariant<CausalStore> for WriteDurability {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SessionGuarantees;
 
-impl Judge<Request, OperationResult> for SessionGuarantees {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
+impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };
             let Request { command, seen } = &operation.asked;
             if command.is_read() && !result.seen.covers(seen) {
                 let (id, knows) = (operation.id, &result.seen);
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "request {id} (`{command:?}`) returned the stale result `{result:?}`: it \
                      reflected the writes [{knows:?}], but the client had already seen [{seen:?}]"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }

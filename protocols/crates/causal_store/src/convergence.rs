@@ -26,7 +26,7 @@ impl Convergence {
     }
 }
 
-impl Goal<CausalStore> for Convergence {
+impl LivenessChecker<CausalStore> for Convergence {
     fn observe(&mut self, step: &Step<'_, CausalStore>) {
         let Some(state) = step.state else { return };
         match self.nodes.get_mut(&step.node) {

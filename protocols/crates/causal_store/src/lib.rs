@@ -152,7 +152,7 @@ impl Protocol for CausalStore {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for Record { key, siblings, write } in found.records() {
             self.copies.insert(key, siblings);
             self.update_tree(key);
@@ -180,7 +180,7 @@ impl Protocol for CausalStore {
         self.start_anti_entropy(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `causal_store` scenarios can use.
 
-use sim_core::history::{Reading, Value};
+use sim_core::history::{GenericOperation, Value};
 use sim_protocol_parts::client::{ReadWriteRequest, StickyClient};
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Command};
@@ -69,14 +69,14 @@ fn values(text: &str) -> Result<OperationResult, String> {
 
 /// Describes an operation for history checkers. No register accesses are listed, because a read may return several
 /// values.
-fn reading(command: &Command, result: Option<&OperationResult>) -> Reading {
+fn reading(command: &Command, result: Option<&OperationResult>) -> GenericOperation {
     let found =
         result.filter(|_| command.is_read()).map(|result| match *result.values.as_slice() {
             [] => Value::Nil,
             [value] => Value::Number(value),
             ref values => Value::List(values.iter().copied().map(Value::Number).collect()),
         });
-    Reading { found, accesses: None, ..kv::reading(command, None) }
+    GenericOperation { found, accesses: None, ..kv::reading(command, None) }
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.

@@ -281,7 +281,7 @@ impl EventualRecovery {
     }
 }
 
-impl Goal<PaymentNode> for EventualRecovery {
+impl LivenessChecker<PaymentNode> for EventualRecovery {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) {
         self.callers.update(step);
         if let Some(PaymentNode::Service(service)) = step.state {

@@ -143,7 +143,7 @@ impl Protocol for PaymentNode {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         if let Self::Service(service) = self {
             service.paid.extend(found.records().map(|Record::Paid(id)| id));
         }
@@ -181,7 +181,7 @@ impl Protocol for PaymentNode {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -18,7 +18,7 @@ pub struct CircuitBreakerSubject;
 
 impl Subject for CircuitBreakerSubject {
     type Protocol = PaymentNode;
-    type Client = OneReply<PaymentNode>;
+    type Client = SingleReplyClient<PaymentNode>;
 
     const NAME: &'static str = "circuit_breaker";
     const PROMISE: &'static str =

@@ -103,10 +103,10 @@ impl<F> CausalGraph<F> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::client::Scripted;
+    use sim_core::client::ScriptedTask;
     use sim_core::fault::{Fault, FaultKind};
-    use sim_core::id::Seat;
-    use sim_core::protocol::{Cluster, Protocol, Recovered};
+    use sim_core::id::MachineId;
+    use sim_core::protocol::{Cluster, Protocol, RecoveredRecords};
     use sim_core::rng::Key;
     use sim_core::time::{Duration, Time};
     use sim_core::world::World;
@@ -126,7 +126,7 @@ mod tests {
         let mut world = World::calm(3, at(200));
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
         world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
-        let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: true };
+        let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: true };
         world.faults.push(Fault { at: at(50), until: Some(at(60)), kind });
         let cluster = Cluster::new(vec![Config::default(); 3]);
         let mut setup = Setup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);
@@ -134,11 +134,12 @@ mod tests {
         let mut node = || NodeId([0, 1, 2][draw.below(3) as usize]);
         for step in 0..25 {
             let (through, task) = (node(), Request::Send(node()));
-            setup.script.push(Scripted { at: at(step * 5), through, task, expect: None });
+            setup.script.push(ScriptedTask { at: at(step * 5), through, task, expect: None });
         }
         let mut run = Simulation::new(setup);
         run.run();
-        let journal = |seat| run.process(Seat(seat)).expect("the node is up").journal().to_vec();
+        let journal =
+            |seat| run.process(MachineId(seat)).expect("the node is up").journal().to_vec();
         (0..3).flat_map(journal).collect()
     }
 
@@ -203,7 +204,7 @@ mod tests {
             let writes = [Effect::Write { record: event.clone() }];
             assert!(!observe(&Step { state: None, ..step(0, &node, &writes) }));
             let found = kept.then(|| sim_core::protocol::RecoveredEntry::Record(event.clone()));
-            node.restore(Recovered::new(found.into_iter().collect()));
+            node.restore(RecoveredRecords::new(found.into_iter().collect()));
             assert_eq!(observe(&step(0, &node, &[])), kept);
         }
     }

@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, LogicalClocks};
 
-pub(super) const LAWS: &[Law<LogicalClocks>] = &[Law {
+pub(super) const LAWS: &[TheoreticalValue<LogicalClocks>] = &[TheoreticalValue {
     of: "effect_before_cause",
     source: "the difference of two uniform errors is triangular",
     says: |world, cluster| {

@@ -132,7 +132,7 @@ impl Protocol for ClockNode {
         Self { me, config, clocks, journal, answered }
     }
 
-    fn restore(&mut self, found: Recovered<Rc<Event>>) {
+    fn restore(&mut self, found: RecoveredRecords<Rc<Event>>) {
         for event in found.records() {
             self.record(event);
         }
@@ -167,7 +167,7 @@ impl Protocol for ClockNode {
         cx.persist(event);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

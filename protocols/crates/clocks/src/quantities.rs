@@ -36,7 +36,7 @@ struct NodeJournals<'a>(Vec<&'a [Rc<Event>]>);
 
 impl<'a> NodeJournals<'a> {
     fn of(run: &'a Run) -> Self {
-        let journal = |seat| run.process(Seat(seat)).map_or(&[][..], ClockNode::journal);
+        let journal = |seat| run.process(MachineId(seat)).map_or(&[][..], ClockNode::journal);
         Self((0..run.world().seats()).map(journal).collect())
     }
 

@@ -136,7 +136,7 @@ impl Protocol for RingManager {
         Self { me, ring, sessions: Sessions::default() }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for Record(id, request) in found.records() {
             self.serve(id, &request);
         }

@@ -17,7 +17,7 @@ pub struct ConsistentHashing;
 
 impl Subject for ConsistentHashing {
     type Protocol = RingManager;
-    type Client = OneReply<RingManager>;
+    type Client = SingleReplyClient<RingManager>;
 
     const NAME: &'static str = "consistent_hashing";
     const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
@@ -49,7 +49,7 @@ impl Subject for ConsistentHashing {
 }
 
 /// Generates a random request, choosing from eight servers with weights between 0.5 and 2.
-fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     let server = format!("server{}", 1 + draw.below(8));
     match operation {
         0 => Request::Add(server, Weight { thousandths: 500 * (1 + below(4, draw)) }),

@@ -137,7 +137,7 @@ impl Protocol for Replica {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             self.state.absorb(&record.delta);
             self.changes.count_recovered();
@@ -167,7 +167,7 @@ impl Protocol for Replica {
         self.sync_with_peer(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

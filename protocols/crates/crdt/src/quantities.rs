@@ -79,8 +79,8 @@ fn spreading(run: &Run) -> Vec<Duration> {
     all.zip(updated).map(|(all, updated)| all.since(updated)).into_iter().collect()
 }
 
-pub(super) const LAWS: &[Law<CrdtSubject>] =
-    &[Law { of: "spreading", source: "a simple epidemic", says: epidemic }];
+pub(super) const LAWS: &[TheoreticalValue<CrdtSubject>] =
+    &[TheoreticalValue { of: "spreading", source: "a simple epidemic", says: epidemic }];
 
 /// Returns the expected time in seconds for an update to reach all replicas, assuming that each replica contacts a
 /// random peer at Poisson rate `λ` and that messages arrive instantly.

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `crdt` scenarios can use.
 
-use sim_core::history::{Access, Reading, Value};
+use sim_core::history::{Access, GenericOperation, Value};
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{parse_key, value_of};
@@ -36,7 +36,7 @@ impl Subject for CrdtSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 5, 7])
         .varies(&[("spread", &["state", "delta"]), ("anti_entropy", &["20ms", "200ms"])]);
@@ -58,7 +58,7 @@ const OPERATIONS: OperationsOf<CrdtSubject> = Operations {
 };
 
 /// Generates a random operation of the given kind. Amounts are small, and each register write has a unique value.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
+fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Command {
     match OPERATIONS.names[operation] {
         "increment" => Command::Increment(1 + below(9, draw)),
         "decrement" => Command::Decrement(1 + below(9, draw)),
@@ -111,7 +111,7 @@ fn parse_reply(text: &str) -> Result<Reply, String> {
     }
 }
 
-fn reading(command: &Command, reply: Option<&Reply>) -> Reading {
+fn reading(command: &Command, reply: Option<&Reply>) -> GenericOperation {
     let number = |value: i64| match u64::try_from(value) {
         Ok(value) => Value::Number(value),
         Err(_) => Value::Name(value.to_string()),
@@ -141,7 +141,7 @@ fn reading(command: &Command, reply: Option<&Reply>) -> Reading {
         _ => None,
     };
     let accesses = access.map(|access| vec![access]);
-    Reading { function, object: Some(object), given, found, declined: false, accesses }
+    GenericOperation { function, object: Some(object), given, found, declined: false, accesses }
 }
 
 const POINTS: &[Point] = &[

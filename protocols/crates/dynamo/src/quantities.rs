@@ -151,8 +151,8 @@ fn lost_updates(
     (all - kept.into_values().sum::<u64>(), all)
 }
 
-pub(super) const LAWS: &[Law<DynamoSubject>] = &[
-    Law {
+pub(super) const LAWS: &[TheoreticalValue<DynamoSubject>] = &[
+    TheoreticalValue {
         of: "fullest",
         source: "the spacings of random points",
         says: |_, cluster| {
@@ -160,12 +160,12 @@ pub(super) const LAWS: &[Law<DynamoSubject>] = &[
             Some(largest_share(&members.map(Config::places_by_weight).collect::<Vec<_>>()))
         },
     },
-    Law {
+    TheoreticalValue {
         of: "moved",
         source: "Karger et al. 1997",
         says: |world, cluster| size_for_single_change(world, cluster).map(|nodes| 1.0 / nodes),
     },
-    Law {
+    TheoreticalValue {
         of: "affected",
         source: "Karger et al. 1997",
         says: |world, cluster| {

@@ -58,7 +58,7 @@ impl Subject for DynamoSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 5, 7])
         .varies(&[
@@ -91,7 +91,12 @@ impl Subject for DynamoSubject {
 }
 
 /// Generates a random operation. Membership changes never involve the first node.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
+fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    id: RequestId,
+    draw: &mut KeyedRng,
+) -> ClientOperation {
     let (name, level) = match DynamoSubject::OPERATIONS.names[operation] {
         "add" => return ClientOperation::Add(node_after(1, scope, draw)),
         "remove" => return ClientOperation::Remove(node_after(1, scope, draw)),
@@ -214,7 +219,7 @@ mod tests {
 
     #[test]
     fn random_operations_match_their_names() {
-        let scope = Scope { keys: 1, nodes: 3 };
+        let scope = OperationBounds { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
         let mut chance = sim_core::rng::Key::new(1).draw();
         let drawn: Vec<String> = (0..DynamoSubject::OPERATIONS.usual())

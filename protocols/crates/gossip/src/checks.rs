@@ -160,7 +160,7 @@ impl ReplicaConvergence {
     }
 }
 
-impl Goal<GossipNode> for ReplicaConvergence {
+impl LivenessChecker<GossipNode> for ReplicaConvergence {
     fn observe(&mut self, step: &Step<'_, GossipNode>) {
         if let Some(state) = step.state {
             self.set_checksum(step.time, step.node, Some(state.checksum()));
@@ -194,7 +194,7 @@ pub struct RumourTermination {
     spreading: BlockedNodeTracker<()>,
 }
 
-impl Goal<GossipNode> for RumourTermination {
+impl LivenessChecker<GossipNode> for RumourTermination {
     fn observe(&mut self, step: &Step<'_, GossipNode>) {
         let Some(state) = step.state else { return };
         self.spreading.see(step.time, step.node, state.has_rumours().then_some(()));

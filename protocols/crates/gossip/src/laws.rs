@@ -142,8 +142,8 @@ pub fn residue(k: u32, blind: bool) -> f64 {
     (0..10_000).fold(0.0, |share, _| libm::exp(-exponent * (1.0 - share)))
 }
 
-pub(super) const LAWS: &[Law<GossipMap>] = &[
-    Law {
+pub(super) const LAWS: &[TheoreticalValue<GossipMap>] = &[
+    TheoreticalValue {
         of: "time_to_all",
         source: "Janson 1999",
         says: |world, cluster| {
@@ -155,7 +155,7 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
             (!is_cut).then_some(rounds * seconds(mean))
         },
     },
-    Law {
+    TheoreticalValue {
         of: "rounds_to_all",
         source: "Karp et al. 2000",
         says: |world, cluster| {
@@ -165,8 +165,8 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
         },
     },
-    Law { of: "residue", source: "Demers et al. 1987", says: predicted_residue },
-    Law {
+    TheoreticalValue { of: "residue", source: "Demers et al. 1987", says: predicted_residue },
+    TheoreticalValue {
         of: "traffic",
         source: "Demers et al. 1987",
         // If `n` nodes send `m` messages each, and every message misses a given node with probability `1 − 1/n`, the

@@ -155,7 +155,7 @@ impl Protocol for GossipNode {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for Record { item, stored, written_for } in found.records() {
             self.apply(item, stored, Time::ZERO);
             self.written.extend(written_for.map(|id| (id.client, id.number)));
@@ -207,7 +207,7 @@ impl Protocol for GossipNode {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

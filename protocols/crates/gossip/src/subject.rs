@@ -45,7 +45,7 @@ impl Subject for GossipMap {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 5, 8])
         .varies(&[
@@ -72,7 +72,7 @@ impl Subject for GossipMap {
 }
 
 /// Generates a random request. The first node is never removed, so that at least one member remains.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
     match GossipMap::OPERATIONS.names[operation] {
         "add" => Request::Add(node_after(1, scope, draw)),
         "remove" => Request::Remove(node_after(1, scope, draw)),

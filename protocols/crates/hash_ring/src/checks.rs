@@ -115,7 +115,7 @@ impl Invariant<HashRingNode> for MinimalKeyMovement {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RebalanceCompletion(BlockedNodeTracker<NodeSet>);
 
-impl Goal<HashRingNode> for RebalanceCompletion {
+impl LivenessChecker<HashRingNode> for RebalanceCompletion {
     fn observe(&mut self, step: &Step<'_, HashRingNode>) {
         if let Some(state) = step.state {
             let awaited = state.awaited();

@@ -21,7 +21,7 @@ pub struct ShardedKv;
 
 impl Subject for ShardedKv {
     type Protocol = HashRingNode;
-    type Client = OneReply<HashRingNode>;
+    type Client = SingleReplyClient<HashRingNode>;
 
     const NAME: &'static str = "hash_ring";
     const PROMISE: &'static str =
@@ -54,7 +54,12 @@ impl Subject for ShardedKv {
 }
 
 /// Generates a random request. The first server is never removed, so that the ring cannot become empty.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request<Command> {
+fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    id: RequestId,
+    draw: &mut KeyedRng,
+) -> Request<Command> {
     match ShardedKv::OPERATIONS.names[operation] {
         "add" => Request::Order(Order::Add(node_after(1, scope, draw))),
         "remove" => Request::Order(Order::Remove(node_after(2, scope, draw))),

@@ -278,8 +278,8 @@ impl Invariant<Kademlia> for ClosestNodePlacement {
 /// `returned_was_stored`: a lookup returns only the requested document, and only if a client has stored it.
 pub(super) struct LookupValidity;
 
-impl Judge<Request, Reply> for LookupValidity {
-    fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
+impl HistoryChecker<Request, Reply> for LookupValidity {
+    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
             if let Request::Store(document) = operation.asked {
@@ -297,12 +297,12 @@ impl Judge<Request, Reply> for LookupValidity {
             if asked != *document || !was_stored {
                 let id = operation.id;
                 let why = if was_stored { "" } else { ", which no client had stored" };
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} looked up document {asked:?} and received document {document:?}{why}"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -380,7 +380,7 @@ impl FullReplication {
     }
 }
 
-impl Goal<Kademlia> for FullReplication {
+impl LivenessChecker<Kademlia> for FullReplication {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         let Some(node) = step.state else { return };
         self.k = node.config.k();
@@ -419,7 +419,7 @@ pub struct DocumentAvailability {
     missed: Option<(Time, Document)>,
 }
 
-impl Goal<Kademlia> for DocumentAvailability {
+impl LivenessChecker<Kademlia> for DocumentAvailability {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         self.network.observe(step);
         let Some(node) = step.state else { return };
@@ -490,22 +490,25 @@ mod tests {
         let store = (Request::Store(seven), Reply::Stored(seven));
         assert_eq!(
             verdict(&[store, (Request::Find(seven), Reply::Found(seven))]),
-            Judgement::Holds
+            HistoryVerdict::Holds
         );
-        assert_eq!(verdict(&[store, (Request::Find(eight), Reply::Nothing)]), Judgement::Holds);
+        assert_eq!(
+            verdict(&[store, (Request::Find(eight), Reply::Nothing)]),
+            HistoryVerdict::Holds
+        );
         let other = verdict(&[store, (Request::Find(eight), Reply::Found(seven))]);
         assert_eq!(
             other,
-            Judgement::Violated("c1#2 looked up document 8 and received document 7".into())
+            HistoryVerdict::Violated("c1#2 looked up document 8 and received document 7".into())
         );
         let early = verdict(&[(Request::Find(seven), Reply::Found(seven)), store]);
         let why = "c1#1 looked up document 7 and received document 7, which no client had stored";
-        assert_eq!(early, Judgement::Violated(why.into()));
+        assert_eq!(early, HistoryVerdict::Violated(why.into()));
     }
 
     #[test]
     fn a_document_is_replicated_when_the_closest_live_nodes_have_it() {
-        let goal: &mut dyn Goal<Kademlia> = &mut FullReplication::default();
+        let goal: &mut dyn LivenessChecker<Kademlia> = &mut FullReplication::default();
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
@@ -525,7 +528,7 @@ mod tests {
         holder.deliver_message(1, Message::Store(OperationId(1), document));
         goal.observe(&step(0, &*holder, &stored));
         assert!(goal.stored.contains_key(&document));
-        Goal::<Kademlia>::crashed(goal, Time::from_nanos(2), NodeId(0));
+        LivenessChecker::<Kademlia>::crashed(goal, Time::from_nanos(2), NodeId(0));
         assert!(goal.stored.is_empty(), "no node has it");
         goal.observe(&step(1, &*node(None), &stored));
         assert!(goal.stored.is_empty(), "its holder crashed before the client was told");

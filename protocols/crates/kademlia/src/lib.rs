@@ -285,7 +285,7 @@ impl Protocol for Kademlia {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

@@ -37,8 +37,8 @@ fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
     hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
 }
 
-pub(super) const LAWS: &[Law<DistributedHashTable>] =
-    &[Law { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
+pub(super) const LAWS: &[TheoreticalValue<DistributedHashTable>] =
+    &[TheoreticalValue { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
 fn predicted_hops(world: &World, cluster: &Cluster<Config>) -> Option<f64> {

@@ -19,7 +19,7 @@ pub struct DistributedHashTable;
 
 impl Subject for DistributedHashTable {
     type Protocol = Kademlia;
-    type Client = OneReply<Kademlia>;
+    type Client = SingleReplyClient<Kademlia>;
 
     const NAME: &'static str = "kademlia";
     const PROMISE: &'static str =
@@ -33,7 +33,7 @@ impl Subject for DistributedHashTable {
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[5, 12, 20])
         .survives(PermanentFailures::Minority)
@@ -48,7 +48,7 @@ impl Subject for DistributedHashTable {
 }
 
 /// Generates a random request. There is one document for each key in the scenario.
-fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     let document = Document(draw.below(u64::from(scope.keys.max(1))));
     if operation == 0 { Request::Store(document) } else { Request::Find(document) }
 }

@@ -1,6 +1,6 @@
 //! Wraps a `replicated_log` broker, so that it holds a replica only while the metadata assigns it one.
 
-use sim_core::context::Lift;
+use sim_core::context::EffectAdapter;
 use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
@@ -25,7 +25,7 @@ pub struct Broker {
 /// Translates the embedded log's effects into the broker's, given the broker's current metadata.
 struct LogAdapter<'a>(&'a PartitionState);
 
-impl Lift<ReplicatedLog> for LogAdapter<'_> {
+impl EffectAdapter<ReplicatedLog> for LogAdapter<'_> {
     type Outer = Kraft;
 
     fn message(&mut self, message: sim_replicated_log::Message) -> Message {
@@ -126,7 +126,7 @@ impl Broker {
     }
 
     fn change_log(&mut self, stored: DiskRecord) {
-        self.log.restore(Recovered::new(vec![RecoveredEntry::Record(stored)]));
+        self.log.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(stored)]));
     }
 
     /// Runs a handler of the embedded log. That log assumes a single controller, so its messages to the controller are

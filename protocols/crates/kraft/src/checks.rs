@@ -128,7 +128,7 @@ pub struct AllReplicasInSync {
     since: Option<Time>,
 }
 
-impl Goal<Kraft> for AllReplicasInSync {
+impl LivenessChecker<Kraft> for AllReplicasInSync {
     fn observe(&mut self, step: &Step<'_, Kraft>) {
         let Some(Kraft::Controller(controller)) = step.state else { return };
         let metadata = controller.metadata();

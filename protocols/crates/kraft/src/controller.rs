@@ -67,7 +67,7 @@ impl Controller {
         self.raft.machine()
     }
 
-    pub(super) fn restore(&mut self, found: Recovered<Record>) {
+    pub(super) fn restore(&mut self, found: RecoveredRecords<Record>) {
         let disk: Vec<_> = found.into_iter().collect();
         self.raft.restore(embed::records_of::<Kraft, _>(0, &disk));
     }

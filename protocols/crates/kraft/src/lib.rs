@@ -142,7 +142,7 @@ impl Protocol for Kraft {
         Self::Broker(Box::new(Broker::new(me, cluster.len(), controllers, &config)))
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         match self {
             Self::Controller(controller) => controller.restore(found),
             Self::Broker(broker) => found.records().for_each(|record| broker.restore(record)),
@@ -205,11 +205,11 @@ impl Protocol for Kraft {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 
-    fn embedded_kind(message: &Message) -> Option<Kind> {
+    fn embedded_kind(message: &Message) -> Option<MessageKindId> {
         match message {
             Message::Quorum(message) => {
                 Some(embed::kind::<Self>(Message::NAMES, 0, message.kind()))

@@ -21,7 +21,7 @@ pub struct KraftSubject;
 
 impl Subject for KraftSubject {
     type Protocol = Kraft;
-    type Client = OneReply<Kraft>;
+    type Client = SingleReplyClient<Kraft>;
 
     const NAME: &'static str = "kraft";
     const PROMISE: &'static str = "a Kafka partition that survives controller and broker \
@@ -73,7 +73,7 @@ impl Subject for KraftSubject {
 }
 
 /// Generates a random request. Reassignments pick up to three brokers, assuming the default number of controllers.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
     if operation < ReplicatedLogSubject::OPERATIONS.names.len() {
         return Request::Log((ReplicatedLogSubject::OPERATIONS.draw)(operation, scope, id, draw));
     }

@@ -120,7 +120,7 @@ pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<(Key, LockOwner)>,
 }
 
-impl Goal<LockManager> for EventualLockRelease {
+impl LivenessChecker<LockManager> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, LockManager>) {
         if let Some(manager) = manager(step) {
             self.waiting.see(step.time, step.node, manager.first_held());

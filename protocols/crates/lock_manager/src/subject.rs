@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `lock_manager` scenarios can use.
 
-use sim_core::check::consistency::{Level, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
@@ -19,7 +19,7 @@ pub struct LockManagerSubject;
 
 impl Subject for LockManagerSubject {
     type Protocol = LockManager;
-    type Client = OneReply<LockManager>;
+    type Client = SingleReplyClient<LockManager>;
 
     const NAME: &'static str = "lock_manager";
     const PROMISE: &'static str =
@@ -74,7 +74,7 @@ const PROPERTIES: &[Property<LockManagerSubject>] = &[
     Property::of_the_history(
         "serializable",
         "transactions appear to execute one at a time, each between its request and its reply",
-        || consistent(Level::Serializable, RequiredOrder::Time),
+        || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
     Property::invariant::<StateDurability<LockManager>>(),

@@ -162,8 +162,8 @@ struct HoldCount {
     unknown: u32,
 }
 
-impl Judge<Operation, Reply> for HoldCountChecker {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
+impl HistoryChecker<Operation, Reply> for HoldCountChecker {
+    fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {
@@ -178,7 +178,7 @@ impl Judge<Operation, Reply> for HoldCountChecker {
                     let most = (before + count.unknown + acquires).saturating_sub(1 - acquires);
                     if times > most {
                         let (id, asked) = (operation.id, operation.asked);
-                        return Judgement::Violated(format!(
+                        return HistoryVerdict::Violated(format!(
                             "after request {id} (`{asked:?}`), the lock's hold count was \
                              {times}, but should have been at most {most}"
                         ));
@@ -190,7 +190,7 @@ impl Judge<Operation, Reply> for HoldCountChecker {
                 Outcome::Ok(_) | Outcome::Refused => {}
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -206,7 +206,7 @@ pub struct EventualLockRelease {
     since: Option<Time>,
 }
 
-impl Goal<LockService> for EventualLockRelease {
+impl LivenessChecker<LockService> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, LockService>) {
         let Some((manager, applied)) = manager(step) else { return };
         if applied >= self.applied {

@@ -103,7 +103,7 @@ impl Protocol for LockService {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         match self {
             Self::Store(store) => found.records().for_each(|record| store.restore(&record)),
             Self::Manager(manager) => {
@@ -150,7 +150,7 @@ impl Protocol for LockService {
         }
     }
 
-    fn kind(message: &Self::Message) -> Kind {
+    fn kind(message: &Self::Message) -> MessageKindId {
         message.kind()
     }
 

@@ -144,8 +144,8 @@ impl Invariant<LockService> for FirstComeFirstServed {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct NoEarlyTimeouts;
 
-impl Judge<Operation, Reply> for NoEarlyTimeouts {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
+impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
+    fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
         for operation in history.operations() {
             let (Outcome::Ok(Reply::TimedOut), Some(ended)) = (&operation.outcome, operation.ended)
             else {
@@ -160,12 +160,12 @@ impl Judge<Operation, Reply> for NoEarlyTimeouts {
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "request {id} (`{asked:?}`) timed out after only {waited}"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 

@@ -20,7 +20,7 @@ pub struct MultiPaxosKv;
 
 impl Subject for MultiPaxosKv {
     type Protocol = MultiPaxos<Kv>;
-    type Client = OneReply<MultiPaxos<Kv>>;
+    type Client = SingleReplyClient<MultiPaxos<Kv>>;
 
     const NAME: &'static str = "multi_paxos";
     const PROMISE: &'static str =

@@ -193,7 +193,7 @@ pub struct EventualGarbageCollection {
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
-impl Goal<Mvcc> for EventualGarbageCollection {
+impl LivenessChecker<Mvcc> for EventualGarbageCollection {
     fn observe(&mut self, step: &Step<'_, Mvcc>) {
         let Some(versions) = step.state.map(Mvcc::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());

@@ -225,7 +225,7 @@ impl ClientSession {
     }
 }
 
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Operation {
+fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Operation {
     let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "get" => Operation::Get(key),

@@ -124,7 +124,7 @@ impl Protocol for Mvcc {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Commit>) {
+    fn restore(&mut self, found: RecoveredRecords<Commit>) {
         for commit in found.records() {
             match self {
                 Self::Primary(primary) => primary.restore(commit),
@@ -184,7 +184,7 @@ impl Protocol for Mvcc {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -387,7 +387,7 @@ impl ChainConvergence {
     }
 }
 
-impl Goal<Nakamoto> for ChainConvergence {
+impl LivenessChecker<Nakamoto> for ChainConvergence {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) {
         let Some(state) = honest(step) else { return };
         let tip = state.tree().tip();

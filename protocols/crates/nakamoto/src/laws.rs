@@ -106,8 +106,8 @@ pub fn stale_of_two(delay: f64) -> f64 {
     delay / 2.0 / (1.0 + delay)
 }
 
-pub(super) const LAWS: &[Law<ProofOfWork>] = &[
-    Law {
+pub(super) const LAWS: &[TheoreticalValue<ProofOfWork>] = &[
+    TheoreticalValue {
         of: "payment_reversed",
         source: "Rosenfeld 2012",
         says: |world, cluster| {
@@ -120,7 +120,7 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
                 .then(|| double_spend(share(attacker), attacker.confirmations, race))
         },
     },
-    Law {
+    TheoreticalValue {
         of: "revenue",
         source: "Eyal and Sirer 2014",
         says: |world, cluster| {
@@ -128,7 +128,7 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
             Some(selfish_revenue(share(selfish), tie_share(world, cluster, me)?))
         },
     },
-    Law {
+    TheoreticalValue {
         of: "stale_blocks",
         source: "Sompolinsky and Zohar 2015",
         says: |world, cluster| {
@@ -189,7 +189,7 @@ fn dishonest<'a>(
 /// that block first. The miner of the competing block always builds on its own.
 fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
-        let ends = (Endpoint::Seat(Seat(from.0)), Endpoint::Seat(Seat(to.0)));
+        let ends = (Endpoint::Seat(MachineId(from.0)), Endpoint::Seat(MachineId(to.0)));
         world.network.overrides.get(&ends).unwrap_or(&world.network.link).latency
     };
     let honest = || (0..cluster.size()).map(NodeId).filter(|node| *node != selfish);

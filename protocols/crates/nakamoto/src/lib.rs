@@ -137,7 +137,7 @@ impl Protocol for Nakamoto {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         let mut shipped = BTreeSet::new();
         for record in found.records() {
             match record {
@@ -175,7 +175,7 @@ impl Protocol for Nakamoto {
         self.on_payment_request(cx, id, payment);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -21,7 +21,7 @@ pub struct ProofOfWork;
 
 impl Subject for ProofOfWork {
     type Protocol = Nakamoto;
-    type Client = OneReply<Nakamoto>;
+    type Client = SingleReplyClient<Nakamoto>;
 
     const NAME: &'static str = "nakamoto";
     const PROMISE: &'static str =
@@ -34,7 +34,7 @@ impl Subject for ProofOfWork {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 5, 8])
         .varies(&[("retarget", &["4", "10", "1_000"]), ("ties", &["first_seen", "random"])])

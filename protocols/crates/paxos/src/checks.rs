@@ -220,8 +220,8 @@ impl Invariant<Paxos> for ReplyValidity {
 #[derive(Clone, Copy, Hash, Debug)]
 pub(super) struct Validity;
 
-impl Judge<Request, Value> for Validity {
-    fn judge(&mut self, history: &History<Request, Value>) -> Judgement {
+impl HistoryChecker<Request, Value> for Validity {
+    fn judge(&mut self, history: &History<Request, Value>) -> HistoryVerdict {
         let operations = history.operations();
         for operation in operations {
             let (Outcome::Ok(reply), Some(ended)) = (&operation.outcome, operation.ended) else {
@@ -230,12 +230,12 @@ impl Judge<Request, Value> for Validity {
             let proposed = operations.iter().take_while(|other| other.invoked < ended);
             if !proposed.into_iter().any(|other| other.asked == Request(*reply)) {
                 let id = operation.id;
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} returned value {reply}, which no client had proposed"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -265,7 +265,7 @@ impl LearnerTermination {
     }
 }
 
-impl Goal<Paxos> for LearnerTermination {
+impl LivenessChecker<Paxos> for LearnerTermination {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
         self.has_proposal |=
             step.state.is_some_and(|state| !state.waiting.is_empty() || state.accepted.is_some());
@@ -308,7 +308,7 @@ impl Goal<Paxos> for LearnerTermination {
 #[cfg(test)]
 mod tests {
     use sim_core::context::Effect;
-    use sim_core::protocol::{Protocol, Recovered, RecoveredEntry};
+    use sim_core::protocol::{Protocol, RecoveredEntry, RecoveredRecords};
 
     use super::super::Record;
     use super::super::testing::{ballot, cluster, node, proposal};
@@ -324,7 +324,7 @@ mod tests {
     ) -> Result<(), String> {
         let mut state = Paxos::new(NodeId(node), &cluster(3));
         let records = accepted.map(Record::Accepted).map(RecoveredEntry::Record);
-        state.restore(Recovered::new(records.into_iter().collect()));
+        state.restore(RecoveredRecords::new(records.into_iter().collect()));
         check.observe(&step(node, &state, effects))
     }
 
@@ -421,9 +421,9 @@ mod tests {
             history.complete(id.client, Outcome::Ok(Value(reply)), Time::ZERO);
             Validity.judge(&history)
         };
-        assert_eq!(judge(7), Judgement::Holds);
+        assert_eq!(judge(7), HistoryVerdict::Holds);
         let wrong =
-            Judgement::Violated("c1#1 returned value 8, which no client had proposed".into());
+            HistoryVerdict::Violated("c1#1 returned value 8, which no client had proposed".into());
         assert_eq!(judge(8), wrong);
     }
 

@@ -147,7 +147,7 @@ impl Protocol for Paxos {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match record {
                 Record::Tried(round) => self.last_round_used = round,
@@ -207,7 +207,7 @@ impl Protocol for Paxos {
         self.serve(cx, id, value);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -18,7 +18,7 @@ pub struct PaxosSubject;
 
 impl Subject for PaxosSubject {
     type Protocol = Paxos;
-    type Client = OneReply<Paxos>;
+    type Client = SingleReplyClient<Paxos>;
 
     const NAME: &'static str = "paxos";
     const PROMISE: &'static str = "at most one value is chosen, however many proposers compete";

@@ -294,7 +294,7 @@ impl<M: Machine> Invariant<Pbft<M>> for VoteDurability<M> {
             };
             if !records.is_empty() {
                 let records = records.iter().cloned().map(RecoveredEntry::Record).collect();
-                shadow.restore(Recovered::new(records));
+                shadow.restore(RecoveredRecords::new(records));
             }
             has_promised = true;
         }

@@ -119,22 +119,22 @@ pub(super) const MESSAGES: &[&str] = &[
 impl<M: Machine> Message<M> {
     /// The kind of the message.
     #[must_use]
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> MessageKindId {
         match self {
-            Self::Request(_) => Kind(0),
-            Self::PrePrepare(_) => Kind(1),
+            Self::Request(_) => MessageKindId(0),
+            Self::PrePrepare(_) => MessageKindId(1),
             Self::Vote(vote) => match vote.phase {
-                Phase::PrePrepare => Kind(1),
-                Phase::Prepare => Kind(2),
-                Phase::Commit => Kind(3),
+                Phase::PrePrepare => MessageKindId(1),
+                Phase::Prepare => MessageKindId(2),
+                Phase::Commit => MessageKindId(3),
             },
-            Self::Checkpoint(_) => Kind(4),
-            Self::ViewChange(_) => Kind(5),
-            Self::NewView(_) => Kind(6),
-            Self::Status(_) => Kind(7),
-            Self::Committed(_) => Kind(8),
-            Self::Fetch => Kind(9),
-            Self::State(_) => Kind(10),
+            Self::Checkpoint(_) => MessageKindId(4),
+            Self::ViewChange(_) => MessageKindId(5),
+            Self::NewView(_) => MessageKindId(6),
+            Self::Status(_) => MessageKindId(7),
+            Self::Committed(_) => MessageKindId(8),
+            Self::Fetch => MessageKindId(9),
+            Self::State(_) => MessageKindId(10),
         }
     }
 }

@@ -143,7 +143,7 @@ pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<Timestamp>,
 }
 
-impl Goal<Percolator> for EventualLockRelease {
+impl LivenessChecker<Percolator> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, Percolator>) {
         if let Some(state) = step.state {
             self.waiting.see(step.time, step.node, state.locked().next());

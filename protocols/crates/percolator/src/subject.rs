@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `percolator` scenarios can use.
 
-use sim_core::check::consistency::{Level, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
@@ -79,13 +79,13 @@ const PROPERTIES: &[Property<PercolatorSubject>] = &[
         "snapshot_isolation",
         "each transaction reads from one snapshot, which includes every transaction that \
          returned before it started",
-        || consistent(Level::Snapshot, RequiredOrder::Time),
+        || consistent(ConsistencyModel::Snapshot, RequiredOrder::Time),
     ),
     Property::of_the_history(
         "serializable",
         "transactions appear to run one at a time (guaranteed only if they all lock the \
          keys that they read)",
-        || consistent(Level::Serializable, RequiredOrder::Time),
+        || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
     Property::invariant::<StateDurability<Percolator>>(),

@@ -110,7 +110,7 @@ impl BackupConvergence {
     }
 }
 
-impl<M: Machine> Goal<PrimaryBackup<M>> for BackupConvergence {
+impl<M: Machine> LivenessChecker<PrimaryBackup<M>> for BackupConvergence {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) {
         let has_changed = match step.state {
             Some(PrimaryBackup::ViewService(service)) => {
@@ -203,7 +203,7 @@ mod tests {
         let mut service = node(0, None);
         service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
-        let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut BackupConvergence::default();
+        let goal: &mut dyn LivenessChecker<PrimaryBackup<Kv>> = &mut BackupConvergence::default();
         let mut missing = |service: &Node, primary: &Node, backup: &Node| {
             for (me, node) in (0..).zip([service, primary, backup]) {
                 goal.observe(&step(me, node, &[]));

@@ -16,7 +16,7 @@ pub struct PrimaryBackupKv;
 
 impl Subject for PrimaryBackupKv {
     type Protocol = PrimaryBackup<Kv>;
-    type Client = OneReply<PrimaryBackup<Kv>>;
+    type Client = SingleReplyClient<PrimaryBackup<Kv>>;
 
     const NAME: &'static str = "primary_backup";
     const PROMISE: &'static str =

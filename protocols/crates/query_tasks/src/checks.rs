@@ -52,8 +52,8 @@ impl Invariant<Node> for NoMissingOutputs {
 /// `counted_once`: a result counts each row of its query exactly once.
 pub(super) struct ExactlyOnceChecker;
 
-impl Judge<SumQuery, QueryResult> for ExactlyOnceChecker {
-    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> Judgement {
+impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
+    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> HistoryVerdict {
         for operation in history.operations() {
             let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
             let (SumQuery(rows), id) = (operation.asked, operation.id);
@@ -64,12 +64,12 @@ impl Judge<SumQuery, QueryResult> for ExactlyOnceChecker {
                 } else {
                     "were not counted"
                 };
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} (`sum {rows}`) returned {actual} instead of {expected}: some rows {off}"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 

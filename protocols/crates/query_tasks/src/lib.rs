@@ -105,7 +105,7 @@ impl Protocol for Node {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         if let Self::Exchange(exchange) = self {
             found.records().for_each(|record| exchange.restore(record));
         }
@@ -145,7 +145,7 @@ impl Protocol for Node {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -17,7 +17,7 @@ pub struct QueryTasksSubject;
 
 impl Subject for QueryTasksSubject {
     type Protocol = Node;
-    type Client = OneReply<Node>;
+    type Client = SingleReplyClient<Node>;
 
     const NAME: &'static str = "query_tasks";
     const PROMISE: &'static str = "a query engine that survives worker failures: a task that is executed twice is \
@@ -49,7 +49,7 @@ impl Subject for QueryTasksSubject {
 }
 
 /// A random query over up to 1,000 rows.
-fn draw(_: usize, _: Scope, _: RequestId, draw: &mut Draw) -> SumQuery {
+fn draw(_: usize, _: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> SumQuery {
     SumQuery(below(1_000, draw) + 1)
 }
 

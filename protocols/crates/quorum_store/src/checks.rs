@@ -174,7 +174,7 @@ impl Invariant<QuorumStore> for OneValuePerVersion {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::check::Goal;
+    use sim_core::check::LivenessChecker;
 
     use super::super::testing::{GET, X, node, stored};
     use super::*;
@@ -258,7 +258,7 @@ mod tests {
     #[test]
     fn the_goal_is_met_when_all_replicas_are_equal() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        let goal: &mut dyn Goal<QuorumStore> = &mut EventualReplicaEquality::default();
+        let goal: &mut dyn LivenessChecker<QuorumStore> = &mut EventualReplicaEquality::default();
         for (me, node) in (0..).zip(&nodes) {
             goal.observe(&step(me, node, &[]));
         }

@@ -132,7 +132,7 @@ impl Protocol for QuorumStore {
         Self { me, config, flaw, quorums, copies, operations }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             self.update_if_newer(record.key, record.stored);
             if let Some(id) = record.chosen_for {
@@ -163,7 +163,7 @@ impl Protocol for QuorumStore {
         self.send_copies(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

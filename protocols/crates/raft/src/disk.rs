@@ -1,7 +1,7 @@
 //! Persistence and recovery. State is "updated on stable storage before responding to RPCs" (Raft, Figure 2), although
 //! a leader may write and replicate entries in parallel (dissertation §10.2.1).
 
-use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
+use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
@@ -130,16 +130,16 @@ impl<M: Machine> Raft<M> {
     }
 
     /// Handles the completion or failure of a sync.
-    pub(super) fn on_synced(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    pub(super) fn on_synced(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         match (done, self.tail.syncing) {
-            (DiskDone::Failed(_), _) => self.write_state_again(cx),
-            (DiskDone::Synced(tag), Some((awaited, upto))) if tag == awaited => {
+            (SyncOutcome::Failed(_), _) => self.write_state_again(cx),
+            (SyncOutcome::Synced(tag), Some((awaited, upto))) if tag == awaited => {
                 self.tail.syncing = None;
                 self.tail.first = None;
                 self.sync_rest(cx, upto);
             }
             // A later flush has already covered this sync.
-            (DiskDone::Synced(_), _) => {}
+            (SyncOutcome::Synced(_), _) => {}
         }
         if let Role::Leader(_) = self.role {
             self.advance_commit(cx);
@@ -156,7 +156,7 @@ impl<M: Machine> Raft<M> {
     }
 
     /// Restores the state from the records on the disk.
-    pub(super) fn restore_records(&mut self, found: Recovered<Record<M>>) {
+    pub(super) fn restore_records(&mut self, found: RecoveredRecords<Record<M>>) {
         for found in found {
             match found {
                 RecoveredEntry::Record(record) => self.restore_record(record),
@@ -218,7 +218,7 @@ mod tests {
         formatted_effects(&cx)
     }
 
-    fn reports(node: &mut Raft<Kv>, done: DiskDone) -> Vec<String> {
+    fn reports(node: &mut Raft<Kv>, done: SyncOutcome) -> Vec<String> {
         let mut cx = cx();
         node.on_disk(&mut cx, done);
         formatted_effects(&cx)
@@ -248,7 +248,7 @@ mod tests {
         send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         assert_eq!(node.commit, Index(0), "one of three");
-        let effects = reports(&mut node, DiskDone::Synced(Tag(1)));
+        let effects = reports(&mut node, SyncOutcome::Synced(Tag(1)));
         assert_eq!(effects, ["reached entry_committed", "=> c1#1 done"]);
 
         let mut node = parallel();
@@ -271,10 +271,10 @@ mod tests {
             node.save(&mut cx());
             assert_eq!((node.tail.syncs, node.durable()), (1, Index(0)), "entry {number}");
         }
-        let effects = reports(&mut node, DiskDone::Synced(Tag(1)));
+        let effects = reports(&mut node, SyncOutcome::Synced(Tag(1)));
         assert_eq!(effects, ["reached entries_synced_together", "sync 2"]);
         assert_eq!(node.durable(), Index(1));
-        assert!(reports(&mut node, DiskDone::Synced(Tag(2))).is_empty());
+        assert!(reports(&mut node, SyncOutcome::Synced(Tag(2))).is_empty());
         assert_eq!(node.durable(), Index(3));
     }
 
@@ -302,7 +302,7 @@ mod tests {
         let message = Message::AppendEntries { term: Term(2), previous, entries, commit };
         node.on_message(&mut cx, NodeId(1), message);
         assert_eq!(cx.effects()[1..], ["flush", "-> n1 Appended(term 2, match 1)"]);
-        assert!(reports(&mut node, DiskDone::Synced(Tag(1))).is_empty(), "an old report");
+        assert!(reports(&mut node, SyncOutcome::Synced(Tag(1))).is_empty(), "an old report");
     }
 
     #[test]
@@ -311,7 +311,7 @@ mod tests {
         node.vote = Some(NodeId(0));
         send_request(&mut node, 1);
         assert_eq!(
-            reports(&mut node, DiskDone::Failed(Tag(1))),
+            reports(&mut node, SyncOutcome::Failed(Tag(1))),
             [
                 "reached disk_lost_entries",
                 "checkpoint [Vote(term 1, for n0), Append(1/1 c1#1 put x 1)]",
@@ -339,7 +339,7 @@ mod tests {
         let started = |found: Vec<RecoveredEntry<Record<Kv>>>, flaw| {
             let (mut node, mut cx) = (node(&[]), cx());
             node.flaw = flaw;
-            node.restore(Recovered::new(found));
+            node.restore(RecoveredRecords::new(found));
             node.on_start(&mut cx);
             formatted_effects(&cx)
         };
@@ -365,7 +365,7 @@ mod tests {
         let [Effect::Checkpoint { records }] = &effects[..] else { panic!("{effects:?}") };
         let found = records.iter().cloned().map(RecoveredEntry::Record).collect();
         let mut again = super::super::testing::node(&[]);
-        again.restore(Recovered::new(found));
+        again.restore(RecoveredRecords::new(found));
         assert_eq!((again.term, again.vote, again.log), (node.term, node.vote, node.log));
     }
 }

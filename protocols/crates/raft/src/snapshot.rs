@@ -167,7 +167,7 @@ mod tests {
     use std::num::NonZeroU64;
 
     use sim_core::context::Effect;
-    use sim_core::protocol::{Protocol, Recovered, RecoveredEntry};
+    use sim_core::protocol::{Protocol, RecoveredEntry, RecoveredRecords};
 
     use super::super::Batch;
     use super::super::flaw::Flaw;
@@ -248,8 +248,9 @@ mod tests {
         let Effect::Checkpoint { records } = &effects[1] else { panic!("{effects:?}") };
         let mut again = in_term(0, super::super::testing::node(&[]));
         again.config = node.config.clone();
-        again
-            .restore(Recovered::new(records.iter().cloned().map(RecoveredEntry::Record).collect()));
+        again.restore(RecoveredRecords::new(
+            records.iter().cloned().map(RecoveredEntry::Record).collect(),
+        ));
         assert_eq!(again, node);
         let mut cx = cx();
         again.on_start(&mut cx);

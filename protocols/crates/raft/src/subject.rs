@@ -24,7 +24,7 @@ pub struct RaftKv;
 
 impl Subject for RaftKv {
     type Protocol = Raft<Kv>;
-    type Client = OneReply<Raft<Kv>>;
+    type Client = SingleReplyClient<Raft<Kv>>;
 
     const NAME: &'static str = "raft";
     const PROMISE: &'static str =

@@ -382,7 +382,7 @@ impl EventualReplication {
     }
 }
 
-impl Goal<Server> for EventualReplication {
+impl LivenessChecker<Server> for EventualReplication {
     fn observe(&mut self, step: &Step<'_, Server>) {
         let Some(server) = step.state else { return };
         let mut lengths = std::mem::take(&mut self.lengths);

@@ -13,8 +13,8 @@ type ClientHistory = History<Request, Reply>;
 #[derive(Clone, Copy, Default, Debug)]
 pub struct LinearizabilityChecker;
 
-impl Judge<Request, Reply> for LinearizabilityChecker {
-    fn judge(&mut self, history: &ClientHistory) -> Judgement {
+impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
+    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
         Kv::linearizable().judge(&by_row(history))
     }
 }
@@ -99,8 +99,8 @@ fn read(
 #[derive(Clone, Copy, Default, Debug)]
 pub struct BoundedStaleness;
 
-impl Judge<Request, Reply> for BoundedStaleness {
-    fn judge(&mut self, history: &ClientHistory) -> Judgement {
+impl HistoryChecker<Request, Reply> for BoundedStaleness {
+    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
         let versions = versions(history);
         // For each row, the time of each acknowledgement and the highest version acknowledged by then.
         let mut writes: BTreeMap<Key, Vec<(Time, Version)>> = BTreeMap::new();
@@ -130,7 +130,7 @@ impl Judge<Request, Reply> for BoundedStaleness {
             if let Some((ended, version)) = older.checked_sub(1).map(|last| row[last])
                 && found < version
             {
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{} read version {found:?} of {key:?}, although version {version:?} \
                      had been acknowledged {} earlier",
                     operation.id,
@@ -138,7 +138,7 @@ impl Judge<Request, Reply> for BoundedStaleness {
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -146,8 +146,8 @@ impl Judge<Request, Reply> for BoundedStaleness {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct ReadYourWrites;
 
-impl Judge<Request, Reply> for ReadYourWrites {
-    fn judge(&mut self, history: &ClientHistory) -> Judgement {
+impl HistoryChecker<Request, Reply> for ReadYourWrites {
+    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
@@ -167,7 +167,7 @@ impl Judge<Request, Reply> for ReadYourWrites {
                 if is_async && last.epoch < reply.version.epoch {
                     continue;
                 }
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} read version {found:?} of {:?}, although its client had already \
                      seen version {last:?}",
                     ask.key()
@@ -178,7 +178,7 @@ impl Judge<Request, Reply> for ReadYourWrites {
                 (found, matches!(ask, ClientOperation::PutAsync(..))),
             );
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -207,10 +207,10 @@ mod tests {
     }
 
     fn judge(
-        mut judge: impl Judge<Request, Reply>,
+        mut judge: impl HistoryChecker<Request, Reply>,
         operations: &[(ClientOperation, Output, u64)],
     ) -> bool {
-        matches!(judge.judge(&history(operations)), Judgement::Holds)
+        matches!(judge.judge(&history(operations)), HistoryVerdict::Holds)
     }
 
     #[test]

@@ -217,7 +217,7 @@ impl Protocol for Server {
         server
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         self.is_restarted = true;
         for record in found.records() {
             match record {
@@ -302,7 +302,7 @@ impl Protocol for Server {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

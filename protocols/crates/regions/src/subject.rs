@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `regions` scenarios can use.
 
-use sim_core::history::{Access, Reading, Value};
+use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
@@ -88,7 +88,12 @@ impl Subject for RegionsSubject {
 }
 
 /// Generates a random operation of the given kind.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
+fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    id: RequestId,
+    draw: &mut KeyedRng,
+) -> ClientOperation {
     let key = Key(below(scope.keys, draw));
     match RegionsSubject::OPERATIONS.names[operation] {
         "put" => ClientOperation::Put(key, value_of(id)),
@@ -139,7 +144,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
 }
 
 /// Describes an operation as register reads and writes, for exported histories.
-fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Reading> {
+fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<GenericOperation> {
     let command = match request.ask {
         ClientOperation::Put(key, value) | ClientOperation::PutAsync(key, value) => {
             Command::Put { key, value }
@@ -151,7 +156,7 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Rea
                 object: Value::Name(format!("{key:?}")),
                 value: value.clone(),
             };
-            return Some(Reading {
+            return Some(GenericOperation {
                 function: "transaction",
                 object: None,
                 given: Value::Nil,

@@ -122,7 +122,7 @@ impl EventualDiscovery {
     }
 }
 
-impl Goal<DiscoveryNode> for EventualDiscovery {
+impl LivenessChecker<DiscoveryNode> for EventualDiscovery {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) {
         let has_changed = match registry(step).map(|registry| &registry.list.shared) {
             Some(list) if Arc::ptr_eq(list, &self.list) => false,

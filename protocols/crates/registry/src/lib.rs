@@ -100,7 +100,7 @@ impl Protocol for DiscoveryNode {
         if me == REGISTRY { Self::Registry(Registry::new(config)) } else { Self::Service(config) }
     }
 
-    fn restore(&mut self, found: Recovered<RegistryChange>) {
+    fn restore(&mut self, found: RecoveredRecords<RegistryChange>) {
         if let Self::Registry(registry) = self {
             found.records().for_each(|change| registry.apply(change, Time::ZERO));
         }
@@ -134,7 +134,7 @@ impl Protocol for DiscoveryNode {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -17,7 +17,7 @@ pub struct ServiceDiscovery;
 
 impl Subject for ServiceDiscovery {
     type Protocol = DiscoveryNode;
-    type Client = OneReply<DiscoveryNode>;
+    type Client = SingleReplyClient<DiscoveryNode>;
 
     const NAME: &'static str = "registry";
     const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \

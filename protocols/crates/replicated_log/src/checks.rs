@@ -233,7 +233,7 @@ impl IsrConvergence {
     }
 }
 
-impl Goal<ReplicatedLog> for IsrConvergence {
+impl LivenessChecker<ReplicatedLog> for IsrConvergence {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) {
         if let Some(ReplicatedLog::Controller(controller)) = step.state {
             self.update(step.time, controller.state().isr.len());

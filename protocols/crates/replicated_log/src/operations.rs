@@ -37,7 +37,7 @@ pub(super) const OPERATIONS: Operations<Request, Request, Reply> =
     Operations { names: &["produce", "consume"], draw, parse, parse_told, ..Operations::NONE };
 
 /// Generates a request. Each produced value is unique.
-fn draw(operation: usize, _: Scope, id: RequestId, _: &mut Draw) -> Request {
+fn draw(operation: usize, _: OperationBounds, id: RequestId, _: &mut KeyedRng) -> Request {
     match operation {
         0 => Request::Produce(value_of(id)),
         _ => Request::Consume(None),

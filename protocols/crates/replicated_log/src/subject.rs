@@ -21,7 +21,7 @@ pub struct ReplicatedLogSubject;
 
 impl Subject for ReplicatedLogSubject {
     type Protocol = ReplicatedLog;
-    type Client = OneReply<ReplicatedLog>;
+    type Client = SingleReplyClient<ReplicatedLog>;
 
     const NAME: &'static str = "replicated_log";
     const PROMISE: &'static str = "an acknowledged record is in the log of every later leader, as long as one in-sync replica is left";

@@ -135,7 +135,7 @@ impl Protocol for RetryNode {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -14,7 +14,7 @@ pub struct RetriesSubject;
 
 impl Subject for RetriesSubject {
     type Protocol = RetryNode;
-    type Client = OneReply<RetryNode>;
+    type Client = SingleReplyClient<RetryNode>;
 
     const NAME: &'static str = "retries";
     const PROMISE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \

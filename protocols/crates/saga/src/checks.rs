@@ -232,7 +232,7 @@ impl SagaTermination {
     }
 }
 
-impl Goal<Saga> for SagaTermination {
+impl LivenessChecker<Saga> for SagaTermination {
     fn observe(&mut self, step: &Step<'_, Saga>) {
         self.update(step);
     }
@@ -255,7 +255,7 @@ impl Goal<Saga> for SagaTermination {
 #[derive(Clone, Default, Hash, Debug)]
 pub struct NamedSagaTermination(SagaTermination);
 
-impl Goal<NamedSagaNode> for NamedSagaTermination {
+impl LivenessChecker<NamedSagaNode> for NamedSagaTermination {
     fn observe(&mut self, step: &Step<'_, NamedSagaNode>) {
         self.0.update(step);
     }

@@ -1,6 +1,6 @@
 //! Named saga definitions. A definition lists the steps of a saga, and a booking refers to it by name.
 
-use sim_core::context::Lift;
+use sim_core::context::EffectAdapter;
 use sim_protocol_parts::prelude::*;
 
 use super::{BookingRequest, COORDINATOR, Config, Message, Outcome, Record, Saga, Timer};
@@ -111,7 +111,7 @@ impl SagaProtocol for NamedSagaNode {
 /// Converts the effects of the inner [`Saga`] to effects of [`NamedSagaNode`].
 struct SagaAdapter;
 
-impl Lift<Saga> for SagaAdapter {
+impl EffectAdapter<Saga> for SagaAdapter {
     type Outer = NamedSagaNode;
 
     fn message(&mut self, message: Message) -> Message {
@@ -143,7 +143,7 @@ impl Protocol for NamedSagaNode {
         Self(Saga::new(me, cluster))
     }
 
-    fn restore(&mut self, found: Recovered<NamedSagaRecord>) {
+    fn restore(&mut self, found: RecoveredRecords<NamedSagaRecord>) {
         for entry in found.records() {
             match (&mut self.0, entry) {
                 (Saga::Coordinator(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
@@ -203,7 +203,7 @@ impl Protocol for NamedSagaNode {
         cx.within(&mut SagaAdapter, |cx| self.0.on_request(cx, id, trip));
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

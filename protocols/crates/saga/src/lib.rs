@@ -126,7 +126,7 @@ impl Protocol for Saga {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match self {
                 Self::Coordinator(coordinator) => coordinator.restore(&record),
@@ -167,7 +167,7 @@ impl Protocol for Saga {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -24,7 +24,7 @@ pub struct SagaSubject;
 
 impl Subject for SagaSubject {
     type Protocol = Saga;
-    type Client = OneReply<Saga>;
+    type Client = SingleReplyClient<Saga>;
 
     const NAME: &'static str = "saga";
     const PROMISE: &'static str =
@@ -65,7 +65,7 @@ pub struct NamedSagaSubject;
 
 impl Subject for NamedSagaSubject {
     type Protocol = NamedSagaNode;
-    type Client = OneReply<NamedSagaNode>;
+    type Client = SingleReplyClient<NamedSagaNode>;
 
     const NAME: &'static str = SagaSubject::NAME;
     const PROMISE: &'static str = SagaSubject::PROMISE;
@@ -118,17 +118,17 @@ const UNJUDGED: &[Point] = &[
 
 const ROLES: &[&str] = &["coordinator", "service"];
 
-fn trip(scope: Scope, draw: &mut Draw) -> BookingRequest {
+fn trip(scope: OperationBounds, draw: &mut KeyedRng) -> BookingRequest {
     BookingRequest(Key(below(scope.keys, draw)))
 }
 
-fn name(draw: &mut Draw) -> DefinitionName {
+fn name(draw: &mut KeyedRng) -> DefinitionName {
     DefinitionName(format!("kind{}", 1 + draw.below(3)))
 }
 
 /// Generates a random request. A definition has one of three names, and a random subset of the services in random
 /// order.
-fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     match NamedSagaSubject::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),
         "book as" => Request::BookAs(trip(scope, draw), name(draw)),
@@ -203,7 +203,7 @@ const POINTS: &[Point] = &[
 const fn properties<S, G>() -> [Property<S>; 7]
 where
     S: Subject<Protocol: SagaProtocol + DurableProtocol + RequiredTimers>,
-    G: Goal<S::Protocol> + Default + 'static,
+    G: LivenessChecker<S::Protocol> + Default + 'static,
 {
     [
         Property::invariant::<SagaAtomicity>(),

@@ -214,7 +214,7 @@ pub struct BoundedTombstones {
     many: BlockedNodeTracker<(usize, usize)>,
 }
 
-impl<C: NodeConfig> Goal<SharedText<C>> for BoundedTombstones {
+impl<C: NodeConfig> LivenessChecker<SharedText<C>> for BoundedTombstones {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) {
         let Some(text) = step.state.map(SharedText::text) else { return };
         let (erased, visible) = (text.tombstones(), text.visible());

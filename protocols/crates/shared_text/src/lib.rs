@@ -156,7 +156,7 @@ impl<C: NodeConfig> Protocol for SharedText<C> {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             for edit in record.edits.iter() {
                 self.apply(edit);
@@ -184,7 +184,7 @@ impl<C: NodeConfig> Protocol for SharedText<C> {
         self.sync_with_peer(cx);
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 }

@@ -68,7 +68,7 @@ const OPERATIONS: OperationsOf<LegacySharedTextSubject> = Operations {
 
 /// Generates a random command of the given kind. Each word consists of a letter for the client and the request number,
 /// so that words are distinct. Fewer keys make users type at the same position more often.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
+fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Command {
     let at = below(scope.keys, draw);
     match OPERATIONS.names[operation] {
         "type" => {

@@ -320,7 +320,7 @@ impl Completeness {
     }
 }
 
-impl Goal<Swim> for Completeness {
+impl LivenessChecker<Swim> for Completeness {
     fn observe(&mut self, step: &Step<'_, Swim>) {
         self.see(step);
     }
@@ -366,7 +366,7 @@ impl Accuracy {
     }
 }
 
-impl Goal<Swim> for Accuracy {
+impl LivenessChecker<Swim> for Accuracy {
     fn observe(&mut self, step: &Step<'_, Swim>) {
         self.see(step);
     }

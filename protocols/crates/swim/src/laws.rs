@@ -25,7 +25,7 @@ pub fn detection(n: u32, targets: TargetSelection) -> f64 {
     }
 }
 
-pub(super) const LAWS: &[Law<SwimSubject>] = &[Law {
+pub(super) const LAWS: &[TheoreticalValue<SwimSubject>] = &[TheoreticalValue {
     of: "detection_time",
     source: "Das, Gupta and Motivala 2002",
     says: |world, cluster| {

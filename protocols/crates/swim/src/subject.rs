@@ -29,7 +29,7 @@ impl Subject for SwimSubject {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
-    const LAWS: &'static [Law<Self>] = LAWS;
+    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 5, 8, 20])
         .survives(PermanentFailures::Minority)

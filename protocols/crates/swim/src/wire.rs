@@ -73,7 +73,7 @@ pub enum Payload {
 impl Message {
     /// Returns the kind of the message.
     #[must_use]
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> MessageKindId {
         self.what.kind()
     }
 }

@@ -113,7 +113,7 @@ impl Protocol for Node {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match (&mut *self, record) {
                 (Self::Catalogue(catalogue), Record::Snapshot(attempt, snapshot)) => {
@@ -165,7 +165,7 @@ impl Protocol for Node {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
-use sim_core::check::consistency::{Level, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
@@ -17,7 +17,7 @@ pub struct TableCommitsSubject;
 
 impl Subject for TableCommitsSubject {
     type Protocol = Node;
-    type Client = OneReply<Node>;
+    type Client = SingleReplyClient<Node>;
 
     const NAME: &'static str = "table_commits";
     const PROMISE: &'static str = "serializable transactions on a table of files, using compare-and-swap on its \
@@ -34,7 +34,7 @@ impl Subject for TableCommitsSubject {
     const QUANTITIES: &'static [Quantity<Self>] = &[Quantity {
         name: "files",
         about: "the number of files in the store at the end of the run",
-        gauge: Gauge::Lengths(|run| match run.process(Seat(STORE.0)) {
+        gauge: Gauge::Lengths(|run| match run.process(MachineId(STORE.0)) {
             Some(Node::Store(store)) => vec![Duration::from_secs(store.files.len() as u64)],
             _ => Vec::new(),
         }),
@@ -67,7 +67,7 @@ const PROPERTIES: &[Property<TableCommitsSubject>] = &[
     Property::of_the_history(
         "serializable",
         "transactions appear to run one at a time, each between its request and its reply",
-        || consistent(Level::Serializable, RequiredOrder::Time),
+        || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::invariant::<StateDurability<Node>>(),
 ];

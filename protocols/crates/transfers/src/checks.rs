@@ -73,7 +73,7 @@ impl EventualSettlement {
     }
 }
 
-impl Goal<BankNode> for EventualSettlement {
+impl LivenessChecker<BankNode> for EventualSettlement {
     fn observe(&mut self, step: &Step<'_, BankNode>) {
         let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
         for (shard, replica) in replicas.iter().enumerate() {

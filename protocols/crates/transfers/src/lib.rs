@@ -140,7 +140,7 @@ impl Protocol for BankNode {
         Self { config, replicas: (0..config.shards.get()).map(replica).collect() }
     }
 
-    fn restore(&mut self, found: Recovered<Record>) {
+    fn restore(&mut self, found: RecoveredRecords<Record>) {
         let disk: Vec<_> = found.into_iter().collect();
         for (guest, replica) in self.replicas.iter_mut().enumerate() {
             replica.raft.restore(embed::records_of::<Self, _>(guest, &disk));
@@ -191,11 +191,11 @@ impl Protocol for BankNode {
         self.step(cx, shard, |replica, cx| replica.on_request(cx, id, request));
     }
 
-    fn kind(message: &Message) -> Kind {
+    fn kind(message: &Message) -> MessageKindId {
         message.kind()
     }
 
-    fn embedded_kind(message: &Message) -> Option<Kind> {
+    fn embedded_kind(message: &Message) -> Option<MessageKindId> {
         let Message::Raft(_, message) = message else { return None };
         Some(embed::kind::<Self>(Message::NAMES, 0, message.kind()))
     }

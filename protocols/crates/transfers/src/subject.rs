@@ -15,7 +15,7 @@ pub struct TransfersSubject;
 
 impl Subject for TransfersSubject {
     type Protocol = BankNode;
-    type Client = OneReply<BankNode>;
+    type Client = SingleReplyClient<BankNode>;
 
     const NAME: &'static str = "transfers";
     const PROMISE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
@@ -50,7 +50,7 @@ impl Subject for TransfersSubject {
 
 /// Generates a transaction on distinct accounts. Amounts go up to the opening balance, so that some transfers have
 /// insufficient funds.
-fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
+fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     let accounts = u64::from(scope.keys.max(2));
     let one = draw.below(accounts);
     let other = (one + 1 + draw.below(accounts - 1)) % accounts;

@@ -162,7 +162,7 @@ pub struct TransactionTermination {
     in_doubt: BlockedNodeTracker<RequestId>,
 }
 
-impl Goal<TwoPhaseCommit> for TransactionTermination {
+impl LivenessChecker<TwoPhaseCommit> for TransactionTermination {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) {
         let Some(TwoPhaseCommit::Participant(participant)) = step.state else { return };
         self.in_doubt.see(step.time, step.node, participant.in_doubt().first().copied());

@@ -18,7 +18,7 @@ pub struct TwoPhaseCommitSubject;
 
 impl Subject for TwoPhaseCommitSubject {
     type Protocol = TwoPhaseCommit;
-    type Client = OneReply<TwoPhaseCommit>;
+    type Client = SingleReplyClient<TwoPhaseCommit>;
 
     const NAME: &'static str = "two_phase_commit";
     const PROMISE: &'static str = "all participants commit a transaction or none does; they block while the coordinator is down";

@@ -54,7 +54,7 @@ mod testing;
 use std::num::NonZeroU32;
 
 use sim_core::files::{Call, Files};
-use sim_core::protocol::{DiskDone, Medium, Tag};
+use sim_core::protocol::{StorageFormat, SyncOutcome, Tag};
 use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -117,7 +117,7 @@ impl Protocol for WriteAheadLog {
     type Reply = Output;
     type Record = Call;
 
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
@@ -132,7 +132,7 @@ impl Protocol for WriteAheadLog {
         }
     }
 
-    fn restore(&mut self, found: Recovered<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<Call>) {
         self.found = found.into();
     }
 
@@ -151,10 +151,10 @@ impl Protocol for WriteAheadLog {
         }
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         match done {
-            DiskDone::Synced(Tag(lsn)) => self.on_durable(cx, lsn),
-            DiskDone::Failed(_) => self.on_sync_failure(cx),
+            SyncOutcome::Synced(Tag(lsn)) => self.on_durable(cx, lsn),
+            SyncOutcome::Failed(_) => self.on_sync_failure(cx),
         }
     }
 

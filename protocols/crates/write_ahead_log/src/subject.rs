@@ -14,7 +14,7 @@ pub struct WriteAheadLogSubject;
 
 impl Subject for WriteAheadLogSubject {
     type Protocol = WriteAheadLog;
-    type Client = OneReply<WriteAheadLog>;
+    type Client = SingleReplyClient<WriteAheadLog>;
 
     const NAME: &'static str = "write_ahead_log";
     const PROMISE: &'static str =

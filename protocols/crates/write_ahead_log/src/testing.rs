@@ -1,7 +1,7 @@
 //! Helpers for the unit tests: a node with its files.
 
 use sim_core::files::Files;
-use sim_core::protocol::{DiskDone, Tag};
+use sim_core::protocol::{SyncOutcome, Tag};
 use sim_protocol_parts::kv::parse_command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::formatted_effects;
@@ -48,10 +48,10 @@ impl TestStore {
     }
 
     pub(super) fn synced(&mut self, lsn: u64) -> Vec<String> {
-        self.call_handler(|process, cx| process.on_disk(cx, DiskDone::Synced(Tag(lsn))))
+        self.call_handler(|process, cx| process.on_disk(cx, SyncOutcome::Synced(Tag(lsn))))
     }
 
     pub(super) fn sync_fails(&mut self, lsn: u64) -> Vec<String> {
-        self.call_handler(|process, cx| process.on_disk(cx, DiskDone::Failed(Tag(lsn))))
+        self.call_handler(|process, cx| process.on_disk(cx, SyncOutcome::Failed(Tag(lsn))))
     }
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use ::omnipaxos::messages::Message;
 use ::omnipaxos::messages::ballot_leader_election::HeartbeatMsg;
 use ::omnipaxos::messages::sequence_paxos::PaxosMsg;
-use sim_core::protocol::Kind;
+use sim_core::protocol::MessageKindId;
 
 use super::disk::Proposal;
 use crate::hashed::hash_debug_output;
@@ -48,8 +48,8 @@ pub(super) const MESSAGES: &[&str] = &[
     "Other",
 ];
 
-pub(super) fn kind(message: &Message<Proposal>) -> Kind {
-    Kind(match message {
+pub(super) fn kind(message: &Message<Proposal>) -> MessageKindId {
+    MessageKindId(match message {
         Message::BLE(message) => match message.msg {
             HeartbeatMsg::Request(_) => 1,
             HeartbeatMsg::Reply(_) => 2,

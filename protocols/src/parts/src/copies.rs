@@ -35,7 +35,7 @@ impl<C: PartialEq> EventualReplicaEquality<C> {
     }
 }
 
-impl<P: ConvergentReplica> Goal<P> for EventualReplicaEquality<P::Copy> {
+impl<P: ConvergentReplica> LivenessChecker<P> for EventualReplicaEquality<P::Copy> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         if self.nodes.contains_key(&step.node) && step.records().next().is_none() {

@@ -12,7 +12,7 @@
 use std::marker::PhantomData;
 
 use sim_core::check::Unhashed;
-use sim_core::context::Lift;
+use sim_core::context::EffectAdapter;
 use sim_core::protocol::{RecoveredEntry, Tag};
 
 use crate::prelude::*;
@@ -74,7 +74,7 @@ pub fn run<H: Host<G>, G: Protocol, T>(
 /// Converts the effects of the embedded protocol instance with this index into effects of the host `H`.
 struct GuestAdapter<H>(usize, PhantomData<H>);
 
-impl<H: Host<G>, G: Protocol> Lift<G> for GuestAdapter<H> {
+impl<H: Host<G>, G: Protocol> EffectAdapter<G> for GuestAdapter<H> {
     type Outer = H;
 
     fn message(&mut self, message: G::Message) -> H::Message {
@@ -113,7 +113,7 @@ pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>
 pub fn records_of<H: Host<G>, G: Protocol>(
     guest: usize,
     disk: &[RecoveredEntry<H::Record>],
-) -> Recovered<G::Record> {
+) -> RecoveredRecords<G::Record> {
     let mut own = Vec::new();
     for found in disk {
         match found {
@@ -132,7 +132,7 @@ pub fn records_of<H: Host<G>, G: Protocol>(
             RecoveredEntry::Corrupt => own.push(RecoveredEntry::Corrupt),
         }
     }
-    Recovered::new(own)
+    RecoveredRecords::new(own)
 }
 
 /// Builds the cluster description for a guest on node `me`. The guest inherits that node's [flaw](Cluster::mutant).
@@ -151,10 +151,10 @@ pub fn cluster<C, D>(me: NodeId, hosts: &Cluster<C>, config: impl Fn(NodeId) -> 
 /// If there are more than 256 kinds in total.
 #[inline]
 #[must_use]
-pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: Kind) -> Kind {
+pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: MessageKindId) -> MessageKindId {
     let before = H::EMBEDDED_MESSAGES[..position].iter().map(|(_, names)| names.len());
     let number = own.len() + before.sum::<usize>() + usize::from(wrapped.0);
-    Kind(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
+    MessageKindId(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
 }
 
 /// Checks the guest protocol's invariant `I` on a host, under the same name and separately for each guest number.

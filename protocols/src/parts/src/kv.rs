@@ -9,7 +9,7 @@ use crate::prelude::*;
 
 /// Creates a linearizability checker for a model such as [`Kv`].
 pub use sim_core::check::linearizable::judge as linearizable;
-use sim_core::history::{Access, Reading, Value};
+use sim_core::history::{Access, GenericOperation, Value};
 
 use crate::client::ReadWriteRequest;
 use crate::operations::below;
@@ -89,7 +89,9 @@ pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
 
 /// Declares the `linearizable` property with a checker such as [`Kv::linearizable`].
 #[must_use]
-pub const fn linearizability<S: Subject>(judge: fn() -> subject::JudgeOf<S>) -> Property<S> {
+pub const fn linearizability<S: Subject>(
+    judge: fn() -> subject::HistoryCheckerOf<S>,
+) -> Property<S> {
     let about = "every operation appears to take effect at a single instant between its request and \
      its reply";
     Property::of_the_history("linearizable", about, judge)
@@ -99,7 +101,7 @@ impl Kv {
     /// Creates the [`linearizable`] checker for this store. Not being generic, it is compiled only once for all
     /// protocols.
     #[must_use]
-    pub fn linearizable() -> Box<dyn Judge<Command, Output>> {
+    pub fn linearizable() -> Box<dyn HistoryChecker<Command, Output>> {
         linearizable::<Self>()
     }
 
@@ -205,7 +207,12 @@ impl Command {
 /// # Panics
 /// If there is no such operation.
 #[must_use]
-pub fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
+pub fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    id: RequestId,
+    draw: &mut KeyedRng,
+) -> Command {
     let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "put" => Command::Put { key, value: value_of(id) },
@@ -288,7 +295,7 @@ pub fn parse_value(text: &str) -> Result<u64, String> {
 /// Describes a command and its result, if known, as reads and writes of a register. Deletions have no accesses, because
 /// [`Access`] cannot express them.
 #[must_use]
-pub fn reading(command: &Command, output: Option<&Output>) -> Reading {
+pub fn reading(command: &Command, output: Option<&Output>) -> GenericOperation {
     let object = Value::Name(format!("{:?}", command.key()));
     let at = || object.clone();
     let found = match (command, output) {
@@ -315,7 +322,7 @@ pub fn reading(command: &Command, output: Option<&Output>) -> Reading {
         }
     };
     let declined = matches!(output, Some(Output::Differs));
-    Reading { function, object: Some(object), given, found, declined, accesses }
+    GenericOperation { function, object: Some(object), given, found, declined, accesses }
 }
 
 impl fmt::Debug for Key {
@@ -331,7 +338,7 @@ impl fmt::Debug for Key {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::check::Judgement;
+    use sim_core::check::HistoryVerdict;
     use sim_core::history::{History, Outcome};
     use sim_core::id::ClientId;
     use sim_core::time::Time;
@@ -422,7 +429,7 @@ mod tests {
     #[test]
     fn each_request_writes_a_value_of_its_own() {
         let id = |client, number| RequestId { client: ClientId(client), number };
-        let scope = Scope { keys: 1, nodes: 3 };
+        let scope = OperationBounds { keys: 1, nodes: 3 };
         let mut chance = sim_core::rng::Key::new(1).draw();
         let puts = [id(0, 1), id(0, 2), id(1, 1)].map(|id| draw(0, scope, id, &mut chance));
         assert_eq!(format!("{puts:?}"), "[put x 1000001, put x 1000002, put x 2000001]");
@@ -444,7 +451,7 @@ mod tests {
             history
         };
         let mut judge = linearizable::<Kv>();
-        assert_eq!(judge.judge(&history(Output::Value(2))), Judgement::Holds);
-        assert!(matches!(judge.judge(&history(Output::Value(1))), Judgement::Violated(_)));
+        assert_eq!(judge.judge(&history(Output::Value(2))), HistoryVerdict::Holds);
+        assert!(matches!(judge.judge(&history(Output::Value(1))), HistoryVerdict::Violated(_)));
     }
 }

@@ -5,12 +5,12 @@ use sim_core::subject::NodeByName;
 use crate::prelude::*;
 
 /// Returns a random number in `0..bound`, or 0 if `bound` is 0.
-pub fn below(bound: u32, draw: &mut Draw) -> u32 {
+pub fn below(bound: u32, draw: &mut KeyedRng) -> u32 {
     u32::try_from(draw.below(bound.max(1).into())).expect("the value is less than a u32 bound")
 }
 
 /// Picks a random node, excluding the first `spared` nodes.
-pub fn node_after(spared: u32, scope: Scope, draw: &mut Draw) -> NodeId {
+pub fn node_after(spared: u32, scope: OperationBounds, draw: &mut KeyedRng) -> NodeId {
     NodeId(spared + below(scope.nodes.saturating_sub(spared), draw))
 }
 

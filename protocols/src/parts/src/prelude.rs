@@ -11,19 +11,23 @@ pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
 pub use sim_core::chance::{Chance, Delay};
-pub use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
-pub use sim_core::client::OneReply;
+pub use sim_core::check::{
+    Goal, HistoryChecker, HistoryVerdict, Invariant, Judge, Judgement, LivenessChecker, Step,
+};
+pub use sim_core::client::{OneReply, SingleReplyClient};
 pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;
 pub use sim_core::hash::content;
 pub use sim_core::history::History;
-pub use sim_core::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
-pub use sim_core::protocol::{Cluster, Kind, Never, Protocol, Recovered};
-pub use sim_core::rng::Draw;
+pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId, Seat};
+pub use sim_core::protocol::{
+    Cluster, Kind, MessageKindId, Never, Protocol, Recovered, RecoveredRecords,
+};
+pub use sim_core::rng::{Draw, KeyedRng};
 pub use sim_core::subject::{
     self, Check, Described, ExploreOf, FaultModel, Flaws, Forgery, Gauge, Hazard, Law, Named,
-    Operations, OperationsOf, PermanentFailures, Point, Property, Quantity, Review, RunOf, Scope,
-    Subject,
+    OperationBounds, Operations, OperationsOf, PermanentFailures, Point, Property, Quantity,
+    Review, RunOf, Scope, Subject, TheoreticalValue,
 };
 pub use sim_core::time::{Duration, Time};
 

@@ -1,6 +1,6 @@
 //! Items kept for compatibility with earlier releases.
 
-use sim_core::check::Judge;
+use sim_core::check::HistoryChecker;
 use sim_core::check::isolation::{Isolation, Level};
 use sim_core::{Context, Protocol};
 
@@ -9,7 +9,7 @@ use crate::transactions::{OPERATIONS, ReadResults, Transaction};
 
 /// Creates a checker for an isolation level. Superseded by [`consistent`](crate::transactions::consistent).
 #[must_use]
-pub fn isolated(level: Level) -> Box<dyn Judge<Transaction, ReadResults>> {
+pub fn isolated(level: Level) -> Box<dyn HistoryChecker<Transaction, ReadResults>> {
     Box::new(Isolation::new(level, OPERATIONS.reading))
 }
 

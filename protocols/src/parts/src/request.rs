@@ -1,7 +1,7 @@
 //! Requests and replies for a cluster with dynamic membership.
 
 use sim_core::check::linearizable::Model;
-use sim_core::history::Reading;
+use sim_core::history::GenericOperation;
 use sim_core::subject::NodeByName;
 
 use crate::kv::{self, Command, Kv, Output};
@@ -88,7 +88,12 @@ pub const OPERATIONS: Operations<Request<Command>, Request<Command>, Reply<Outpu
     reading: |_, request, reply| reading(request, reply),
 };
 
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request<Command> {
+fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    id: RequestId,
+    draw: &mut KeyedRng,
+) -> Request<Command> {
     if operation < OPERATIONS.usual() {
         return Request::Command(kv::draw(operation, scope, id, draw));
     }
@@ -132,7 +137,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
 }
 
 /// Describes a request as reads and writes. Administrative commands access no keys.
-fn reading(request: &Request<Command>, reply: Option<&Reply<Output>>) -> Option<Reading> {
+fn reading(request: &Request<Command>, reply: Option<&Reply<Output>>) -> Option<GenericOperation> {
     match request {
         Request::Command(command) => Some(kv::reading(command, reply.and_then(Reply::output))),
         Request::Order(_) => None,
@@ -158,7 +163,7 @@ impl KvStoreModel {
     /// Creates the [`kv::linearizable`] checker for this store. Not being generic, it is compiled only once for all
     /// protocols.
     #[must_use]
-    pub fn linearizable() -> Box<dyn Judge<Request<Command>, Reply<Output>>> {
+    pub fn linearizable() -> Box<dyn HistoryChecker<Request<Command>, Reply<Output>>> {
         kv::linearizable::<Self>()
     }
 }

@@ -18,7 +18,7 @@ pub const fn request(number: u32) -> RequestId {
 
 /// Builds a completed step of node `me` at time 1 ns, for passing to a checker.
 pub fn step<'a, P: Protocol>(me: u32, state: &'a P, effects: &'a [Effect<P>]) -> Step<'a, P> {
-    let (time, seat, node) = (Time::from_nanos(1), Seat(me), NodeId(me));
+    let (time, seat, node) = (Time::from_nanos(1), MachineId(me), NodeId(me));
     Step { time, seat, node, incarnation: 0, state: Some(state), effects }
 }
 
@@ -59,7 +59,7 @@ impl<P: Protocol> TestNode<P> {
     /// Restarts the node with these records on its disk.
     pub fn restart_from(&mut self, records: impl IntoIterator<Item = P::Record>) -> Vec<String> {
         let records = records.into_iter().map(RecoveredEntry::Record).collect();
-        self.node.restore(Recovered::new(records));
+        self.node.restore(RecoveredRecords::new(records));
         self.boot()
     }
 

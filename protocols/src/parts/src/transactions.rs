@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use sim_core::check::Judge;
-use sim_core::check::consistency::{Level, ListAppend, RequiredOrder};
-use sim_core::history::{Access, Reading, Value};
+use sim_core::check::HistoryChecker;
+use sim_core::check::consistency::{ConsistencyModel, ListAppend, RequiredOrder};
+use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::id::{ClientId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{Operations, Scope};
+use sim_core::rng::KeyedRng;
+use sim_core::subject::{OperationBounds, Operations};
 
 use crate::kv::{self, Key, parse_key};
 use crate::operations::below;
@@ -51,9 +51,9 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
 /// real time.
 #[must_use]
 pub fn consistent(
-    level: Level,
+    level: ConsistencyModel,
     required_order: RequiredOrder,
-) -> Box<dyn Judge<Transaction, ReadResults>> {
+) -> Box<dyn HistoryChecker<Transaction, ReadResults>> {
     Box::new(ListAppend::new(level, required_order, OPERATIONS.reading))
 }
 
@@ -73,7 +73,12 @@ impl List {
 }
 
 /// Generates a transaction over two random keys, or over one if they coincide.
-fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Transaction {
+fn draw(
+    operation: usize,
+    scope: OperationBounds,
+    _: RequestId,
+    draw: &mut KeyedRng,
+) -> Transaction {
     let mut key = || Key(below(scope.keys, draw));
     let (one, other) = (key(), key());
     let (mut appends, mut reads) = (vec![one], vec![other]);
@@ -126,7 +131,11 @@ fn parse_told(text: &str) -> Result<ReadResults, String> {
 }
 
 /// Describes a transaction as protocol-independent reads and appends.
-fn reading(id: RequestId, transaction: &Transaction, found: Option<&ReadResults>) -> Reading {
+fn reading(
+    id: RequestId,
+    transaction: &Transaction,
+    found: Option<&ReadResults>,
+) -> GenericOperation {
     let name = |key: Key| Value::Name(format!("{key:?}"));
     // Lists can be long, so store IDs as numbers rather than strings.
     let value = |id: &RequestId| Value::Number(kv::value_of(*id));
@@ -137,7 +146,7 @@ fn reading(id: RequestId, transaction: &Transaction, found: Option<&ReadResults>
     };
     let append = |key: &Key| Access::Append { object: name(*key), value: value(&id) };
     let accesses = transaction.read().map(read).chain(transaction.appends.iter().map(append));
-    Reading {
+    GenericOperation {
         function: "transaction",
         object: None,
         given: Value::Nil,

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::Time;
-use sim_core::check::consistency::Fate;
+use sim_core::check::consistency::CommitStatus;
 use sim_core::history::{History, Outcome as CheckerOutcome};
 use sim_core::id::{ClientId, RequestId};
 
@@ -172,11 +172,11 @@ impl Call {
         self.outcome == Outcome::Ok
     }
 
-    pub(crate) const fn fate(&self) -> Fate {
+    pub(crate) const fn fate(&self) -> CommitStatus {
         match self.outcome {
-            Outcome::Ok => Fate::Committed,
-            Outcome::Failed => Fate::Undone,
-            Outcome::Unknown => Fate::Unknown,
+            Outcome::Ok => CommitStatus::Committed,
+            Outcome::Failed => CommitStatus::Undone,
+            Outcome::Unknown => CommitStatus::Unknown,
         }
     }
 

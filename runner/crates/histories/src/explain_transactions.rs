@@ -1,6 +1,6 @@
 //! Explains transaction anomalies in English.
 
-use sim_core::check::consistency::{Anomaly, Dependency, Finding, Kind, RequiredOrder};
+use sim_core::check::consistency::{Anomaly, Dependency, DependencyKind, Finding, RequiredOrder};
 
 use super::symbols::Symbol;
 use super::verdict::{Edge, Explanation};
@@ -72,10 +72,10 @@ pub(crate) fn explanation(
     let index = |transaction: u32| found.among.binary_search(&transaction).unwrap_or(0);
     let edge = |it: &Dependency| {
         let kind = match it.kind {
-            Kind::Overwrote => "ww",
-            Kind::Read => "wr",
-            Kind::Missed => "rw",
-            Kind::Session => "process",
+            DependencyKind::Overwrote => "ww",
+            DependencyKind::Read => "wr",
+            DependencyKind::Missed => "rw",
+            DependencyKind::Session => "process",
             _ => "realtime",
         };
         Edge { from: index(it.from), to: index(it.to), kind }
@@ -142,7 +142,7 @@ impl<'a> AnomalyEvidence<'a> {
         let mut reasons: Vec<String> = Vec::new();
         for dependency in cycle {
             let mut reason = self.reason(dependency);
-            if let (Kind::Overwrote, None) = (dependency.kind, dependency.since)
+            if let (DependencyKind::Overwrote, None) = (dependency.kind, dependency.since)
                 && let Some(reader) = self.reader_of(dependency.object)
             {
                 reason.push_str(&format!(", as the read by {} shows", self.line(reader)));
@@ -165,24 +165,26 @@ impl<'a> AnomalyEvidence<'a> {
         let (from, to) = (self.line(it.from), self.line(it.to));
         let object = self.object(it.object);
         match (it.kind, it.since) {
-            (Kind::Overwrote, None) => format!("{from} wrote to {object} before {to} did"),
-            (Kind::Overwrote, Some(since)) => {
+            (DependencyKind::Overwrote, None) => {
+                format!("{from} wrote to {object} before {to} did")
+            }
+            (DependencyKind::Overwrote, Some(since)) => {
                 let since = self.line(since);
                 format!(
                     "{from} wrote to {object} before {to} did, because {since} had seen the effects of \
                      {from} but read the value that {to} wrote"
                 )
             }
-            (Kind::Read, _) => format!("{to} read what {from} wrote to {object}"),
-            (Kind::Missed, _) => match self.written(it.to, it.object) {
+            (DependencyKind::Read, _) => format!("{to} read what {from} wrote to {object}"),
+            (DependencyKind::Missed, _) => match self.written(it.to, it.object) {
                 Symbol::NIL => format!("{from} read {object} and did not see the write by {to}"),
                 value => {
                     let value = self.recorded.symbols.show(value);
                     format!("{from} read {object} and did not see {value}, which {to} wrote")
                 }
             },
-            (Kind::Session, _) => format!("{from} came before {to} in the same process"),
-            (Kind::Time, _) => format!("{from} returned before {to} was invoked"),
+            (DependencyKind::Session, _) => format!("{from} came before {to} in the same process"),
+            (DependencyKind::Time, _) => format!("{from} returned before {to} was invoked"),
             _ => format!("{from} came before {to}"),
         }
     }
@@ -240,7 +242,7 @@ impl<'a> AnomalyEvidence<'a> {
                     && (read.value == write.value || write.kind == AccessKind::Append && has())
             });
             if is_read {
-                return Some(dependency(Kind::Read, Some(write.key.bits())));
+                return Some(dependency(DependencyKind::Read, Some(write.key.bits())));
             }
         }
         let [one, other] = [from, to].map(|index| &self.recorded.calls[index as usize]);
@@ -248,10 +250,10 @@ impl<'a> AnomalyEvidence<'a> {
             && from < to
             && one.process == other.process
         {
-            return Some(dependency(Kind::Session, None));
+            return Some(dependency(DependencyKind::Session, None));
         }
         let is_over = one.ended.is_some_and(|ended| one.is_ok() && ended < other.invoked);
         (self.required_order == RequiredOrder::Time && is_over)
-            .then(|| dependency(Kind::Time, None))
+            .then(|| dependency(DependencyKind::Time, None))
     }
 }

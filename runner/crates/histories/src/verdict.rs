@@ -1,6 +1,6 @@
 //! A verdict on a history, and the operations that prove it.
 
-use sim_core::check::consistency::{Level, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 
 use super::checking::inapplicable;
 use super::initial::InitialValues;
@@ -128,27 +128,31 @@ impl Consistency {
     }
 
     /// Returns the equivalent settings for the transaction checker.
-    pub(super) const fn level(self) -> (Level, RequiredOrder) {
+    pub(super) const fn level(self) -> (ConsistencyModel, RequiredOrder) {
         match self {
             Self::Linearizable | Self::StrictSerializable => {
-                (Level::Serializable, RequiredOrder::Time)
+                (ConsistencyModel::Serializable, RequiredOrder::Time)
             }
             Self::Sequential | Self::StrongSessionSerializable => {
-                (Level::Serializable, RequiredOrder::Sessions)
+                (ConsistencyModel::Serializable, RequiredOrder::Sessions)
             }
             Self::Serializable | Self::RepeatableRead => {
-                (Level::Serializable, RequiredOrder::Nothing)
+                (ConsistencyModel::Serializable, RequiredOrder::Nothing)
             }
-            Self::StrongSnapshotIsolation => (Level::Snapshot, RequiredOrder::Time),
-            Self::StrongSessionSnapshotIsolation => (Level::Snapshot, RequiredOrder::Sessions),
-            Self::SnapshotIsolation => (Level::Snapshot, RequiredOrder::Nothing),
-            Self::Causal => (Level::Causal, RequiredOrder::Sessions),
-            Self::ReadAtomic => (Level::ReadAtomic, RequiredOrder::Sessions),
-            Self::ReadCommitted => (Level::ReadCommitted, RequiredOrder::Nothing),
-            Self::ReadYourWrites => (Level::ReadYourWrites, RequiredOrder::Sessions),
-            Self::MonotonicReads => (Level::MonotonicReads, RequiredOrder::Sessions),
-            Self::MonotonicWrites => (Level::MonotonicWrites, RequiredOrder::Sessions),
-            Self::WritesFollowReads => (Level::WritesFollowReads, RequiredOrder::Sessions),
+            Self::StrongSnapshotIsolation => (ConsistencyModel::Snapshot, RequiredOrder::Time),
+            Self::StrongSessionSnapshotIsolation => {
+                (ConsistencyModel::Snapshot, RequiredOrder::Sessions)
+            }
+            Self::SnapshotIsolation => (ConsistencyModel::Snapshot, RequiredOrder::Nothing),
+            Self::Causal => (ConsistencyModel::Causal, RequiredOrder::Sessions),
+            Self::ReadAtomic => (ConsistencyModel::ReadAtomic, RequiredOrder::Sessions),
+            Self::ReadCommitted => (ConsistencyModel::ReadCommitted, RequiredOrder::Nothing),
+            Self::ReadYourWrites => (ConsistencyModel::ReadYourWrites, RequiredOrder::Sessions),
+            Self::MonotonicReads => (ConsistencyModel::MonotonicReads, RequiredOrder::Sessions),
+            Self::MonotonicWrites => (ConsistencyModel::MonotonicWrites, RequiredOrder::Sessions),
+            Self::WritesFollowReads => {
+                (ConsistencyModel::WritesFollowReads, RequiredOrder::Sessions)
+            }
         }
     }
 }

@@ -5,9 +5,10 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::check::consistency::Fate;
+use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::{
-    Anomaly, Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
+    Anomaly, Bank, Counter, EchoReplyChecker, Finding, GrowOnlySetChecker, Log, LongForkChecker,
+    Message, Queue, Report, UniqueIdChecker,
 };
 
 use super::calls::{CallError, SingleObjectCall};
@@ -292,7 +293,7 @@ impl CheckerAdapter<'_> {
     fn report(&mut self, workload: Workload, calls: &[usize]) -> Result<Report, HistoryError> {
         match workload {
             Workload::GrowOnlySet | Workload::Comments => {
-                let mut elements = Elements::default();
+                let mut elements = GrowOnlySetChecker::default();
                 self.each(calls, |history, call, single| {
                     if single.function != "read" {
                         elements.add(call.fate(), call.open(), single.argument.bits());
@@ -334,7 +335,7 @@ impl CheckerAdapter<'_> {
                 })?;
                 // Model the initial value as an addition at position 0. Event positions start at 1, so it precedes
                 // every call.
-                counter.add(Fate::Committed, 0..0, self.known.start);
+                counter.add(CommitStatus::Committed, 0..0, self.known.start);
                 let is_always = workload == Workload::Counter;
                 Ok(if is_always { counter.within_bounds() } else { counter.in_the_end() })
             }
@@ -342,7 +343,7 @@ impl CheckerAdapter<'_> {
                 self.bank(calls, workload == Workload::OverdraftBank)
             }
             Workload::LongFork => {
-                let mut forks = Forks::default();
+                let mut forks = LongForkChecker::default();
                 self.each(calls, |history, call, single| {
                     let Some(found) = read(call, single) else { return Ok(false) };
                     let registers = accesses(&history.symbols, found).ok_or_else(|| {
@@ -355,7 +356,7 @@ impl CheckerAdapter<'_> {
                 Ok(forks.report())
             }
             Workload::UniqueIds => {
-                let mut ids = Ids::default();
+                let mut ids = UniqueIdChecker::default();
                 self.each(calls, |_, call, single| {
                     let CallResult::Value(id) = single.result else { return Ok(false) };
                     if call.is_ok() {
@@ -490,7 +491,7 @@ impl CheckerAdapter<'_> {
 
     /// Checks the echo workload. Maelstrom records the whole reply, whose `:echo` field should equal the request.
     fn echoes(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
-        let mut echoes = Echoes::default();
+        let mut echoes = EchoReplyChecker::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
             let (true, CallResult::Value(found)) = (call.is_ok(), single.result) else {

@@ -10,7 +10,7 @@ mod successes;
 mod workloads;
 
 use serde_json::Value;
-use sim_core::check::{Judge, Judgement};
+use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
 use sim_core::subject::{Check, Property};
 use sim_histories::Consistency;
@@ -157,18 +157,18 @@ type HistoryEntry = sim_core::history::Operation<Operation, OperationResult>;
 /// Adapts a function to the checker trait.
 struct FnChecker<F>(F);
 
-impl<F: Fn(&History<Operation, OperationResult>) -> Judgement> Judge<Operation, OperationResult>
-    for FnChecker<F>
+impl<F: Fn(&History<Operation, OperationResult>) -> HistoryVerdict>
+    HistoryChecker<Operation, OperationResult> for FnChecker<F>
 {
-    fn judge(&mut self, history: &History<Operation, OperationResult>) -> Judgement {
+    fn judge(&mut self, history: &History<Operation, OperationResult>) -> HistoryVerdict {
         self.0(history)
     }
 }
 
-type BoxedChecker = Box<dyn Judge<Operation, OperationResult>>;
+type BoxedChecker = Box<dyn HistoryChecker<Operation, OperationResult>>;
 
 fn checker(
-    check: impl Fn(&History<Operation, OperationResult>) -> Judgement + 'static,
+    check: impl Fn(&History<Operation, OperationResult>) -> HistoryVerdict + 'static,
 ) -> BoxedChecker {
     Box::new(FnChecker(check))
 }
@@ -179,12 +179,14 @@ fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
 }
 
 /// Creates a checker from a function whose result may be inconclusive.
-fn check(property: fn(&[HistoryEntry]) -> Judgement) -> BoxedChecker {
+fn check(property: fn(&[HistoryEntry]) -> HistoryVerdict) -> BoxedChecker {
     checker(move |history| property(history.operations()))
 }
 
 /// Creates a checker for a property of the final state, which also needs to know when the last fault ended.
-fn final_state(property: fn(&[HistoryEntry], finals::LastFaultEnd) -> Judgement) -> BoxedChecker {
+fn final_state(
+    property: fn(&[HistoryEntry], finals::LastFaultEnd) -> HistoryVerdict,
+) -> BoxedChecker {
     checker(move |history| property(history.operations(), history.faults_ended()))
 }
 
@@ -192,8 +194,8 @@ fn transactions(consistency: Consistency) -> BoxedChecker {
     checker(move |history| workloads::isolated(history.operations(), consistency))
 }
 
-fn to_check_result(result: Result<(), String>) -> Judgement {
-    result.err().map_or(Judgement::Holds, Judgement::Violated)
+fn to_check_result(result: Result<(), String>) -> HistoryVerdict {
+    result.err().map_or(HistoryVerdict::Holds, HistoryVerdict::Violated)
 }
 
 /// Returns the operation's result, if it got a well-formed reply.
@@ -231,7 +233,7 @@ fn well_formed(history: &[HistoryEntry]) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::history::Moment;
+    use sim_core::history::HistoryTimestamp;
     use sim_core::id::ClientId;
     use sim_core::{Duration, RequestId, Time};
 
@@ -247,7 +249,7 @@ mod tests {
             let words: Vec<&str> = request.splitn(4, ' ').collect();
             let moment = |word: &str| {
                 let order = word.parse().unwrap();
-                Moment { time: Time::ZERO + Duration::from_millis(order), order }
+                HistoryTimestamp { time: Time::ZERO + Duration::from_millis(order), order }
             };
             HistoryEntry {
                 id: RequestId { client: ClientId(words[0].parse().unwrap()), number },

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use serde_json::Value;
-use sim_core::check::{Goal, Invariant, Step};
+use sim_core::check::{Invariant, LivenessChecker, Step};
 use sim_core::context::Effect;
 use sim_core::{Cluster, NodeId, Time};
 
@@ -180,7 +180,7 @@ pub(crate) struct StableLeader {
     deposed: Time,
 }
 
-impl Goal<Node> for StableLeader {
+impl LivenessChecker<Node> for StableLeader {
     fn observe(&mut self, step: &Step<'_, Node>) {
         match published(step) {
             Some((name, state)) if state.role == LEADER => {
@@ -259,7 +259,7 @@ impl ReplicaConvergence {
     }
 }
 
-impl Goal<Node> for ReplicaConvergence {
+impl LivenessChecker<Node> for ReplicaConvergence {
     fn observe(&mut self, step: &Step<'_, Node>) {
         let Some(node) = step.state.filter(|node| !node.is_service()) else { return };
         let values = match published(step) {

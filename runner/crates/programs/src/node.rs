@@ -7,7 +7,7 @@ use std::rc::Rc;
 use serde_json::Value;
 use sim_core::check::fail_node;
 use sim_core::files::{Call, Files};
-use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
+use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Effect, SyncTicket};
 
@@ -135,7 +135,7 @@ impl Protocol for Node {
     type Request = Request;
     type Reply = Request;
     type Record = Call;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let name = |node: u32| {
@@ -154,7 +154,7 @@ impl Protocol for Node {
         }
     }
 
-    fn restore(&mut self, recovered: Recovered<Call>) {
+    fn restore(&mut self, recovered: RecoveredRecords<Call>) {
         self.recovered = recovered.records().collect();
     }
 
@@ -222,10 +222,10 @@ impl Protocol for Node {
         self.deliver(cx, request);
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         let NodeBackend::Program(guest) = &mut self.process else { return };
-        let (DiskDone::Synced(tag) | DiskDone::Failed(tag)) = done;
-        guest.complete_sync(SyncTicket(tag.0), matches!(done, DiskDone::Synced(_)));
+        let (SyncOutcome::Synced(tag) | SyncOutcome::Failed(tag)) = done;
+        guest.complete_sync(SyncTicket(tag.0), matches!(done, SyncOutcome::Synced(_)));
         self.deliver(cx, []);
     }
 

@@ -5,8 +5,8 @@
 use std::fmt;
 
 use serde_json::{Value, json};
-use sim_core::rng::Draw;
-use sim_core::subject::{Operations, Scope};
+use sim_core::rng::KeyedRng;
+use sim_core::subject::{OperationBounds, Operations};
 use sim_core::{Duration, RequestId};
 
 use crate::answer::OperationResult;
@@ -163,9 +163,9 @@ impl Operation {
 }
 
 /// Generates a random operation of the given kind. Values are unique where Jepsen's checkers require it.
-fn draw(kind: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Operation {
+fn draw(kind: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Operation {
     let value = u64::from(id.client.0 + 1) * 1_000_000 + u64::from(id.number);
-    let key = |draw: &mut Draw| {
+    let key = |draw: &mut KeyedRng| {
         u32::try_from(draw.below(u64::from(scope.keys))).expect("the key count is a u32")
     };
     match NAMES[kind] {
@@ -372,7 +372,8 @@ mod tests {
     fn every_operation_is_read_as_it_is_printed() {
         let id = RequestId { client: ClientId(2), number: 7 };
         for kind in (0..NAMES.len()).filter(|kind| NAMES[*kind] != "read_existing") {
-            let operation = draw(kind, Scope { keys: 3, nodes: 3 }, id, &mut Key::new(1).draw());
+            let operation =
+                draw(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut Key::new(1).draw());
             assert_eq!(parse(&format!("{operation:?}")), Ok(operation));
         }
         assert_eq!(parse("count finally"), Ok(Operation::Count(ReadPhase::Finally)));

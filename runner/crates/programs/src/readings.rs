@@ -7,7 +7,7 @@
 
 use serde_json::{Value as Json, json};
 use sim_core::RequestId;
-use sim_core::history::{Reading, Value};
+use sim_core::history::{GenericOperation, Value};
 
 use crate::answer::OperationResult;
 use crate::operation::{Operation, ReadPhase};
@@ -17,7 +17,7 @@ pub(crate) fn reading(
     _: RequestId,
     operation: &Operation,
     answer: Option<&OperationResult>,
-) -> Option<Reading> {
+) -> Option<GenericOperation> {
     let (function, given) = invocation(operation)?;
     let found = match answer {
         Some(OperationResult::Value(reply)) => Some(completion(function, &given, reply)),
@@ -25,7 +25,7 @@ pub(crate) fn reading(
     };
     let text = |value: Json| Value::Name(value.to_string());
     let (given, found) = (text(given), found.map(text));
-    Some(Reading { function, object: None, given, found, declined: false, accesses: None })
+    Some(GenericOperation { function, object: None, given, found, declined: false, accesses: None })
 }
 
 /// Returns the `:f` and `:value` of an invocation.

@@ -155,7 +155,7 @@ fn not_isolated(reasons: &str) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::check::Judgement;
+    use sim_core::check::HistoryVerdict;
     use sim_core::check::linearizable::{Model, judge};
     use sim_core::history::{History, Outcome};
     use sim_core::id::ClientId;
@@ -217,7 +217,7 @@ mod tests {
                 );
             }
         }
-        let Judgement::Violated(message) = judge::<Counter>().judge(&history) else {
+        let HistoryVerdict::Violated(message) = judge::<Counter>().judge(&history) else {
             panic!("the history should not be linearizable")
         };
         named(&message).unwrap_or_else(|| panic!("{message}")).into()

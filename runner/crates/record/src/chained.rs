@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::decide::{Decider, Left, MidStepCrash, PendingStep, Sent, SharedDecider};
-use sim_core::id::{ClientId, Seat};
+use sim_core::decide::{Decider, Left, MidStepCrash, PendingStep, SharedDecider, TrafficHeader};
+use sim_core::id::{ClientId, MachineId};
 use sim_core::rng::Key;
-use sim_core::{Duration, Fate};
+use sim_core::{DeliveryOutcome, Duration};
 
 /// Combines two deciders, passing each decision of the first to the second as its proposed value.
 pub(crate) fn chained(
@@ -33,23 +33,23 @@ impl ChainedDecider {
 // Every trait method must be forwarded, including any that are added later.
 #[deny(clippy::missing_trait_methods)]
 impl Decider for ChainedDecider {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         self.decide_in_turn(drawn, |decider, drawn| decider.fate(sent, drawn))
     }
 
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         self.decide_in_turn(drawn, |decider, drawn| decider.timer(seat, timer, drawn))
     }
 
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
         self.decide_in_turn(drawn, |decider, drawn| decider.fsync(seat, drawn))
     }
 
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
+    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
         self.decide_in_turn(drawn, |decider, drawn| decider.choice(seat, of, drawn))
     }
 
-    fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
+    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
         self.decide_in_turn(drawn, |decider, drawn| decider.entropy(seat, drawn))
     }
 
@@ -65,11 +65,11 @@ impl Decider for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.trap(trap, drawn))
     }
 
-    fn crash_point(&mut self, seat: Seat, effects: usize, drawn: usize) -> usize {
+    fn crash_point(&mut self, seat: MachineId, effects: usize, drawn: usize) -> usize {
         self.decide_in_turn(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
     }
 
-    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+    fn left(&mut self, seat: MachineId, drawn: Left) -> Left {
         self.decide_in_turn(drawn, |decider, drawn| decider.left(seat, drawn))
     }
 

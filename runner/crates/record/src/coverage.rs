@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
 use sim_core::events::{Event, Observer};
-use sim_core::id::Seat;
+use sim_core::id::MachineId;
 
 use crate::signature::input_name;
 use sim_scenario::vocabulary::Vocabulary;
@@ -84,7 +84,7 @@ pub(crate) struct CoverageRecorder {
     messages: &'static [&'static str],
     coverage: Coverage,
     /// For each process, the role at the start of its current step and the input being handled.
-    under_way: BTreeMap<Seat, (&'static str, String)>,
+    under_way: BTreeMap<MachineId, (&'static str, String)>,
 }
 
 impl CoverageRecorder {

@@ -1,7 +1,7 @@
 //! The type-erased history of a run's client operations and their results.
 
 use sim_core::engine::Simulator;
-use sim_core::history::{Moment, Outcome as OperationOutcome, Reading};
+use sim_core::history::{GenericOperation, HistoryTimestamp, Outcome as OperationOutcome};
 use sim_core::id::{ClientId, RequestId};
 
 use sim_text::names::Names;
@@ -14,15 +14,15 @@ pub struct Operation {
     /// The operation and its arguments, as text.
     pub asked: String,
     /// When the operation was invoked.
-    pub invoked: Moment,
+    pub invoked: HistoryTimestamp,
     /// When the client got a result or gave up, or `None` if it was still waiting at the end of the run.
-    pub ended: Option<Moment>,
+    pub ended: Option<HistoryTimestamp>,
     /// How the operation ended.
     pub how: OperationStatus,
     /// The formatted reply, if there was one.
     pub told: Option<String>,
     /// A protocol-independent representation of the operation, if the protocol provides one.
-    pub reading: Option<Reading>,
+    pub reading: Option<GenericOperation>,
 }
 
 /// How an operation ended.

@@ -1,7 +1,7 @@
 //! The lines of a text trace, before layout and colouring.
 
 use sim_core::RequestId;
-use sim_core::protocol::Kind;
+use sim_core::protocol::MessageKindId;
 use sim_core::world::Endpoint;
 
 /// One line of a text trace.
@@ -44,7 +44,7 @@ pub(crate) enum LineStyle {
 /// The category of a line, used for filtering.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LineKind {
-    Message(Kind),
+    Message(MessageKindId),
     Client,
     /// The beginning or the end of a client's operation.
     Operation,
@@ -106,7 +106,7 @@ impl TraceLine {
     /// Whether the line matches a `--kind` filter.
     pub(crate) fn is_of_kind(&self, word: &str, messages: &[&str]) -> bool {
         let name = match self.sort {
-            LineKind::Message(Kind(kind)) => match messages.get(usize::from(kind)) {
+            LineKind::Message(MessageKindId(kind)) => match messages.get(usize::from(kind)) {
                 Some(name) => name,
                 None => first_word(&self.text),
             },

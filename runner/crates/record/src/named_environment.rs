@@ -6,7 +6,7 @@ use std::fmt;
 use sim_core::events::Process;
 use sim_core::id::{ClientId, NodeId, NodeSet};
 use sim_core::world::{Endpoint, World};
-use sim_core::{Seat, Time};
+use sim_core::{MachineId, Time};
 
 use sim_text::names::Names;
 
@@ -38,7 +38,7 @@ impl NamedEnvironment {
         Self { in_full: true, ..self }
     }
 
-    pub(crate) fn seat(&self, seat: Seat) -> String {
+    pub(crate) fn seat(&self, seat: MachineId) -> String {
         self.names.seat(seat, &self.world)
     }
 
@@ -73,7 +73,7 @@ impl NamedEnvironment {
     }
 
     /// Formats processes as `A,B`.
-    pub(crate) fn seats(&self, seats: &[Seat]) -> String {
+    pub(crate) fn seats(&self, seats: &[MachineId]) -> String {
         joined(seats.iter().map(|&seat| self.seat(seat)))
     }
 
@@ -84,7 +84,7 @@ impl NamedEnvironment {
 
     /// Whether `ends` includes every node.
     pub(crate) fn has_all_nodes(&self, ends: &[Endpoint]) -> bool {
-        (0..self.world.seats()).all(|seat| ends.contains(&Endpoint::Seat(Seat(seat))))
+        (0..self.world.seats()).all(|seat| ends.contains(&Endpoint::Seat(MachineId(seat))))
     }
 
     /// The names of all nodes.
@@ -99,7 +99,7 @@ impl NamedEnvironment {
             return vec![Endpoint::Client(client)];
         }
         let node = find_node(&self.names, name);
-        let seats = (0..self.world.seats()).map(Seat);
+        let seats = (0..self.world.seats()).map(MachineId);
         let called = seats
             .filter(|&seat| Some(self.world.identity(seat)) == node || self.seat(seat) == name);
         called.map(Endpoint::Seat).collect()

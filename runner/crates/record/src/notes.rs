@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::fmt;
 
 use sim_core::events::{Event as EngineEvent, Input};
-use sim_core::id::MarkedText;
+use sim_core::id::TextWithNodeIds;
 use sim_text::names::Names;
 use tracing::field::{Field, Visit};
 use tracing::subscriber::DefaultGuard;
@@ -19,7 +19,7 @@ thread_local! {
 pub(crate) struct LogMessage {
     pub(crate) level: Level,
     /// The message followed by its fields, in `tracing`'s usual format.
-    parts: Vec<MarkedText>,
+    parts: Vec<TextWithNodeIds>,
 }
 
 impl LogMessage {
@@ -69,7 +69,7 @@ pub(crate) fn take() -> Vec<LogMessage> {
 pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
     let is_listening = tracing::dispatcher::get_default(|current| current.is::<CaptureLayer>());
     is_listening.then_some(|text| {
-        let note = LogMessage { level: Level::INFO, parts: vec![MarkedText::new(text)] };
+        let note = LogMessage { level: Level::INFO, parts: vec![TextWithNodeIds::new(text)] };
         NOTES.with_borrow_mut(|notes| notes.push(note));
     })
 }
@@ -99,10 +99,10 @@ impl<S: Subscriber> Layer<S> for CaptureLayer {
 impl Visit for LogMessage {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
-            "message" => self.parts.insert(0, MarkedText::new(format_args!("{value:?}"))),
+            "message" => self.parts.insert(0, TextWithNodeIds::new(format_args!("{value:?}"))),
             // The trace already shows which node logged the message.
             "node" => {}
-            name => self.parts.push(MarkedText::new(format_args!(" {name}={value:?}"))),
+            name => self.parts.push(TextWithNodeIds::new(format_args!(" {name}={value:?}"))),
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use sim_core::Time;
 use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeId, RequestId, Seat};
+use sim_core::id::{MachineId, NodeId, RequestId};
 
 /// Counts the round trips of a run.
 #[derive(Default)]
@@ -13,9 +13,9 @@ pub(crate) struct RoundTripRecorder {
     /// For each step that handled a message, the index of the step that sent it.
     caused_by_step: Vec<Option<usize>>,
     /// The most recent step of each process.
-    last: BTreeMap<Seat, usize>,
+    last: BTreeMap<MachineId, usize>,
     /// The step that sent each message, keyed by sender and content hash.
-    sent: BTreeMap<(Seat, u64), usize>,
+    sent: BTreeMap<(MachineId, u64), usize>,
     /// The step count at the time each request was first sent.
     requested_at: BTreeMap<RequestId, usize>,
     /// The number of sequential hops up to each node's latest reply to a request.
@@ -33,7 +33,7 @@ impl RoundTripRecorder {
 
     /// Counts the messages on the causal path from a request to this process's reply, including the request and the
     /// reply.
-    fn hops_to_reply(&self, id: RequestId, seat: Seat) -> u64 {
+    fn hops_to_reply(&self, id: RequestId, seat: MachineId) -> u64 {
         // Messages sent before the request are not on its critical path.
         let since = self.requested_at.get(&id).copied().unwrap_or(0);
         let back =

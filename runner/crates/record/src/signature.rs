@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use sim_core::events::{Effect, Event, Input, Observer};
-use sim_core::id::Seat;
+use sim_core::id::MachineId;
 use sim_core::{Status, Time};
 
 use sim_text::names;
@@ -88,11 +88,11 @@ pub(crate) struct CausalStepRecorder {
     messages: &'static [&'static str],
     steps: Vec<CausalStep>,
     /// The most recent step of each process.
-    last: BTreeMap<Seat, usize>,
+    last: BTreeMap<MachineId, usize>,
     /// The step that sent each message, keyed by sender and content hash.
-    sent: BTreeMap<(Seat, u64), usize>,
+    sent: BTreeMap<(MachineId, u64), usize>,
     /// The process whose step violated a property.
-    culprit: Option<Seat>,
+    culprit: Option<MachineId>,
 }
 
 /// One handler call, with the index of the step that caused it.
@@ -126,7 +126,7 @@ impl CausalStepRecorder {
         Signature::Steps(steps)
     }
 
-    fn begin(&mut self, seat: Seat, role: &'static str, input: &Input<'_>) {
+    fn begin(&mut self, seat: MachineId, role: &'static str, input: &Input<'_>) {
         let handled = input_name(self.messages, input);
         let caused_by_step = match input {
             Input::Message { from, message } => {

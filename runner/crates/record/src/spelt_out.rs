@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::decide::{Decider, MidStepCrash, PendingStep, Sent, StepCause};
+use sim_core::decide::{Decider, MidStepCrash, PendingStep, StepCause, TrafficHeader};
 use sim_core::events::{Event, Observer};
 use sim_core::fault::Fault;
-use sim_core::id::{ClientId, NodeId, RequestId, Seat};
+use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::schedule::StepName;
-use sim_core::{Duration, Fate, Time};
+use sim_core::{DeliveryOutcome, Duration, Time};
 use sim_yaml::Node;
 
 use crate::variation::{chosen_fate, next};
@@ -88,15 +88,15 @@ pub(crate) struct ChoiceRecorder {
     /// The steps that started during the current event, as (node, step name).
     begun: Vec<(String, String)>,
     /// How often each process has run each kind of step.
-    steps: BTreeMap<(Seat, String), u64>,
+    steps: BTreeMap<(MachineId, String), u64>,
     /// The number of messages, by sender, receiver and kind.
-    sent: BTreeMap<Sent, u64>,
+    sent: BTreeMap<TrafficHeader, u64>,
     /// Whether a triggered fault drops, delays or duplicates the next message.
     is_tampered: bool,
     /// If the next step is going to crash, the number of effects that it applies first.
     crash_after: Option<usize>,
     /// The pending mid-step crashes.
-    cuts: BTreeMap<Seat, InterruptedStep>,
+    cuts: BTreeMap<MachineId, InterruptedStep>,
     /// The faults that protocol events have triggered.
     pub(crate) sprung: Vec<Fault>,
     choices: ExplicitChoices,
@@ -144,7 +144,7 @@ impl ChoiceRecorder {
 }
 
 impl Decider for ChoiceRecorder {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.sent, *sent);
         if std::mem::take(&mut self.is_tampered)
             && let Some(chosen) = chosen_fate(sent, nth, drawn)
@@ -155,7 +155,7 @@ impl Decider for ChoiceRecorder {
     }
 
     /// Remembers where a step will be interrupted. The engine calls this just before [`crash`](Self::crash).
-    fn crash_point(&mut self, _: Seat, _: usize, drawn: usize) -> usize {
+    fn crash_point(&mut self, _: MachineId, _: usize, drawn: usize) -> usize {
         self.crash_after = Some(drawn);
         drawn
     }

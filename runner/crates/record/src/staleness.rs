@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use sim_core::engine::Simulator;
-use sim_core::history::{Moment, Outcome, Value};
+use sim_core::history::{HistoryTimestamp, Outcome, Value};
 use sim_core::{Duration, Time};
 
 /// The completion time of a write that was never acknowledged.
-const NEVER: Moment = Moment { time: Time::MAX, order: u64::MAX };
+const NEVER: HistoryTimestamp = HistoryTimestamp { time: Time::MAX, order: u64::MAX };
 /// The completion time of the implicit initial write, which leaves every object empty.
-const BEFORE_ALL: Moment = Moment { time: Time::ZERO, order: 0 };
+const BEFORE_ALL: HistoryTimestamp = HistoryTimestamp { time: Time::ZERO, order: 0 };
 
 /// The writes and reads of an object, in order of invocation.
 #[derive(Default)]
@@ -20,14 +20,14 @@ struct RegisterHistory {
 
 struct WriteOperation {
     value: Value,
-    invoked: Moment,
-    ended: Moment,
+    invoked: HistoryTimestamp,
+    ended: HistoryTimestamp,
 }
 
 struct ReadOperation {
     /// The returned values. There may be several if the store exposes concurrent writes.
     found: Vec<Value>,
-    invoked: Moment,
+    invoked: HistoryTimestamp,
 }
 
 /// Returns the staleness of each answered read: how long before the read its value had been overwritten, or zero if the
@@ -74,8 +74,9 @@ impl RegisterHistory {
         for (at, write) in self.writes.iter().enumerate().rev() {
             first_ends[at] = first_ends[at + 1].min(write.ended);
         }
-        let overwritten =
-            |ended: Moment| first_ends[self.writes.partition_point(|write| write.invoked < ended)];
+        let overwritten = |ended: HistoryTimestamp| {
+            first_ends[self.writes.partition_point(|write| write.invoked < ended)]
+        };
         let mut values = BTreeMap::from([(&Value::Nil, overwritten(BEFORE_ALL))]);
         for write in &self.writes {
             let last = values.entry(&write.value).or_insert(BEFORE_ALL);
@@ -96,7 +97,7 @@ mod tests {
 
     #[test]
     fn a_value_ages_from_the_end_of_the_first_later_write() {
-        let at = |order| Moment { time: Time::from_nanos(order * 10), order };
+        let at = |order| HistoryTimestamp { time: Time::from_nanos(order * 10), order };
         let write = |value, invoked, ended| WriteOperation {
             value: Value::Number(value),
             invoked: at(invoked),

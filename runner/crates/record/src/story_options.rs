@@ -1,7 +1,7 @@
 //! Options for text traces.
 
 use sim_core::world::Endpoint;
-use sim_core::{Duration, Seat, Time};
+use sim_core::{Duration, MachineId, Time};
 
 use super::named_environment::{self, NamedEnvironment};
 use sim_text::names::Names;
@@ -124,7 +124,7 @@ impl StoryOptions {
     }
 
     /// Whether to show this process's state.
-    pub(crate) fn shows_state_of(&self, environment: &NamedEnvironment, seat: Seat) -> bool {
+    pub(crate) fn shows_state_of(&self, environment: &NamedEnvironment, seat: MachineId) -> bool {
         let end = Endpoint::Seat(seat);
         match &self.states {
             StateFilter::None => false,

@@ -10,7 +10,7 @@ use std::ops::Range;
 
 use sim_core::check::Violation;
 use sim_core::counters::Counters;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
 
@@ -47,7 +47,7 @@ pub struct Expectations {
     /// The number of scripted operations that have an expected result.
     pub scripted: u64,
     /// The kinds of faults that the scenario schedules or can generate.
-    pub planned: Vec<Family>,
+    pub planned: Vec<FaultCategory>,
     /// The quantities to measure.
     pub measures: Vec<Measure>,
     /// The names of the protocol's roles, messages, timers and other features.
@@ -69,7 +69,7 @@ pub(crate) struct VerdictContext {
     /// The warnings of runs that have not been added to the summary yet.
     pub(crate) run_warnings: WarningsBySeed,
     /// The kind of each fault that is scheduled for a fixed time.
-    pub(crate) scheduled: Vec<Family>,
+    pub(crate) scheduled: Vec<FaultCategory>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
     pub(crate) may_end_early: bool,
     /// Whether a sweep can pass even if a scheduled decision is never applied, or a conditional fault is never

@@ -3,7 +3,7 @@
 
 use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 
 use super::checklist::{Checklist, Conclusion, Exemption, Status};
 use super::estimate::Estimate;
@@ -246,15 +246,15 @@ impl Summary {
         if self.expectations.has_clients && self.latencies.count() == 0 {
             reasons.push(String::from("no request was answered"));
         }
-        let took_place = |family: &&Family| self.totals.faults[**family as usize] > 0;
+        let took_place = |family: &&FaultCategory| self.totals.faults[**family as usize] > 0;
         let planned = &self.expectations.planned;
         if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
             reasons.push(String::from("no fault was injected"));
         } else {
-            let is_missing = |family: &Family| {
+            let is_missing = |family: &FaultCategory| {
                 self.conditions.scheduled.contains(family) && !took_place(&family)
             };
-            let missing = Family::ALL.into_iter().filter(is_missing);
+            let missing = FaultCategory::ALL.into_iter().filter(is_missing);
             reasons
                 .extend(missing.map(|name| {
                     format!("the scenario's {} fault was never injected", name.name())

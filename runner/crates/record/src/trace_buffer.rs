@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use sim_core::events::Process;
 use sim_core::world::Endpoint;
-use sim_core::{Fate, RequestId, Seat, Time};
+use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 
 use super::line::{NetworkFault, TraceLine};
 use super::named_environment::NamedEnvironment;
@@ -36,7 +36,7 @@ pub(crate) struct TraceBuffer {
     /// The number of the last completed engine event.
     event: u64,
     /// For each process whose state is shown, the state before its most recent step.
-    states: BTreeMap<Seat, Rc<str>>,
+    states: BTreeMap<MachineId, Rc<str>>,
     /// Whether the last block belongs to the current engine event.
     is_open: bool,
     /// The index, within the last block, of the most recent line that sends a message.
@@ -44,7 +44,7 @@ pub(crate) struct TraceBuffer {
     /// If the most recent send is a client request, its ID and the number of nodes that it has been sent to.
     asking: Option<(RequestId, u32)>,
     /// If the last line says that a process is waiting for a disk flush, that process.
-    flushing: Option<Seat>,
+    flushing: Option<MachineId>,
 }
 
 /// The maximum number of lines to keep (about half a gigabyte). Older lines are dropped.
@@ -53,7 +53,7 @@ const MAX_LINES: usize = 2_000_000;
 impl TraceBuffer {
     /// Creates a buffer that records the time range and states selected by `options`.
     pub(crate) fn new(environment: &NamedEnvironment, options: &StoryOptions) -> Self {
-        let seats = (0..environment.world.seats()).map(Seat);
+        let seats = (0..environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),
@@ -127,14 +127,14 @@ impl TraceBuffer {
     }
 
     /// Records the delivery outcome of the current message for one receiver.
-    pub(super) fn fate(&mut self, to: Endpoint, fate: Fate) {
+    pub(super) fn fate(&mut self, to: Endpoint, fate: DeliveryOutcome) {
         let sending = self.sending;
         let Some(block) = self.open() else { return };
         block.involved.insert(to);
         let fault = match fate {
-            Fate::Cut => Some(NetworkFault::Cut),
-            Fate::Lost => Some(NetworkFault::Lost),
-            Fate::Arrives { copy, .. } => copy.map(|_| NetworkFault::Twice),
+            DeliveryOutcome::Cut => Some(NetworkFault::Cut),
+            DeliveryOutcome::Lost => Some(NetworkFault::Lost),
+            DeliveryOutcome::Arrives { copy, .. } => copy.map(|_| NetworkFault::Twice),
         };
         let line = &mut block.lines[sending];
         line.receivers += 1;
@@ -142,12 +142,12 @@ impl TraceBuffer {
     }
 
     /// Records that the last line shows this process waiting for a flush.
-    pub(super) const fn mark_flush(&mut self, seat: Seat) {
+    pub(super) const fn mark_flush(&mut self, seat: MachineId) {
         self.flushing = Some(seat);
     }
 
     /// If the process's flush finished without any delay, replaces the text of its "waiting" line with `instead`.
-    pub(super) fn replace_flush_line(&mut self, seat: Seat, instead: &str) {
+    pub(super) fn replace_flush_line(&mut self, seat: MachineId, instead: &str) {
         if self.flushing.take() == Some(seat)
             && let Some(line) = self.open().and_then(|block| block.lines.last_mut())
         {
@@ -158,7 +158,7 @@ impl TraceBuffer {
     /// Saves a process's state at the start of a step.
     pub(super) fn state_before(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         process: &Process<'_>,
         environment: &NamedEnvironment,
     ) {
@@ -170,7 +170,7 @@ impl TraceBuffer {
     /// Records a process's state at the end of a step.
     pub(super) fn state_after(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         process: &Process<'_>,
         environment: &NamedEnvironment,
     ) {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::json;
 use sim_core::engine::Tracer;
 use sim_core::events::{Event, Input, Observer};
-use sim_core::{NodeId, Seat, Time};
+use sim_core::{MachineId, NodeId, Time};
 
 use sim_text::names::Names;
 
@@ -13,7 +13,7 @@ use sim_text::names::Names;
 pub(crate) struct JsonLogRecorder {
     tracer: Box<dyn Tracer>,
     names: Names,
-    restarted: BTreeSet<Seat>,
+    restarted: BTreeSet<MachineId>,
     text: String,
 }
 

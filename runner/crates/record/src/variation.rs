@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use sim_core::decide::{Decider, Sent};
+use sim_core::decide::{Decider, TrafficHeader};
 use sim_core::events::{Event, Observer};
-use sim_core::id::Seat;
-use sim_core::schedule::{ScheduledDecision, ScheduledFate};
+use sim_core::id::MachineId;
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::sim::Reseed;
-use sim_core::{Duration, Fate, Time};
+use sim_core::{DeliveryOutcome, Duration, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -45,10 +45,10 @@ pub struct Decision {
 /// Records the decisions of a run, after the schedule has been applied.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
-    messages: BTreeMap<Sent, u64>,
-    timers: BTreeMap<(Seat, String), u64>,
-    syncs: BTreeMap<Seat, u64>,
-    choices: BTreeMap<Seat, u64>,
+    messages: BTreeMap<TrafficHeader, u64>,
+    timers: BTreeMap<(MachineId, String), u64>,
+    syncs: BTreeMap<MachineId, u64>,
+    choices: BTreeMap<MachineId, u64>,
     /// The decisions of the current event, each with its number of alternatives.
     open: Vec<(ScheduledDecision, u64)>,
     noted: Vec<Decision>,
@@ -63,11 +63,17 @@ impl DecisionRecorder {
 
 /// Converts the outcome of sending a message into a scheduled decision. Returns `None` if the link was cut, because
 /// that depends on the faults rather than on chance.
-pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<ScheduledDecision> {
+pub(crate) const fn chosen_fate(
+    sent: &TrafficHeader,
+    nth: u64,
+    fate: DeliveryOutcome,
+) -> Option<ScheduledDecision> {
     let fate = match fate {
-        Fate::Cut => return None,
-        Fate::Lost => ScheduledFate::Lost,
-        Fate::Arrives { after, copy } => ScheduledFate::Arrives { after: Some(after), copy },
+        DeliveryOutcome::Cut => return None,
+        DeliveryOutcome::Lost => ScheduledDelivery::Lost,
+        DeliveryOutcome::Arrives { after, copy } => {
+            ScheduledDelivery::Arrives { after: Some(after), copy }
+        }
     };
     Some(ScheduledDecision::Message { sent: *sent, nth, fate })
 }
@@ -80,26 +86,26 @@ pub(crate) fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
 }
 
 impl Decider for DecisionRecorder {
-    fn fate(&mut self, sent: &Sent, is: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, is: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.messages, *sent);
         self.open.extend(chosen_fate(sent, nth, is).map(|chosen| (chosen, 0)));
         is
     }
 
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, is: Duration) -> Duration {
+    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, is: Duration) -> Duration {
         let timer = format!("{timer:?}");
         let nth = next(&mut self.timers, (seat, timer.clone()));
         self.open.push((ScheduledDecision::Timer { seat, timer, nth, is }, 0));
         is
     }
 
-    fn fsync(&mut self, seat: Seat, is: Duration) -> Duration {
+    fn fsync(&mut self, seat: MachineId, is: Duration) -> Duration {
         let nth = next(&mut self.syncs, seat);
         self.open.push((ScheduledDecision::Sync { seat, nth, is }, 0));
         is
     }
 
-    fn choice(&mut self, seat: Seat, of: u64, is: u64) -> u64 {
+    fn choice(&mut self, seat: MachineId, of: u64, is: u64) -> u64 {
         let nth = next(&mut self.choices, seat);
         self.open.push((ScheduledDecision::Choice { seat, nth, is }, of));
         is

@@ -9,8 +9,8 @@ use sim_core::client::Answer;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, Event, Input, Records};
 use sim_core::fault::{DiskFault, Fault, FaultKind, Targets};
-use sim_core::protocol::{DiskDone, RecoveredEntry};
-use sim_core::trace::Undelivered;
+use sim_core::protocol::{RecoveredEntry, SyncOutcome};
+use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
 
 use super::line::{LineKind, LineStyle, TraceLine};
@@ -46,13 +46,13 @@ pub(crate) fn cause(environment: &NamedEnvironment, input: &Input<'_>) -> TraceL
             let (op, text) = (format!("<= {id}"), environment.print(request));
             TraceLine::new(op, text, LineKind::Client, LineStyle::Plain).about(*id)
         }
-        Input::Disk { done: DiskDone::Synced(tag) } => TraceLine::new(
+        Input::Disk { done: SyncOutcome::Synced(tag) } => TraceLine::new(
             "disk",
             format!("sync {} completed", tag.0),
             LineKind::Disk,
             LineStyle::Plain,
         ),
-        Input::Disk { done: DiskDone::Failed(tag) } => {
+        Input::Disk { done: SyncOutcome::Failed(tag) } => {
             let text = format!("sync {} failed", tag.0);
             TraceLine::new("disk", text, LineKind::Disk, LineStyle::Fault)
         }
@@ -158,12 +158,12 @@ pub(crate) fn answer<R: fmt::Debug>(
 }
 
 /// Describes why a message did not arrive.
-pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
+pub(crate) fn undelivered(to: &str, why: NonDeliveryReason) -> String {
     match why {
-        Undelivered::Down => format!("{to} is down"),
-        Undelivered::Cut => "link cut while in flight".into(),
-        Undelivered::Held => "held by the clogged link".into(),
-        Undelivered::PutOff { until } => format!("delayed until {until}"),
+        NonDeliveryReason::Down => format!("{to} is down"),
+        NonDeliveryReason::Cut => "link cut while in flight".into(),
+        NonDeliveryReason::Held => "held by the clogged link".into(),
+        NonDeliveryReason::PutOff { until } => format!("delayed until {until}"),
     }
 }
 

@@ -43,7 +43,7 @@ mod topology;
 mod traffic;
 mod traps;
 
-use sim_core::engine::{Facts, ValueStore};
+use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::time::Time;
 use sim_core::world::World;
 use sim_yaml::Node;
@@ -71,7 +71,7 @@ use crate::vocabulary::Vocabulary;
 pub(super) fn scenario(
     text: &str,
     tree: &Node,
-    facts: &Facts,
+    facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<(CompiledScenario, Vec<Problem>), Vec<Problem>> {
     let vocabulary = &Vocabulary::new(facts);

@@ -4,7 +4,7 @@ use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::explore::Counterexample;
 use sim_core::fault::Fault;
-use sim_core::id::{NodeId, Seat};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::schedule::ScheduledDecision;
 use sim_core::time::Time;
 use sim_yaml::{Node, document, list, map, scalar};
@@ -81,7 +81,7 @@ fn crash(fault: &Fault, names: &Names) -> Node {
 }
 
 fn decision(chosen: &ScheduledDecision, names: &Names, messages: &[&'static str]) -> Node {
-    if let ScheduledDecision::Crash { seat: Seat(seat), step, nth, crash } = chosen {
+    if let ScheduledDecision::Crash { seat: MachineId(seat), step, nth, crash } = chosen {
         let step = format!("{}#{nth}", step_name(step, messages));
         let node = names.node(NodeId(*seat));
         return mid_step_crash(&node, &step, crash.after, crash.lasting);

@@ -3,13 +3,13 @@
 
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{Chance, Delay};
-use sim_core::engine::Facts;
-use sim_core::fault::{DiskFault, Family, Fault, FaultKind, Outage, Targets};
-use sim_core::id::{NodeId, Seat};
-use sim_core::rng::Keys;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::{AvailabilityChange, DiskFault, Fault, FaultCategory, FaultKind, Targets};
+use sim_core::id::{MachineId, NodeId};
+use sim_core::rng::RootKeys;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{Tampering, Trap, TrapAction, Trigger};
-use sim_core::world::{Endpoint, LinkSettings, Pace, World};
+use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::compile::{FaultDefinition, merged};
@@ -24,7 +24,7 @@ use sim_text::names::Names;
 /// If the text is not a valid scenario.
 pub fn explicit(
     text: &str,
-    (names, facts): (&Names, &Facts),
+    (names, facts): (&Names, &ProtocolMetadata),
     (base, world): (&World, &World),
     seed: u64,
     decisions: &[ScheduleEntryFields],
@@ -35,7 +35,7 @@ pub fn explicit(
     let mut builder = ScenarioBuilder { tree, names, world };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);
-    builder.nodes(&Keys::new(seed));
+    builder.nodes(&RootKeys::new(seed));
     if builder.get("swarm").is_some() {
         builder.set("swarm", None);
         if !drawn_config.entries().is_empty() {
@@ -127,7 +127,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Lists every node by name, with any clock skew and drift that the seed generated for it.
-    fn nodes(&mut self, keys: &Keys) {
+    fn nodes(&mut self, keys: &RootKeys) {
         let written = self.written("nodes");
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
@@ -136,13 +136,13 @@ impl ScenarioBuilder<'_> {
             let node = written.get(index as usize).filter(is_match);
             let node = node.or_else(|| written.iter().find(is_match));
             let node = node.cloned().unwrap_or_else(|| scalar(&name));
-            self.with_clock(node, &name, Seat(index), keys)
+            self.with_clock(node, &name, MachineId(index), keys)
         });
         let nodes: Vec<Node> = nodes.collect();
         self.set("nodes", Some(list(nodes)));
     }
 
-    fn with_clock(&self, node: Node, name: &str, seat: Seat, keys: &Keys) -> Node {
+    fn with_clock(&self, node: Node, name: &str, seat: MachineId, keys: &RootKeys) -> Node {
         let error = self.world.clock(seat, keys);
         if self.world.clocks.fixed.contains_key(&seat)
             || (error.offset_nanos, error.drift_ppm) == (0, 0)
@@ -181,7 +181,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
-    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &Facts) {
+    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &ProtocolMetadata) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
@@ -205,7 +205,7 @@ impl ScenarioBuilder<'_> {
         }
     }
 
-    fn trap(&self, trap: &Trap, facts: &Facts) -> Node {
+    fn trap(&self, trap: &Trap, facts: &ProtocolMetadata) -> Node {
         let moment = match &trap.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
@@ -248,7 +248,7 @@ impl ScenarioBuilder<'_> {
         if new_keys {
             clients.set("keys", Some(scalar(keys.to_string())));
         }
-        if let Pace::Closed { think } = think
+        if let RequestPacing::Closed { think } = think
             && new_pace
         {
             clients.set("think", Some(delay(think)));
@@ -331,7 +331,8 @@ impl ScenarioBuilder<'_> {
                     extra_keys.push(("late", scalar(late.to_string())));
                 }
                 if let Some(nodes) = &lie.towards {
-                    let seats: Vec<Seat> = nodes.iter().map(|node| Seat(node.0)).collect();
+                    let seats: Vec<MachineId> =
+                        nodes.iter().map(|node| MachineId(node.0)).collect();
                     extra_keys.push(("towards", self.seats(&seats)));
                 }
                 extra_keys
@@ -350,7 +351,7 @@ impl ScenarioBuilder<'_> {
         outages(fault).iter().any(|seat| {
             let meets = |other: &Fault| {
                 let overlaps = other.at <= end(fault) && fault.at <= end(other);
-                let leaves = other.kind.family() == Family::Leave;
+                let leaves = other.kind.family() == FaultCategory::Leave;
                 (overlaps && outages(other).contains(seat))
                     || (leaves && other.kind.seats().contains(seat))
             };
@@ -359,7 +360,7 @@ impl ScenarioBuilder<'_> {
         })
     }
 
-    fn seats(&self, seats: &[Seat]) -> Node {
+    fn seats(&self, seats: &[MachineId]) -> Node {
         let ends: Vec<Endpoint> = seats.iter().map(|&seat| Endpoint::Seat(seat)).collect();
         scalar(self.ends(&ends))
     }
@@ -386,8 +387,12 @@ fn generated_faults<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
 }
 
 /// The nodes whose processes a fault stops.
-fn outages(fault: &Fault) -> &[Seat] {
-    if fault.kind.family().outage() == Some(Outage::Begins) { fault.kind.seats() } else { &[] }
+fn outages(fault: &Fault) -> &[MachineId] {
+    if fault.kind.family().outage() == Some(AvailabilityChange::Begins) {
+        fault.kind.seats()
+    } else {
+        &[]
+    }
 }
 
 /// Formats a signed clock offset, such as `+200ms` or `-200ms`.

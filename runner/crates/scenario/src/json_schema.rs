@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, PropertyKind, ValueStore};
+use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 
 use super::schema::ScenarioDocument;
 use super::shape::{InferredSchema, shape_of, shape_read_by};
@@ -42,7 +42,7 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
 const NAMED: &str = "definitions";
 
 /// The schema of the parts of a scenario that depend on this protocol.
-pub fn of_protocol(facts: &Facts, terms: &mut dyn ValueStore) -> Value {
+pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
     let config = shape_read_by(|offer| {
         drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
     });

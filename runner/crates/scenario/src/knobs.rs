@@ -2,7 +2,7 @@
 
 use sim_core::chance::Chance;
 use sim_core::hash::content;
-use sim_core::rng::{Key, Keys};
+use sim_core::rng::{Key, RootKeys};
 use sim_yaml::{Node, Value, scalar};
 
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
@@ -74,7 +74,7 @@ impl Knobs {
     /// The index of the combination of values that a seed uses. Each setting is overridden with probability
     /// `keep_each`.
     pub(crate) fn combination(&self, seed: u64) -> usize {
-        let keys = Keys::new(seed).swarm.about(content("config"));
+        let keys = RootKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
         for VariableSetting { key, values } in &self.knobs {
             combination += place

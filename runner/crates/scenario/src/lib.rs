@@ -48,17 +48,17 @@ use std::ops::Range;
 
 use serde::de::DeserializeOwned;
 use sim_core::chance::Chance;
-use sim_core::client::Scripted;
-use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, ValueStore, ValueStoreOf};
+use sim_core::client::ScriptedTask;
+use sim_core::engine::{ConfigId, ProtocolMetadata, ResultId, TaskId, ValueStore, ValueStoreOf};
 use sim_core::explore::Budget;
-use sim_core::id::{NodeId, Seat};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
-use sim_core::rng::Keys;
+use sim_core::rng::RootKeys;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 use sim_core::swarm::Swarm;
 use sim_core::time::{Duration, Time};
-use sim_core::world::{Traffic, World};
+use sim_core::world::{TrafficLimits, World};
 use sim_yaml::{Node, Value};
 
 pub use self::added::{AddedEntry, LISTS};
@@ -93,7 +93,7 @@ pub struct Scenario<S: Subject> {
     /// The node configs for each combination of the [settings that vary by seed](Outline::knobs). Empty if none vary.
     pub turned: Vec<Configs<ConfigOf<S>>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
-    pub script: Vec<Scripted<TaskOf<S>, ResultOf<S>>>,
+    pub script: Vec<ScriptedTask<TaskOf<S>, ResultOf<S>>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
 }
@@ -108,11 +108,11 @@ pub struct CompiledScenario {
     /// The node configs for each combination of the settings that vary by seed. Empty if none vary.
     pub(crate) turned: Vec<Configs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
-    pub script: Vec<Scripted<TaskId, ResultId>>,
+    pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<Ask<TaskId>>>,
     /// The capacity limits of links and nodes.
-    pub traffic: Traffic,
+    pub traffic: TrafficLimits,
     /// The deadline for answering every request, regardless of faults.
     pub answered_within: Option<Duration>,
     /// Whether a sweep can pass even if one of the schedule's decisions is never applied.
@@ -122,7 +122,7 @@ pub struct CompiledScenario {
     /// The expected values of measured quantities.
     pub measured: Vec<ExpectedRange>,
     /// The nodes that are exempt from random faults.
-    pub spared: Vec<Seat>,
+    pub spared: Vec<MachineId>,
     /// The properties that are only included through `always: all`.
     pub implied: Vec<&'static str>,
     /// A warning for each setting that is ignored or replaced with another value.
@@ -302,7 +302,7 @@ impl<S: Subject> Scenario<S> {
 impl CompiledScenario {
     /// Generates the environment and fault schedule for a seed.
     pub fn world_of(&self, seed: u64) -> World {
-        let (base, keys) = (&self.outline.world, Keys::new(seed));
+        let (base, keys) = (&self.outline.world, RootKeys::new(seed));
         let mut world = match (&self.outline.swarm, &self.tactics) {
             (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, seed),
             (Some(swarm), None) => swarm.draw(base, &keys),
@@ -445,11 +445,16 @@ where
     ConfigOf<S>: DeserializeOwned + Default,
 {
     let mut terms = ValueStoreOf::<S>::default();
-    let compiled = compile(&ParsedScenario::new(source)?, &Facts::of::<S>(), &mut terms)?;
+    let compiled =
+        compile(&ParsedScenario::new(source)?, &ProtocolMetadata::of::<S>(), &mut terms)?;
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
     let has_extra_checks = answered_within.is_some() || !measured.is_empty();
-    if *traffic != Traffic::default() || has_extra_checks || waits || compiled.tactics.is_some() {
+    if *traffic != TrafficLimits::default()
+        || has_extra_checks
+        || waits
+        || compiled.tactics.is_some()
+    {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
              `measured`, `queue` or `swarm: all`";
         return Err(source.errors(vec![Problem::new(what).help("run it through a `Catalogue`")]));
@@ -460,7 +465,7 @@ where
 /// Compiles a scenario for the protocol that `facts` describes. `terms` parses the protocol-specific values.
 pub fn compile(
     parsed: &ParsedScenario<'_>,
-    facts: &Facts,
+    facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
     let ParsedScenario { source, tree } = parsed;

@@ -3,9 +3,9 @@
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
 use sim_core::chance::Chance;
-use sim_core::engine::{Facts, QuantityFacts, Unit};
+use sim_core::engine::{ProtocolMetadata, QuantityMetadata, Unit};
 use sim_core::time::Duration;
-use sim_core::units::Between;
+use sim_core::units::InclusiveRange;
 
 use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
@@ -25,11 +25,11 @@ pub enum QuantityKind {
 impl QuantityKind {
     /// Looks up the kind of a coverage point or quantity by name.
     #[doc(hidden)]
-    pub fn of(name: &str, facts: &Facts) -> Self {
+    pub fn of(name: &str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
-            (Some(QuantityFacts { is_number: true, .. }), _) => Self::Number,
-            (Some(QuantityFacts { unit: Unit::Share, .. }), _) => Self::Share,
-            (Some(QuantityFacts { unit: Unit::Lengths, .. }), _) => Self::Lengths,
+            (Some(QuantityMetadata { is_number: true, .. }), _) => Self::Number,
+            (Some(QuantityMetadata { unit: Unit::Share, .. }), _) => Self::Share,
+            (Some(QuantityMetadata { unit: Unit::Lengths, .. }), _) => Self::Lengths,
             (None, MESSAGES | ROUND_TRIPS) => Self::Number,
             (None, ANSWERED) => Self::Share,
             (None, LATENCY | STALENESS) => Self::Lengths,
@@ -76,9 +76,10 @@ impl ExpectedRange {
 
 fn ends<T>(text: &str, in_units: impl Fn(T) -> f64) -> Result<[f64; 2], String>
 where
-    Between<T>: std::str::FromStr<Err: ToString>,
+    InclusiveRange<T>: std::str::FromStr<Err: ToString>,
 {
-    let Between { from, to } = text.parse::<Between<T>>().map_err(|error| error.to_string())?;
+    let InclusiveRange { from, to } =
+        text.parse::<InclusiveRange<T>>().map_err(|error| error.to_string())?;
     Ok([from, to].map(in_units))
 }
 

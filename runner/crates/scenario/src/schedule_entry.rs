@@ -1,9 +1,9 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::Duration;
-use sim_core::decide::{Left, Sent, TrafficKind};
-use sim_core::id::{NodeId, Seat};
-use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
+use sim_core::decide::{Left, TrafficHeader, TrafficKind};
+use sim_core::id::{MachineId, NodeId};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
 use sim_core::world::Endpoint;
 use sim_yaml::{Node, map, scalar};
 
@@ -24,13 +24,13 @@ pub fn entry_of(
     names: &Names,
     messages: &[&'static str],
 ) -> ScheduleEntryFields {
-    let node = |seat: &Seat| names.node(NodeId(seat.0));
+    let node = |seat: &MachineId| names.node(NodeId(seat.0));
     let end = |end: Endpoint| match end {
         Endpoint::Seat(seat) => node(&seat),
         Endpoint::Client(client) => client.to_string(),
     };
     match chosen {
-        ScheduledDecision::Message { sent: Sent { from, to, what }, nth, fate } => {
+        ScheduledDecision::Message { sent: TrafficHeader { from, to, what }, nth, fate } => {
             let what = match what {
                 TrafficKind::Message(kind) => names::message(messages, *kind),
                 TrafficKind::Request => "request",
@@ -39,8 +39,8 @@ pub fn entry_of(
             let mut entry =
                 vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];
             match fate {
-                ScheduledFate::Lost => entry.push(("drop", String::from("true"))),
-                ScheduledFate::Arrives { after, copy } => {
+                ScheduledDelivery::Lost => entry.push(("drop", String::from("true"))),
+                ScheduledDelivery::Arrives { after, copy } => {
                     entry.extend(after.map(|after| ("delay", after.to_string())));
                     entry.extend(copy.map(|copy| ("copy", copy.to_string())));
                 }

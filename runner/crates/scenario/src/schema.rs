@@ -10,7 +10,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use sim_core::chance::{Chance, Delay};
 use sim_core::time::Duration;
-use sim_core::units::{Bandwidth, Between, Drift, Ppm, Rate, Shift};
+use sim_core::units::{Bandwidth, ClockJump, Drift, InclusiveRange, Ppm, Rate};
 
 use super::de::{MapEntries, OneOrMore, Spanned};
 use super::fault_spec::FaultSpec;
@@ -79,7 +79,7 @@ pub(super) struct NodeSettings {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NodeClockSpec {
-    pub(super) skew: OptionalField<Shift>,
+    pub(super) skew: OptionalField<ClockJump>,
     pub(super) drift: OptionalField<Drift>,
 }
 
@@ -120,8 +120,8 @@ pub(super) struct DiskSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClockSpec {
-    pub(super) skew: OptionalField<Between<Duration>>,
-    pub(super) drift: OptionalField<Between<Ppm>>,
+    pub(super) skew: OptionalField<InclusiveRange<Duration>>,
+    pub(super) drift: OptionalField<InclusiveRange<Ppm>>,
 }
 
 #[derive(Deserialize)]
@@ -167,7 +167,7 @@ pub(super) struct FaultOptions {
     pub(super) until: OptionalField<Duration>,
     pub(super) mid_step: OptionalField<bool>,
     pub(super) regardless: OptionalField<bool>,
-    pub(super) by: OptionalField<Shift>,
+    pub(super) by: OptionalField<ClockJump>,
     pub(super) fsync: OptionalField<Delay>,
     pub(super) place: OptionalField<Chance>,
     pub(super) how: OptionalField<String>,
@@ -262,24 +262,24 @@ pub(super) struct SwarmSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomNetworkSpec {
-    pub(super) latency: OptionalField<Between<Duration>>,
-    pub(super) loss: OptionalField<Between<Chance>>,
-    pub(super) duplicate: OptionalField<Between<Chance>>,
-    pub(super) reorder: OptionalField<Between<Chance>>,
+    pub(super) latency: OptionalField<InclusiveRange<Duration>>,
+    pub(super) loss: OptionalField<InclusiveRange<Chance>>,
+    pub(super) duplicate: OptionalField<InclusiveRange<Chance>>,
+    pub(super) reorder: OptionalField<InclusiveRange<Chance>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomDiskSpec {
-    pub(super) fsync: OptionalField<Between<Duration>>,
-    pub(super) lose_unsynced: OptionalField<Between<Chance>>,
-    pub(super) torn_write: OptionalField<Between<Chance>>,
+    pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lose_unsynced: OptionalField<InclusiveRange<Chance>>,
+    pub(super) torn_write: OptionalField<InclusiveRange<Chance>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomWorkloadSpec {
-    pub(super) think: OptionalField<Between<Duration>>,
+    pub(super) think: OptionalField<InclusiveRange<Duration>>,
     pub(super) keys: OptionalField<OneOrMore<Spanned<u32>>>,
     pub(super) mix: OptionalField<String>,
 }
@@ -287,7 +287,7 @@ pub(super) struct RandomWorkloadSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct MessagePrioritiesSpec {
-    pub(super) latency: OptionalField<Between<Duration>>,
+    pub(super) latency: OptionalField<InclusiveRange<Duration>>,
     pub(super) changes: OptionalField<u32>,
 }
 
@@ -296,8 +296,8 @@ pub(super) struct MessagePrioritiesSpec {
 pub(super) struct TriggeredFaultsSpec {
     pub(super) at: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) count: OptionalField<u32>,
-    pub(super) after: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) after: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
 }
 
 #[derive(Default, Deserialize)]
@@ -321,16 +321,16 @@ pub(super) struct RandomFaultsSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomSlowDiskSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
-    pub(super) fsync: OptionalField<Between<Duration>>,
+    pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomDataLossSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
 }
 
@@ -339,22 +339,22 @@ pub(super) struct RandomDataLossSpec {
 pub(super) struct RandomByzantineSpec {
     pub(super) at_most: OptionalField<String>,
     pub(super) how: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) late: OptionalField<Between<Duration>>,
+    pub(super) late: OptionalField<InclusiveRange<Duration>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomPartitionSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) shape: OptionalField<OneOrMore<Spanned<String>>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomCrashSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
     pub(super) mid_step: OptionalField<Chance>,
     pub(super) aim: OptionalField<OneOrMore<Spanned<String>>>,
@@ -365,8 +365,8 @@ pub(super) struct RandomCrashSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomLinkStallSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) swizzle: OptionalField<Chance>,
 }
 
@@ -374,8 +374,8 @@ pub(super) struct RandomLinkStallSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomOutageSpec {
-    pub(super) every: OptionalField<Between<Duration>>,
-    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
 }
 

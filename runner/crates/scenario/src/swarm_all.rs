@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, PropertyKind};
+use sim_core::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{FaultModel, Hazard, PermanentFailures};
-use sim_core::swarm::{OutageTarget, Shape};
+use sim_core::swarm::{OutageTarget, PartitionShape};
 use sim_core::time::Duration;
 use sim_yaml::{Node, Value, list, map, scalar};
 
@@ -19,7 +19,7 @@ pub(crate) const ALL: &str = "all";
 pub(crate) const EXTENDS: &str = "extends";
 
 /// The relative frequency of an operation in the default workload. Administrative operations get a lower one.
-pub(crate) const fn weight(facts: &Facts, operation: usize) -> u32 {
+pub(crate) const fn weight(facts: &ProtocolMetadata, operation: usize) -> u32 {
     if operation < facts.usual_operations { 8 } else { 1 }
 }
 
@@ -31,7 +31,7 @@ pub(crate) fn requested(tree: &Node) -> Option<&Node> {
 
 /// Returns a copy of the scenario with the defaults of `swarm: all` filled in, or `None` if it does not use that
 /// preset.
-pub(crate) fn expanded(tree: &Node, facts: &Facts) -> Option<Node> {
+pub(crate) fn expanded(tree: &Node, facts: &ProtocolMetadata) -> Option<Node> {
     let span = &requested(tree)?.span;
     let defaults = ScenarioDefaults { written: tree, facts, model: &facts.fault_model };
     let mut expanded = tree.clone();
@@ -105,7 +105,7 @@ pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
 /// Computes the default scenario keys that `swarm: all` stands for, based on the protocol's fault model.
 struct ScenarioDefaults<'a> {
     written: &'a Node,
-    facts: &'a Facts,
+    facts: &'a ProtocolMetadata,
     model: &'a FaultModel,
 }
 
@@ -306,7 +306,7 @@ impl ScenarioDefaults<'_> {
         };
         let any = || ("at_most", scalar("any"));
         let (often, seldom) = ((500, 4_000), (1_000, 5_000));
-        let shapes = ("shape", words(Shape::ALL.map(|(name, _)| name)));
+        let shapes = ("shape", words(PartitionShape::ALL.map(|(name, _)| name)));
         let swizzle = ("swizzle", scalar("50%"));
         let slow = ("fsync", self.range(20, 200));
         let rots = map([("every", self.range(500, 5_000)), ("at_most", scalar("minority"))]);

@@ -5,15 +5,15 @@
 //! triggered by protocol steps. Each seed makes these choices independently.
 
 use sim_core::chance::{Chance, Delay};
-use sim_core::engine::Facts;
-use sim_core::fault::{Family, Fault, FaultKind};
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::hash::content;
-use sim_core::id::Seat;
-use sim_core::protocol::Kind;
-use sim_core::rng::{Draw, Keys};
+use sim_core::id::MachineId;
+use sim_core::protocol::MessageKindId;
+use sim_core::rng::{KeyedRng, RootKeys};
 use sim_core::schedule::StepName;
 use sim_core::subject::{Hazard, PermanentFailures};
-use sim_core::swarm::{Outages, Span, Swarm};
+use sim_core::swarm::{OutageSettings, Span, Swarm};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
 use sim_core::world::{Endpoint, World};
@@ -61,7 +61,12 @@ pub(crate) struct RunRandomiser {
 
 impl RunRandomiser {
     /// Derives the settings from the scenario as its author wrote it, before the defaults of `swarm: all` were added.
-    pub(crate) fn new(written: &Node, facts: &Facts, expect: &Expect, spares_nodes: bool) -> Self {
+    pub(crate) fn new(
+        written: &Node,
+        facts: &ProtocolMetadata,
+        expect: &Expect,
+        spares_nodes: bool,
+    ) -> Self {
         let model = &facts.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
         let roles = facts.roles.iter().map(|role| Trigger::Role(role));
@@ -98,7 +103,7 @@ impl RunRandomiser {
 
     /// Generates the environment and fault schedule for a seed.
     pub(crate) fn draw(&self, swarm: &Swarm, base: &World, seed: u64) -> World {
-        let keys = &Keys::new(seed);
+        let keys = &RootKeys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(&base));
@@ -109,7 +114,7 @@ impl RunRandomiser {
         // Most bugs, and most liveness properties, need both reads and writes.
         swarm.some_operations &= safety_only && about("operations").below(3) == 0;
         set_pace(&mut swarm, &mut about("pace"));
-        if let Some(Outages { every, .. }) = &mut swarm.crash {
+        if let Some(OutageSettings { every, .. }) = &mut swarm.crash {
             *every = (every.0.max(percent(self.startup, 20)), every.1.max(self.startup));
         }
         prefer_small_clusters(&mut swarm, &mut about("size"));
@@ -131,7 +136,7 @@ impl RunRandomiser {
     }
 
     /// Shortens a run that checks only safety, and lets its clients send any operation.
-    fn drop_liveness(&self, swarm: &mut Swarm, base: &mut World, draw: &mut Draw) {
+    fn drop_liveness(&self, swarm: &mut Swarm, base: &mut World, draw: &mut KeyedRng) {
         swarm.remains = Chance::NEVER;
         if self.may_end_early {
             let whole = swarm.chaos.since(Time::ZERO);
@@ -156,7 +161,7 @@ impl RunRandomiser {
         }
         let started = Time::ZERO + self.startup.min(percent(world.chaos.since(Time::ZERO), 75));
         world.faults.retain_mut(|fault| {
-            if written.faults.contains(fault) || fault.kind.family() == Family::Corrupt {
+            if written.faults.contains(fault) || fault.kind.family() == FaultCategory::Corrupt {
                 return true;
             }
             fault.at = fault.at.max(started);
@@ -175,7 +180,7 @@ impl RunRandomiser {
     }
 
     /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
-    fn add_triggered_faults(&self, world: &mut World, draw: &mut Draw) {
+    fn add_triggered_faults(&self, world: &mut World, draw: &mut KeyedRng) {
         if draw.below(3) == 0 {
             return;
         }
@@ -192,7 +197,7 @@ impl RunRandomiser {
     }
 
     /// Picks a trigger, and the probability that it causes a fault.
-    fn trigger(&self, draw: &mut Draw) -> (Trigger, Chance) {
+    fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Chance) {
         let (when, percents) = match draw.below(8) {
             0 => (Trigger::Persisted, [1, 5, 20]),
             1 => (Trigger::Step(StepName::Request), [1, 5, 20]),
@@ -204,7 +209,7 @@ impl RunRandomiser {
     }
 
     /// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
-    fn tamper(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
+    fn tamper(&self, swarm: &Swarm, world: &mut World, draw: &mut KeyedRng) {
         if self.messages == 0 || draw.below(2) == 0 {
             return;
         }
@@ -231,13 +236,13 @@ impl RunRandomiser {
     }
 
     /// In a quarter of the runs, one of the nodes without a special role crashes and never restarts.
-    fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
+    fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut KeyedRng) {
         let PermanentFailures::OneAfter(special) = self.deaths else { return };
         let ordinary = world.nodes.saturating_sub(special);
         if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
             return;
         }
-        let seats = vec![pick(&(special..world.nodes).map(Seat).collect::<Vec<_>>(), draw)];
+        let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
         let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
         let place = world.faults.partition_point(|fault| fault.at <= at);
         let kind = FaultKind::Crash { seats, mid_step: false };
@@ -246,7 +251,7 @@ impl RunRandomiser {
 
     /// In a quarter of the runs that check liveness, the clients stop before the faults do. The protocol must then
     /// recover without the help of further requests.
-    fn silence_clients(&self, world: &mut World, draw: &mut Draw) {
+    fn silence_clients(&self, world: &mut World, draw: &mut KeyedRng) {
         if self.may_silence_clients && !world.safety_only && draw.below(4) == 0 {
             let chaos = world.chaos.since(Time::ZERO);
             world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
@@ -269,7 +274,7 @@ fn liveness_period(world: &World) -> u64 {
 
 /// In half of the runs, considers only the smaller half of the cluster sizes. Large clusters are slower to simulate,
 /// and few bugs need them.
-fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut Draw) {
+fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut KeyedRng) {
     if draw.below(2) == 0 {
         swarm.node_count.sort_unstable();
         swarm.node_count.truncate(swarm.node_count.len().div_ceil(2));
@@ -278,7 +283,7 @@ fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut Draw) {
 
 /// Randomly scales down the configured ranges, so that some runs have more frequent or shorter faults, or busier
 /// clients.
-fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
+fn set_pace(swarm: &mut Swarm, draw: &mut KeyedRng) {
     let scale = |span: &mut Span<Duration>, by: u64| {
         if by < 100 {
             *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
@@ -294,7 +299,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
     partition.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
     clog.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
     let outages = [crash, pause, clock_stops, &mut disks.fails, &mut disks.full, &mut disks.slow];
-    for Outages { every, lasting, .. } in outages.into_iter().flatten() {
+    for OutageSettings { every, lasting, .. } in outages.into_iter().flatten() {
         pace(every, lasting);
     }
     let think = pick(&THINK_TIMES, draw);
@@ -302,10 +307,12 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
 }
 
 /// Picks a random action for a triggered fault.
-fn random_action(nodes: u32, draw: &mut Draw) -> TrapAction {
-    let ends = |seats: &[Seat]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
-    let apart = |seats: &[Seat]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
-    let crash = |seats: &[Seat]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
+fn random_action(nodes: u32, draw: &mut KeyedRng) -> TrapAction {
+    let ends =
+        |seats: &[MachineId]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
+    let apart =
+        |seats: &[MachineId]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
+    let crash = |seats: &[MachineId]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
     // Small clusters only use the first few cases below, because the later ones need two or three nodes.
     let kinds = match nodes {
         1 => 4,
@@ -326,11 +333,11 @@ fn random_action(nodes: u32, draw: &mut Draw) -> TrapAction {
 }
 
 /// Picks a random message type.
-fn kind(kinds: usize, draw: &mut Draw) -> Kind {
-    Kind(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
+fn kind(kinds: usize, draw: &mut KeyedRng) -> MessageKindId {
+    MessageKindId(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
 }
 
-fn pick<T: Clone>(from: &[T], draw: &mut Draw) -> T {
+fn pick<T: Clone>(from: &[T], draw: &mut KeyedRng) -> T {
     let index = usize::try_from(draw.below(from.len() as u64)).expect("the index fits in usize");
     from[index].clone()
 }

@@ -1,7 +1,7 @@
 //! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
 
-use sim_core::engine::Facts;
-use sim_core::fault::{Family, Fault};
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::{Fault, FaultCategory};
 use sim_text::words::many;
 use sim_yaml::Node;
 
@@ -15,7 +15,7 @@ const MAX_LISTED: usize = 15;
 /// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.
 pub(crate) fn unvaried(
     tree: &Node,
-    facts: &Facts,
+    facts: &ProtocolMetadata,
     outline: &Outline,
     tactics: Option<&RunRandomiser>,
 ) -> Vec<String> {
@@ -27,18 +27,18 @@ pub(crate) fn unvaried(
     }
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
-    let families: Vec<Family> = planned.chain(trapped).chain(swarm.families()).collect();
-    let has_any = |wanted: &[Family]| wanted.iter().any(|family| families.contains(family));
+    let families: Vec<FaultCategory> = planned.chain(trapped).chain(swarm.families()).collect();
+    let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
     let (network, clocks) = (&world.network, &world.clocks);
     let latencies = network.overrides.values().map(|link| &link.latency);
     let latency_varies = swarm.latency.is_some()
         || swarm.priorities.is_some()
-        || has_any(&[Family::Link, Family::Delay, Family::Clog])
+        || has_any(&[FaultCategory::Link, FaultCategory::Delay, FaultCategory::Clog])
         || (latencies.chain(network.regions.latency.values()).chain([&network.link.latency]))
             .any(|latency| latency.shortest() < latency.longest());
     let clocks_differ = swarm.skew.is_some()
         || swarm.drift_ppm.is_some()
-        || has_any(&[Family::Jump, Family::ClockStops])
+        || has_any(&[FaultCategory::Jump, FaultCategory::ClockStops])
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
     let conditions = [
         ("latency", latency_varies),

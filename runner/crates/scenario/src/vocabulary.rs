@@ -1,7 +1,7 @@
 //! The names that a protocol makes available to scenarios and reports.
 
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, PropertyKind};
+use sim_core::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{Point, Subject};
 
 /// The name and description of each quantity that can be measured for any protocol.
@@ -70,11 +70,11 @@ impl Vocabulary {
     /// Returns the vocabulary of protocol `S`.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
-        Self::new(&Facts::of::<S>())
+        Self::new(&ProtocolMetadata::of::<S>())
     }
 
     #[doc(hidden)]
-    pub fn new(facts: &Facts) -> Self {
+    pub fn new(facts: &ProtocolMetadata) -> Self {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
         for property in &facts.properties {
             match property.tense {

@@ -3,14 +3,14 @@
 use std::fmt;
 use std::ops::Range;
 
-use sim_core::id::{ClientId, MarkedText, NodeId, Seat};
-use sim_core::protocol::Kind;
+use sim_core::id::{ClientId, MachineId, NodeId, TextWithNodeIds};
+use sim_core::protocol::MessageKindId;
 use sim_core::trap;
 use sim_core::world::{Endpoint, World};
 
 /// Looks up the name of a message type in the protocol's list of messages.
 #[doc(hidden)]
-pub fn message(messages: &[&'static str], kind: Kind) -> &'static str {
+pub fn message(messages: &[&'static str], kind: MessageKindId) -> &'static str {
     messages.get(usize::from(kind.0)).copied().unwrap_or("message")
 }
 
@@ -24,7 +24,7 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
 }
 
 /// The placeholders that stand for nodes in a triggered fault, each with its name in scenario syntax.
-const PLACEHOLDERS: [(Seat, &str); 4] = [
+const PLACEHOLDERS: [(MachineId, &str); 4] = [
     (trap::IT, "it"),
     (trap::RECEIVER, "receiver"),
     (trap::another(0), "another"),
@@ -84,7 +84,7 @@ impl Names {
 
     /// The name of a process. This is its node's name, followed by `'` for the second process of a Byzantine node.
     #[must_use]
-    pub fn seat(&self, seat: Seat, world: &World) -> String {
+    pub fn seat(&self, seat: MachineId, world: &World) -> String {
         if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
             return (*name).into();
         }
@@ -118,12 +118,12 @@ impl Names {
     /// that looks like one.
     #[must_use]
     pub fn format(&self, arguments: fmt::Arguments<'_>) -> String {
-        self.resolve(MarkedText::new(arguments))
+        self.resolve(TextWithNodeIds::new(arguments))
     }
 
     /// Like [`format`](Self::format), but for values that have already been formatted.
     #[must_use]
-    pub fn resolve(&self, text: MarkedText) -> String {
+    pub fn resolve(&self, text: TextWithNodeIds) -> String {
         text.with_names(|node| self.node(node))
     }
 
@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn a_twin_has_a_prime() {
         let world = World { twins: vec![NodeId(1)], ..World::calm(3, Time::ZERO) };
-        assert_eq!(Names::letters(3).seat(Seat(3), &world), "B'");
+        assert_eq!(Names::letters(3).seat(MachineId(3), &world), "B'");
         assert_eq!(Names::letters(3).client(ClientId(0)), "c1");
     }
 }

@@ -2,7 +2,7 @@
 
 use sim_core::chance::Delay;
 use sim_core::process::{Either, Node, Process, Program, race};
-use sim_core::protocol::{Kind, Never};
+use sim_core::protocol::{MessageKindId, Never};
 use sim_core::{Duration, NodeId};
 
 use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
@@ -24,8 +24,8 @@ macro_rules! programs {
                     $run(node).await;
                 }
 
-                fn kind(message: &Message) -> Kind {
-                    Kind(message.kind as u8)
+                fn kind(message: &Message) -> MessageKindId {
+                    MessageKindId(message.kind as u8)
                 }
             }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use sim_core::NodeId;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium, Never};
+use sim_core::protocol::{MessageKindId, Never, StorageFormat};
 use sim_tokio::{Packet, address};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep_until};
@@ -26,13 +26,13 @@ macro_rules! programs {
                 type Reply = Never;
                 type Record = Call;
                 type State = ();
-                const DISK: Medium<Call> = Medium::FILES;
+                const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
                 async fn run(node: Node<Self>) {
                     sim_tokio::run(node.clone(), &[], $run(node)).await;
                 }
 
-                fn kind(packet: &Packet) -> Kind {
+                fn kind(packet: &Packet) -> MessageKindId {
                     packet.kind()
                 }
             }

@@ -8,10 +8,10 @@ use std::process::ExitCode;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{Flaw, Operations, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
@@ -53,20 +53,20 @@ impl<S: Store> Program for SimulatedStore<S> {
     type Reply = Output;
     type Record = Call;
     type State = ();
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     fn run(node: Node<Self>) -> impl Future<Output = ()> + 'static {
         S::run(node)
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
 
 impl<S: Store> Subject for SimulatedStore<S> {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = S::NAME;
     const PROMISE: &'static str = "every operation appears to take effect at a single instant between its request and its \

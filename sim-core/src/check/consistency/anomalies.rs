@@ -4,7 +4,8 @@ use super::budget::WorkBudget;
 use super::choices::WriterAssignment;
 use super::reads::VersionHistory;
 use super::{
-    Finding, Level, RequiredOrder, Transactions, Verdict, cycle, dependencies, inference, proof,
+    ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict, cycle, dependencies,
+    inference, proof,
 };
 
 impl Transactions {
@@ -13,23 +14,23 @@ impl Transactions {
     /// `should_continue`.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions};
+    /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions};
     ///
     /// // There are two pairs of transactions. In each pair, neither sees the other's write.
     /// let mut history = Transactions::default();
     /// for (session, read, written) in [(0, 1, 0), (1, 0, 1), (2, 3, 2), (3, 2, 3)] {
     ///     let accesses =
     ///         [Access::Read { object: read, value: None }, Access::Write { object: written, value: 7 }];
-    ///     history.add(session, Fate::Committed, 0..9, &accesses);
+    ///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
     /// }
-    /// let found = history.anomalies(Level::Serializable, RequiredOrder::Nothing, 1_000, &|| true);
+    /// let found = history.anomalies(ConsistencyModel::Serializable, RequiredOrder::Nothing, 1_000, &|| true);
     /// let among: Vec<Vec<u32>> = found.into_iter().map(|found| found.among).collect();
     /// assert_eq!(among, [[0, 1], [2, 3]]);
     /// ```
     #[must_use]
     pub fn anomalies(
         &self,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         budget: u64,
         should_continue: &dyn Fn() -> bool,
@@ -59,13 +60,13 @@ impl Transactions {
     /// are allowed.
     pub(super) fn shortest_cycle(
         &self,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         budget: u64,
     ) -> Option<Finding> {
         let sources = self.reads.sources();
         let versions = sources.versions(&WriterAssignment::new(&sources, &self.transactions)).ok();
-        let versions = versions.filter(|_| level >= Level::Snapshot)?;
+        let versions = versions.filter(|_| level >= ConsistencyModel::Snapshot)?;
         let edges = dependencies::known(&self.transactions, &versions, level, required_order);
         let found = cycle::of_any_kind(&edges, &versions)?;
         Some(proof::reduced(
@@ -82,12 +83,12 @@ impl Transactions {
     fn cycles(
         &self,
         versions: &VersionHistory,
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Vec<Finding> {
         let mut found: Vec<Finding> = Vec::new();
-        if level >= Level::Snapshot {
+        if level >= ConsistencyModel::Snapshot {
             found.extend(cycle::lost_updates(versions).take(cycle::MAX_CYCLES));
             let mut edges =
                 dependencies::known(&self.transactions, versions, level, required_order);
@@ -95,7 +96,7 @@ impl Transactions {
                 self.infer(versions, &mut edges, effort);
             }
             found.extend(cycle::all(&edges, versions));
-        } else if level >= Level::ReadCommitted {
+        } else if level >= ConsistencyModel::ReadCommitted {
             let known = dependencies::known(&self.transactions, versions, level, required_order);
             let all =
                 inference::infer(&self.transactions, versions, known, level, effort.unbounded());

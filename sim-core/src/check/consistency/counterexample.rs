@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::list_append::{ListInterner, TransactionRecord, values};
-use super::{Anomaly, Dependency, Fate, Finding, Kind, RequiredOrder};
+use super::{Anomaly, CommitStatus, Dependency, DependencyKind, Finding, RequiredOrder};
 use crate::check::rows::{Columns, Row};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
@@ -101,26 +101,26 @@ impl<'a> Counterexample<'a> {
         self.sentence(it.kind, it.from, it.to, self.lists.name(it.object))
     }
 
-    fn sentence(&self, kind: Kind, earlier: u32, later: u32, list: &Value) -> String {
+    fn sentence(&self, kind: DependencyKind, earlier: u32, later: u32, list: &Value) -> String {
         let [from, to] = [earlier, later].map(|index| self.record(index).id);
         let mut among = self.found.among.iter();
         let witness = among.find(|&&reader| self.sees(reader, earlier, list));
         match (kind, witness) {
-            (Kind::Overwrote, Some(&witness)) => {
+            (DependencyKind::Overwrote, Some(&witness)) => {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
             // No third transaction read both appends. Their order is still known, because the first appender read the
             // list and did not see the second append. The next arm explains this better if the cycle has only two
             // transactions.
-            (Kind::Overwrote, None) if self.found.cycle.len() > 2 => {
+            (DependencyKind::Overwrote, None) if self.found.cycle.len() > 2 => {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }
-            (Kind::Overwrote | Kind::Missed, _) => {
+            (DependencyKind::Overwrote | DependencyKind::Missed, _) => {
                 format!("{from} read {list} but did not see what {to} appended")
             }
-            (Kind::Read, _) => format!("{to} read what {from} appended to {list}"),
-            (Kind::Session | Kind::Time, _) => {
+            (DependencyKind::Read, _) => format!("{to} read what {from} appended to {list}"),
+            (DependencyKind::Session | DependencyKind::Time, _) => {
                 format!("{from} was answered before {to} was invoked")
             }
         }
@@ -157,9 +157,9 @@ impl<'a> Counterexample<'a> {
         let missed =
             self.appends(later).find(|(list, _)| self.misses(earlier, later, list) == Some(true));
         let (kind, list) = match (seen, missed) {
-            (Some((list, _)), _) => (Kind::Read, list),
-            _ if is_kept && one.open.end < other.open.start => (Kind::Time, &Value::Nil),
-            (_, Some((list, _))) => (Kind::Missed, list),
+            (Some((list, _)), _) => (DependencyKind::Read, list),
+            _ if is_kept && one.open.end < other.open.start => (DependencyKind::Time, &Value::Nil),
+            (_, Some((list, _))) => (DependencyKind::Missed, list),
             (None, None) => return None,
         };
         Some(self.sentence(kind, earlier, later, list))
@@ -180,7 +180,7 @@ impl<'a> Counterexample<'a> {
     /// Whether `reader`'s view of the list, excluding its own appends, lacks an append by `writer`. Returns `None` if
     /// it did not read the list.
     fn misses(&self, reader: u32, writer: u32, list: &Value) -> Option<bool> {
-        let reader = Some(self.record(reader)).filter(|it| it.fate == Fate::Committed)?;
+        let reader = Some(self.record(reader)).filter(|it| it.fate == CommitStatus::Committed)?;
         let mut own = 0;
         let committed = reader.accesses.iter().flatten().find_map(|access| match access {
             Access::Read { object, found: Some(found) } if object == list => {

@@ -2,7 +2,9 @@
 
 use std::fmt;
 
-use super::graph::{AdjacencyLists, Dependency, DependencyGraph, Edge, Kind, NONE, Vertex};
+use super::graph::{
+    AdjacencyLists, Dependency, DependencyGraph, DependencyKind, Edge, NONE, Vertex,
+};
 use super::reads::VersionHistory;
 use super::{Finding, witnesses};
 
@@ -11,16 +13,16 @@ use super::{Finding, witnesses};
 /// The names follow Berenson et al. (1995), Adya (1999) and Kingsbury & Alvaro (2020).
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
 /// // Two withdrawals read the same balance, and the second write overwrites the first.
 /// let mut history = Transactions::default();
 /// for (session, left) in [(0, 90), (1, 80)] {
 ///     let accesses =
 ///         [Access::Read { object: 0, value: Some(100) }, Access::Write { object: 0, value: left }];
-///     history.add(session, Fate::Committed, 0..9, &accesses);
+///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// let Verdict::Violated(found) = history.judge(Level::Snapshot, 1_000) else { panic!() };
+/// let Verdict::Violated(found) = history.judge(ConsistencyModel::Snapshot, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::LostUpdate);
 /// assert_eq!(Anomaly::AbortedRead.code(), Some("G1a"));
 /// ```
@@ -148,7 +150,7 @@ pub(super) fn lost_updates(versions: &VersionHistory) -> impl Iterator<Item = Fi
             .map(|pair| [pair[0].1, pair[1].1])
             .collect();
         let missed = |from, to| {
-            let (kind, object) = (Kind::Missed, Some(object.name));
+            let (kind, object) = (DependencyKind::Missed, Some(object.name));
             Dependency { from, to, kind, object, since: None }
         };
         let lost = move |[one, other]: [u32; 2]| {
@@ -215,10 +217,10 @@ pub(super) const MAX_CYCLES: usize = 100;
 
 /// The edge filter for each kind of cycle, most severe first: write-write only, then also write-read, then everything
 /// except anti-dependencies, then all edges.
-const KINDS: [fn(Option<Kind>) -> bool; 4] = [
-    |kind| matches!(kind, None | Some(Kind::Overwrote)),
-    |kind| matches!(kind, None | Some(Kind::Overwrote | Kind::Read)),
-    |kind| kind != Some(Kind::Missed),
+const KINDS: [fn(Option<DependencyKind>) -> bool; 4] = [
+    |kind| matches!(kind, None | Some(DependencyKind::Overwrote)),
+    |kind| matches!(kind, None | Some(DependencyKind::Overwrote | DependencyKind::Read)),
+    |kind| kind != Some(DependencyKind::Missed),
     |_| true,
 ];
 
@@ -321,7 +323,7 @@ fn dependencies(
 
 /// Classifies a cycle by the kinds of its dependencies.
 fn name(cycle: &[Dependency]) -> Anomaly {
-    let is_miss = |dependency: &Dependency| dependency.kind == Kind::Missed;
+    let is_miss = |dependency: &Dependency| dependency.kind == DependencyKind::Missed;
     let misses = cycle.iter().filter(|dependency| is_miss(dependency)).count();
     let has = |kind| cycle.iter().any(|dependency| dependency.kind == kind);
     let one_object = || cycle.iter().all(|dependency| dependency.object == cycle[0].object);
@@ -329,21 +331,29 @@ fn name(cycle: &[Dependency]) -> Anomaly {
         _ if cycle.iter().any(|dependency| dependency.since.is_some()) => {
             Anomaly::ConflictingOrders
         }
-        (0, _) if has(Kind::Read) => Anomaly::CircularInformationFlow,
+        (0, _) if has(DependencyKind::Read) => Anomaly::CircularInformationFlow,
         (0, _) => Anomaly::DirtyWrite,
-        (1, _) if has(Kind::Time) || has(Kind::Session) => Anomaly::StaleRead,
-        (1 | 2, 2) if !has(Kind::Read) && one_object() => Anomaly::LostUpdate,
+        (1, _) if has(DependencyKind::Time) || has(DependencyKind::Session) => Anomaly::StaleRead,
+        (1 | 2, 2) if !has(DependencyKind::Read) && one_object() => Anomaly::LostUpdate,
         (1, _) => Anomaly::ReadSkew,
         (2, 2) => Anomaly::WriteSkew,
         _ => {
             let next = |index: usize| &cycle[(index + 1) % cycle.len()];
             let is_adjacent =
                 (0..cycle.len()).any(|index| is_miss(&cycle[index]) && is_miss(next(index)));
-            let alternates =
-                misses == 2 && cycle.len() == 4 && has(Kind::Read) && !has(Kind::Overwrote);
+            let alternates = misses == 2
+                && cycle.len() == 4
+                && has(DependencyKind::Read)
+                && !has(DependencyKind::Overwrote);
             match is_adjacent {
                 true => Anomaly::AntiDependencyCycle,
-                false if alternates && !has(Kind::Time) && !has(Kind::Session) => Anomaly::LongFork,
+                false
+                    if alternates
+                        && !has(DependencyKind::Time)
+                        && !has(DependencyKind::Session) =>
+                {
+                    Anomaly::LongFork
+                }
                 false => Anomaly::NonAdjacentMisses,
             }
         }

@@ -1,18 +1,18 @@
 //! Builds the dependencies that follow directly from reads, session order and real-time order.
 
-use super::graph::{DependencyGraph, Kind, NONE, VertexLayout};
+use super::graph::{DependencyGraph, DependencyKind, NONE, VertexLayout};
 use super::reads::{ObjectVersions, VersionHistory};
-use super::{Fate, Level, RequiredOrder, Transaction};
+use super::{CommitStatus, ConsistencyModel, RequiredOrder, Transaction};
 
 /// Builds the graph of directly observed dependencies, before any inference.
 pub(super) fn known(
     transactions: &[Transaction],
     versions: &VersionHistory,
-    level: Level,
+    level: ConsistencyModel,
     required_order: RequiredOrder,
 ) -> DependencyGraph {
     let count = u32::try_from(transactions.len()).expect("fewer than 2^32 transactions");
-    let layout = VertexLayout { is_split: level == Level::Snapshot };
+    let layout = VertexLayout { is_split: level == ConsistencyModel::Snapshot };
     let all = if layout.is_split { 2 * count } else { count };
     let mut edges = DependencyGraph { layout, transactions: count, count: all, edges: Vec::new() };
     if layout.is_split {
@@ -27,17 +27,22 @@ pub(super) fn known(
             });
         }
     }
-    let is_strong = level >= Level::Snapshot;
+    let is_strong = level >= ConsistencyModel::Snapshot;
     for (index, object) in (0..).zip(&versions.objects) {
         for &(reader, writer) in &object.reads {
             if let Some(writer) = writer {
-                edges.add(layout.commit(writer), layout.start(reader), Kind::Read, index);
+                edges.add(layout.commit(writer), layout.start(reader), DependencyKind::Read, index);
             }
         }
         add_list(&mut edges, index, object, is_strong);
     }
     if required_order != RequiredOrder::Nothing
-        || matches!(level, Level::ReadCommitted | Level::ReadAtomic | Level::Causal)
+        || matches!(
+            level,
+            ConsistencyModel::ReadCommitted
+                | ConsistencyModel::ReadAtomic
+                | ConsistencyModel::Causal
+        )
     {
         add_sessions(&mut edges, transactions, versions);
     }
@@ -61,7 +66,7 @@ fn add_list(
     }
     let (chain, unread) = writers.split_at(*ordered);
     let mut overwrites = |one: u32, other: u32| {
-        edges.add(layout.commit(one), layout.start(other), Kind::Overwrote, index);
+        edges.add(layout.commit(one), layout.start(other), DependencyKind::Overwrote, index);
     };
     chain.windows(2).for_each(|pair| overwrites(pair[0], pair[1]));
     if let Some(&last) = chain.last() {
@@ -91,25 +96,35 @@ fn add_list(
         match next(writer).or(first.as_ref()) {
             Some(&next) if next == reader => {}
             Some(&next) => {
-                edges.add(layout.start(reader), layout.commit(next), Kind::Missed, index)
+                edges.add(layout.start(reader), layout.commit(next), DependencyKind::Missed, index)
             }
             None if unread.is_empty() => {}
             None => {
                 let relay = *relay.get_or_insert_with(|| edges.relay());
-                edges.add(layout.start(reader), relay, Kind::Missed, index);
+                edges.add(layout.start(reader), relay, DependencyKind::Missed, index);
             }
         }
     }
     match (first, relay) {
         (Some(first), _) => {
             for &writer in unread.iter().filter(|writer| **writer != first) {
-                edges.add(layout.start(first), layout.commit(writer), Kind::Missed, index);
-                edges.add(layout.commit(first), layout.start(writer), Kind::Overwrote, index);
+                edges.add(
+                    layout.start(first),
+                    layout.commit(writer),
+                    DependencyKind::Missed,
+                    index,
+                );
+                edges.add(
+                    layout.commit(first),
+                    layout.start(writer),
+                    DependencyKind::Overwrote,
+                    index,
+                );
             }
         }
         (None, Some(relay)) => {
             for &writer in unread {
-                edges.add(relay, layout.commit(writer), Kind::Missed, index);
+                edges.add(relay, layout.commit(writer), DependencyKind::Missed, index);
             }
         }
         (None, None) => {}
@@ -126,7 +141,12 @@ pub(super) fn add_sessions(
     let layout = edges.layout;
     for (before, transaction) in in_sessions(transactions, versions) {
         if let Some(before) = before {
-            edges.add(layout.commit(before), layout.start(transaction), Kind::Session, NONE);
+            edges.add(
+                layout.commit(before),
+                layout.start(transaction),
+                DependencyKind::Session,
+                NONE,
+            );
         }
     }
 }
@@ -143,7 +163,7 @@ pub(super) fn in_sessions(
         if versions.happened[index as usize] {
             let last = &mut last[transaction.session as usize];
             pairs.push((*last, index));
-            if transaction.fate == Fate::Committed {
+            if transaction.fate == CommitStatus::Committed {
                 *last = Some(index);
             }
         }
@@ -159,7 +179,7 @@ fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions:
         if versions.happened[index as usize] {
             // Invocations sort before simultaneous returns, so that such transactions count as concurrent.
             moments.push((transaction.invoked, false, index));
-            if transaction.fate == Fate::Committed {
+            if transaction.fate == CommitStatus::Committed {
                 moments.push((transaction.returned, true, index));
             }
         }
@@ -170,7 +190,7 @@ fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions:
     for (_, is_return, index) in moments {
         if !is_return {
             if let Some(latest) = latest {
-                edges.add(latest, layout.start(index), Kind::Time, NONE);
+                edges.add(latest, layout.start(index), DependencyKind::Time, NONE);
                 is_used = true;
             }
             continue;
@@ -181,12 +201,12 @@ fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions:
             before => {
                 let relay = edges.relay();
                 if let Some(before) = before {
-                    edges.add(before, relay, Kind::Time, NONE);
+                    edges.add(before, relay, DependencyKind::Time, NONE);
                 }
                 (latest, is_used) = (Some(relay), false);
                 relay
             }
         };
-        edges.add(layout.commit(index), relay, Kind::Time, NONE);
+        edges.add(layout.commit(index), relay, DependencyKind::Time, NONE);
     }
 }

@@ -8,21 +8,21 @@ use super::table::MultiMap;
 /// How a transaction depends on another one. Adya calls the first three write, read and anti-dependencies.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, Kind, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, DependencyKind, ConsistencyModel, Transactions, Verdict};
 ///
 /// // Two transactions each read the other's write.
 /// let mut history = Transactions::default();
 /// for (session, read, written) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
 ///         [Access::Write { object: written, value: 7 }, Access::Read { object: read, value: Some(7) }];
-///     history.add(session, Fate::Committed, 0..9, &accesses);
+///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// let Verdict::Violated(found) = history.judge(Level::ReadCommitted, 1_000) else { panic!() };
-/// assert!(found.cycle.iter().map(|dependency| dependency.kind).eq([Kind::Read, Kind::Read]));
+/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
+/// assert!(found.cycle.iter().map(|dependency| dependency.kind).eq([DependencyKind::Read, DependencyKind::Read]));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
-pub enum Kind {
+pub enum DependencyKind {
     /// The later transaction wrote to the object after the earlier one did (ww).
     Overwrote,
     /// The later transaction read the earlier one's write (wr).
@@ -35,21 +35,24 @@ pub enum Kind {
     Time,
 }
 
+/// The former name of [`DependencyKind`], kept for backward compatibility.
+pub use self::DependencyKind as Kind;
+
 /// A dependency of one transaction on another one.
 ///
 /// ```
 /// use sim_core::check::consistency::{
-///     Access, Dependency, Fate, RequiredOrder, Kind, Level, Transactions, Verdict,
+///     Access, Dependency, CommitStatus, RequiredOrder, DependencyKind, ConsistencyModel, Transactions, Verdict,
 /// };
 ///
 /// // A stale read: the write had returned before the read was invoked, and the read missed it.
 /// let mut history = Transactions::default();
-/// history.add(0, Fate::Committed, 0..1, &[Access::Write { object: 5, value: 7 }]);
-/// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 5, value: None }]);
-/// let verdict = history.judge_keeping(Level::Serializable, RequiredOrder::Time, 1_000);
+/// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 5, value: 7 }]);
+/// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: None }]);
+/// let verdict = history.judge_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1_000);
 /// let Verdict::Violated(found) = verdict else { panic!() };
-/// let time = Dependency { from: 0, to: 1, kind: Kind::Time, object: None, since: None };
-/// let missed = Dependency { from: 1, to: 0, kind: Kind::Missed, object: Some(5), since: None };
+/// let time = Dependency { from: 0, to: 1, kind: DependencyKind::Time, object: None, since: None };
+/// let missed = Dependency { from: 1, to: 0, kind: DependencyKind::Missed, object: Some(5), since: None };
 /// assert_eq!(found.cycle, [time, missed]);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -59,7 +62,7 @@ pub struct Dependency {
     /// The later transaction.
     pub to: u32,
     /// The kind of dependency.
-    pub kind: Kind,
+    pub kind: DependencyKind,
     /// The object that causes the dependency, if any.
     pub object: Option<u32>,
     /// If the order of two writes was inferred, this is the reader that implies it: a transaction that is ordered after
@@ -100,7 +103,7 @@ pub(super) struct Edge {
     pub(super) from: Vertex,
     pub(super) to: Vertex,
     /// `None` for the edge from a transaction's start to its commit.
-    pub(super) kind: Option<Kind>,
+    pub(super) kind: Option<DependencyKind>,
     /// The index of the object that causes the dependency, or `NONE`.
     pub(super) object: u32,
     /// The transaction whose read justifies an inferred write order, or `NONE`.
@@ -130,7 +133,7 @@ impl DependencyGraph {
         Some(self.layout.transaction(vertex)).filter(|&transaction| transaction < self.transactions)
     }
 
-    pub(super) fn add(&mut self, from: Vertex, to: Vertex, kind: Kind, object: u32) {
+    pub(super) fn add(&mut self, from: Vertex, to: Vertex, kind: DependencyKind, object: u32) {
         self.edges.push(Edge { from, to, kind: Some(kind), object, since: NONE });
     }
 

@@ -10,11 +10,11 @@
 //! a fixed point.
 
 use super::budget::WorkBudget;
-use super::graph::{DependencyGraph, Edge, Kind, NONE, Vertex};
+use super::graph::{DependencyGraph, DependencyKind, Edge, NONE, Vertex};
 use super::reach::Reachability;
 use super::reads::{ObjectVersions, VersionHistory};
 use super::table::MultiMap;
-use super::{Fate, Level, Transaction};
+use super::{CommitStatus, ConsistencyModel, Transaction};
 
 /// Adds the edges implied by a model weaker than snapshot isolation. Returns the edges and whether inference was
 /// complete, or `Err` if they contain a cycle.
@@ -22,13 +22,13 @@ pub(super) fn infer(
     transactions: &[Transaction],
     versions: &VersionHistory,
     mut edges: DependencyGraph,
-    level: Level,
+    level: ConsistencyModel,
     effort: WorkBudget<'_>,
 ) -> Result<(DependencyGraph, bool), DependencyGraph> {
     match level {
         // Writes may take effect out of session order, but nothing can be read before it is written.
-        Level::ReadCommitted => {
-            let is_late = |edge: &Edge| edge.kind != Some(Kind::Overwrote);
+        ConsistencyModel::ReadCommitted => {
+            let is_late = |edge: &Edge| edge.kind != Some(DependencyKind::Overwrote);
             if edges.graph(is_late).order(&edges).len() < edges.count as usize {
                 edges.edges.retain(is_late);
                 return Err(edges);
@@ -36,14 +36,16 @@ pub(super) fn infer(
             if edges.edges.iter().all(is_late) {
                 return Ok((edges, true));
             }
-            edges.edges.retain(|edge| edge.kind != Some(Kind::Session));
+            edges.edges.retain(|edge| edge.kind != Some(DependencyKind::Session));
         }
-        Level::ReadAtomic => {
+        ConsistencyModel::ReadAtomic => {
             let found = seen_directly(transactions, versions, &edges);
             edges.edges.extend(found);
         }
-        Level::Causal => {
-            let is_seen = |edge: &Edge| matches!(edge.kind, Some(Kind::Read | Kind::Session));
+        ConsistencyModel::Causal => {
+            let is_seen = |edge: &Edge| {
+                matches!(edge.kind, Some(DependencyKind::Read | DependencyKind::Session))
+            };
             let graph = edges.graph(is_seen);
             let order = graph.order(&edges);
             if order.len() < edges.count as usize {
@@ -64,10 +66,11 @@ pub(super) fn infer(
 }
 
 /// Whether list reads already determine every relevant write order, so that no search is needed.
-pub(super) fn is_fully_ordered(versions: &VersionHistory, level: Level) -> bool {
+pub(super) fn is_fully_ordered(versions: &VersionHistory, level: ConsistencyModel) -> bool {
     versions.objects.iter().all(|object: &ObjectVersions| {
         let unread = object.writers.len() - object.ordered;
-        object.writers.is_empty() || object.is_list && (level == Level::Serializable || unread < 2)
+        object.writers.is_empty()
+            || object.is_list && (level == ConsistencyModel::Serializable || unread < 2)
     })
 }
 
@@ -112,7 +115,7 @@ fn implied(
             *end += chain.len();
             Some(*end)
         }));
-        let edge = |from: Vertex, to: Vertex, kind: Kind, since: u32| Edge {
+        let edge = |from: Vertex, to: Vertex, kind: DependencyKind, since: u32| Edge {
             from,
             to,
             kind: Some(kind),
@@ -143,14 +146,24 @@ fn implied(
                         Some(source)
                             if reach.is_before(layout.commit(source), layout.commit(seen)) =>
                         {
-                            found.push(edge(start, layout.commit(seen), Kind::Missed, NONE));
+                            found.push(edge(
+                                start,
+                                layout.commit(seen),
+                                DependencyKind::Missed,
+                                NONE,
+                            ));
                         }
                         Some(source) => {
                             let (from, to) = (layout.commit(seen), layout.start(source));
-                            found.push(edge(from, to, Kind::Overwrote, reader));
+                            found.push(edge(from, to, DependencyKind::Overwrote, reader));
                         }
                         None => {
-                            found.push(edge(start, layout.commit(seen), Kind::Missed, NONE));
+                            found.push(edge(
+                                start,
+                                layout.commit(seen),
+                                DependencyKind::Missed,
+                                NONE,
+                            ));
                         }
                     }
                 }
@@ -168,7 +181,7 @@ fn implied(
                 if let Some(&(_, _, missed)) = missed {
                     let to = layout.commit(missed);
                     if !reach.is_before(start, to) {
-                        found.push(edge(start, to, Kind::Missed, NONE));
+                        found.push(edge(start, to, DependencyKind::Missed, NONE));
                     }
                 }
             }
@@ -201,8 +214,10 @@ fn seen_directly(
             return;
         }
         let (from, to, kind, since) = match source {
-            Some(source) => (layout.commit(seen), layout.start(source), Kind::Overwrote, reader),
-            None => (layout.start(reader), layout.commit(seen), Kind::Missed, NONE),
+            Some(source) => {
+                (layout.commit(seen), layout.start(source), DependencyKind::Overwrote, reader)
+            }
+            None => (layout.start(reader), layout.commit(seen), DependencyKind::Missed, NONE),
         };
         found.push(Edge { from, to, kind: Some(kind), object, since });
     };
@@ -236,7 +251,7 @@ fn seen_directly(
                     sees(seen, transaction, read);
                 }
             }
-            if transactions[transaction as usize].fate == Fate::Committed {
+            if transactions[transaction as usize].fate == CommitStatus::Committed {
                 for &object in writes.of(transaction) {
                     last[object as usize] = (session, transaction);
                 }

@@ -5,33 +5,36 @@ use std::fmt;
 use std::ops::Range;
 
 use super::counterexample::Counterexample;
-use super::{Access, Fate, Level, RequiredOrder, Transactions, Verdict};
-use crate::check::{Judge, Judgement};
-use crate::observe::history::{self, History, Operation, Outcome, Reading, Value};
+use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, Transactions, Verdict};
+use crate::check::{HistoryChecker, HistoryVerdict};
+use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
 
 /// Converts an operation to a protocol-independent form, like
 /// [`Operations::reading`](crate::subject::Operations::reading).
-pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
+pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<GenericOperation>;
+
+/// The former name of [`OperationConverter`], kept for backward compatibility.
+pub use self::OperationConverter as ReadingOf;
 
 /// Checks histories whose transactions read lists and append to them.
 ///
 /// Reading a list reveals the order of its appends, and so which transactions the reader saw and which it missed
-/// (Kingsbury & Alvaro, "Elle", VLDB 2020). The checker works with any protocol, through the same [`Reading`] that is
+/// (Kingsbury & Alvaro, "Elle", VLDB 2020). The checker works with any protocol, through the same [`GenericOperation`] that is
 /// used to export histories. Each [`Append`](history::Access::Append) must use a value that is unique within its list.
 /// Each client is a session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
-/// use sim_core::check::consistency::{RequiredOrder, Level, ListAppend};
-/// use sim_core::check::{Judge, Judgement};
-/// use sim_core::history::{Access, History, Outcome, Reading, Value};
+/// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppend};
+/// use sim_core::check::{HistoryChecker, HistoryVerdict};
+/// use sim_core::history::{Access, History, Outcome, GenericOperation, Value};
 /// use sim_core::id::RequestId;
 /// # use sim_core::{Time, id::ClientId};
 ///
 /// /// A transaction that reads one list and appends to another.
 /// type Asked = (&'static str, &'static str);
 ///
-/// fn reading(id: RequestId, (read, append): &Asked, reply: Option<&Vec<u64>>) -> Option<Reading> {
+/// fn reading(id: RequestId, (read, append): &Asked, reply: Option<&Vec<u64>>) -> Option<GenericOperation> {
 ///     let object = |name: &str| Value::Name(name.to_owned());
 ///     let found = reply.map(|found| Value::List(found.iter().copied().map(Value::Number).collect()));
 ///     let accesses = vec![
@@ -39,7 +42,7 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 ///         Access::Append { object: object(append), value: Value::Name(id.to_string()) },
 ///     ];
 ///     let (function, given, accesses) = ("transaction", Value::Nil, Some(accesses));
-///     Some(Reading { function, object: None, given, found: None, declined: false, accesses })
+///     Some(GenericOperation { function, object: None, given, found: None, declined: false, accesses })
 /// }
 ///
 /// // Write skew: two doctors on duty see that the other one is on duty too, and both leave.
@@ -52,23 +55,23 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
 /// let verdict = |level| ListAppend::new(level, RequiredOrder::Time, reading).judge(&history);
-/// assert_eq!(verdict(Level::Snapshot), Judgement::Holds);
-/// assert!(matches!(verdict(Level::Serializable), Judgement::Violated(_)));
+/// assert_eq!(verdict(ConsistencyModel::Snapshot), HistoryVerdict::Holds);
+/// assert!(matches!(verdict(ConsistencyModel::Serializable), HistoryVerdict::Violated(_)));
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ListAppend<O, R> {
-    level: Level,
+    level: ConsistencyModel,
     required_order: RequiredOrder,
-    reading: ReadingOf<O, R>,
+    reading: OperationConverter<O, R>,
 }
 
 impl<O, R> ListAppend<O, R> {
     /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.
     #[must_use]
     pub const fn new(
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
-        reading: ReadingOf<O, R>,
+        reading: OperationConverter<O, R>,
     ) -> Self {
         Self { level, required_order, reading }
     }
@@ -77,14 +80,14 @@ impl<O, R> ListAppend<O, R> {
 /// The step limit when searching for the order of appends that no read observed.
 const BUDGET: u64 = 50_000_000;
 
-impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> Judgement {
+impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppend<O, R> {
+    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
         let operations = history.operations();
         let record = |operation| TransactionRecord::of(operation, self.reading);
         let records: Vec<TransactionRecord> = operations.iter().map(record).collect();
         let mut lists = ListInterner::default();
         match lists.judge(&records, self.level, self.required_order) {
-            Verdict::Holds => Judgement::Holds,
+            Verdict::Holds => HistoryVerdict::Holds,
             Verdict::Violated(found) => {
                 let counterexample = Counterexample {
                     records: &records,
@@ -92,13 +95,13 @@ impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
                     found,
                     required_order: self.required_order,
                 };
-                Judgement::Violated(counterexample.text(operations))
+                HistoryVerdict::Violated(counterexample.text(operations))
             }
-            Verdict::Exhausted => Judgement::Unknown(
+            Verdict::Exhausted => HistoryVerdict::Unknown(
                 "the search for a valid order gave up, because too many appends were never read"
                     .into(),
             ),
-            Verdict::Unknown(why) => Judgement::Unknown(why),
+            Verdict::Unknown(why) => HistoryVerdict::Unknown(why),
         }
     }
 }
@@ -106,7 +109,7 @@ impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
 /// A type-erased transaction.
 pub(super) struct TransactionRecord {
     pub(super) id: RequestId,
-    pub(super) fate: Fate,
+    pub(super) fate: CommitStatus,
     /// The positions of the invocation and the return in the history's sequence of events.
     pub(super) open: Range<u64>,
     /// `None` if the transaction does anything other than read and append.
@@ -114,20 +117,20 @@ pub(super) struct TransactionRecord {
 }
 
 impl TransactionRecord {
-    fn of<O, R>(operation: &Operation<O, R>, reading: ReadingOf<O, R>) -> Self {
+    fn of<O, R>(operation: &Operation<O, R>, reading: OperationConverter<O, R>) -> Self {
         let (fate, reply) = match &operation.outcome {
-            Outcome::Ok(reply) => (Fate::Committed, Some(reply)),
-            Outcome::Refused => (Fate::Undone, None),
-            Outcome::Unknown => (Fate::Unknown, None),
+            Outcome::Ok(reply) => (CommitStatus::Committed, Some(reply)),
+            Outcome::Refused => (CommitStatus::Undone, None),
+            Outcome::Unknown => (CommitStatus::Unknown, None),
         };
         let (fate, accesses) = match reading(operation.id, &operation.asked, reply) {
             Some(reading) if reading.declined && reply.is_some() => {
-                (Fate::Undone, reading.accesses)
+                (CommitStatus::Undone, reading.accesses)
             }
             Some(reading) => (fate, reading.accesses),
             None => (fate, Some(Vec::new())),
         };
-        let ended = operation.ended.filter(|_| fate != Fate::Unknown);
+        let ended = operation.ended.filter(|_| fate != CommitStatus::Unknown);
         let open = operation.invoked.order..ended.map_or(u64::MAX, |moment| moment.order);
         Self { id: operation.id, fate, open, accesses }
     }
@@ -151,7 +154,7 @@ impl<'a> ListInterner<'a> {
     fn judge(
         &mut self,
         records: &'a [TransactionRecord],
-        level: Level,
+        level: ConsistencyModel,
         required_order: RequiredOrder,
     ) -> Verdict {
         let mut history = Transactions::default();
@@ -193,7 +196,7 @@ impl<'a> ListInterner<'a> {
                     numbered.push((list.number, Some(list.append(value)?), Vec::new()));
                 }
                 history::Access::Read { object, found: Some(found) }
-                    if record.fate == Fate::Committed =>
+                    if record.fate == CommitStatus::Committed =>
                 {
                     let values = values(found).ok_or("read a value that is not a list")?;
                     let list = self.list(object);

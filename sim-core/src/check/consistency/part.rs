@@ -1,7 +1,7 @@
 //! Extracts a subset of the transactions as a self-contained history.
 
 use super::reads::{AccessLog, ObjectVersions, VersionHistory};
-use super::{Dependency, Fate, Finding, Transaction, Transactions};
+use super::{CommitStatus, Dependency, Finding, Transaction, Transactions};
 
 /// A subset of a history's transactions, renumbered from zero.
 pub(super) struct SubHistory {
@@ -21,7 +21,7 @@ impl SubHistory {
     pub(super) fn of(whole: &Transactions, versions: &VersionHistory, indexes: &[u32]) -> Self {
         let transactions: Vec<Transaction> =
             indexes.iter().map(|index| whole.transactions[*index as usize]).collect();
-        let happened = transactions.iter().map(|it| it.fate == Fate::Committed).collect();
+        let happened = transactions.iter().map(|it| it.fate == CommitStatus::Committed).collect();
         let mut part = Self {
             history: Transactions { transactions, reads: AccessLog::default() },
             versions: VersionHistory { objects: Vec::new(), happened },
@@ -120,7 +120,7 @@ impl SubHistory {
     fn add_placeholder(&mut self, writer: u32) -> u32 {
         let transactions = &mut self.history.transactions;
         let session = transactions.iter().map(|it| it.session + 1).max().unwrap_or(0);
-        let (fate, invoked, returned) = (Fate::Committed, 0, u64::MAX);
+        let (fate, invoked, returned) = (CommitStatus::Committed, 0, u64::MAX);
         transactions.push(Transaction { session, fate, invoked, returned });
         self.versions.happened.push(true);
         self.names.push(writer);

@@ -7,7 +7,9 @@
 use super::budget::WorkBudget;
 use super::part::SubHistory;
 use super::reads::VersionHistory;
-use super::{Anomaly, Fate, Finding, Level, RequiredOrder, Transactions, Verdict};
+use super::{
+    Anomaly, CommitStatus, ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict,
+};
 use crate::check::minimal;
 
 /// Returns a minimal proof of the anomaly, or `found` unchanged if shrinking takes too long.
@@ -16,7 +18,7 @@ pub(super) fn reduced(
     versions: &VersionHistory,
     found: Finding,
     effort: WorkBudget<'_>,
-    (level, required_order): (Level, RequiredOrder),
+    (level, required_order): (ConsistencyModel, RequiredOrder),
 ) -> Finding {
     let mut left = effort.at_most(PROOF_STEPS);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
@@ -55,7 +57,7 @@ const STEPS: u64 = 64;
 /// Extends `among` with the readers of transactions whose outcome is unknown, since only a read proves that they
 /// committed.
 fn with_readers(history: &Transactions, versions: &VersionHistory, among: &[u32]) -> Vec<u32> {
-    let is_open = |index: &u32| history.transactions[*index as usize].fate == Fate::Unknown;
+    let is_open = |index: &u32| history.transactions[*index as usize].fate == CommitStatus::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
     let mut all = among.to_vec();
     for object in versions.objects.iter().filter(|_| !open.is_empty()) {

@@ -5,7 +5,7 @@
 //! vector clock.
 
 use super::budget::WorkBudget;
-use super::graph::{AdjacencyLists, DependencyGraph, Edge, Kind, NONE, Vertex};
+use super::graph::{AdjacencyLists, DependencyGraph, DependencyKind, Edge, NONE, Vertex};
 use super::reads::VersionHistory;
 
 /// Answers in constant time whether one vertex of the dependency graph precedes another.
@@ -37,11 +37,11 @@ impl Reachability {
         // The predecessor whose chain each vertex may extend. If there are sessions, this is its predecessor in the
         // session.
         let mut previous = vec![NONE; count];
-        let has_sessions = all.edges.iter().any(|edge| edge.kind == Some(Kind::Session));
+        let has_sessions = all.edges.iter().any(|edge| edge.kind == Some(DependencyKind::Session));
         let extends_chain = |edge: &Edge| {
             let [from, to] = [edge.from, edge.to].map(|vertex| all.transaction(vertex).is_some());
             match edge.kind {
-                None | Some(Kind::Session) => true,
+                None | Some(DependencyKind::Session) => true,
                 _ => from == to && !(from && has_sessions),
             }
         };

@@ -7,14 +7,14 @@
 use std::collections::BTreeMap;
 
 use super::choices::WriterAssignment;
-use super::{Access, Anomaly, Fate, Finding, Level, Verdict};
+use super::{Access, Anomaly, CommitStatus, ConsistencyModel, Finding, Verdict};
 
 /// Collects the reads and writes of all transactions that have been added to a history.
 #[derive(Default)]
 pub(super) struct AccessLog {
     reads: Vec<Read>,
     writes: Vec<Write>,
-    fates: Vec<Fate>,
+    fates: Vec<CommitStatus>,
     lists: Vec<LongestRead>,
     /// Maps an object to its index in `lists`.
     indexes: BTreeMap<u32, usize>,
@@ -55,7 +55,7 @@ struct LongestRead {
 
 impl AccessLog {
     /// Adds the accesses of a transaction.
-    pub(super) fn add(&mut self, transaction: u32, fate: Fate, accesses: &[Access<'_>]) {
+    pub(super) fn add(&mut self, transaction: u32, fate: CommitStatus, accesses: &[Access<'_>]) {
         self.fates.push(fate);
         let mut order = std::mem::take(&mut self.order);
         order.clear();
@@ -72,7 +72,7 @@ impl AccessLog {
     fn add_object<'a>(
         &mut self,
         transaction: u32,
-        fate: Fate,
+        fate: CommitStatus,
         object: u32,
         accesses: impl Iterator<Item = &'a Access<'a>>,
     ) {
@@ -90,7 +90,7 @@ impl AccessLog {
                     self.own.push(value);
                     continue;
                 }
-                _ if fate != Fate::Committed => continue,
+                _ if fate != CommitStatus::Committed => continue,
                 Access::Read { value, .. } => match self.own.last() {
                     Some(own) if Some(*own) == value => continue,
                     Some(_) => {
@@ -149,8 +149,11 @@ impl AccessLog {
     }
 
     /// Returns the anomalies that were detected while adding transactions and that `level` forbids.
-    pub(super) fn direct_anomalies(&self, level: Level) -> impl Iterator<Item = &Finding> {
-        let repeats = level >= Level::ReadAtomic;
+    pub(super) fn direct_anomalies(
+        &self,
+        level: ConsistencyModel,
+    ) -> impl Iterator<Item = &Finding> {
+        let repeats = level >= ConsistencyModel::ReadAtomic;
         self.direct_anomalies
             .iter()
             .filter(move |it| repeats || it.anomaly != Anomaly::NonRepeatableRead)
@@ -201,11 +204,12 @@ impl CandidateWriters<'_> {
 
     /// Yields each transaction's final write to each object, skipping aborted transactions.
     pub(super) fn writes(&self) -> impl Iterator<Item = &Write> {
-        let counts = |write: &&Write| write.is_last && self.fate(write.transaction) != Fate::Undone;
+        let counts =
+            |write: &&Write| write.is_last && self.fate(write.transaction) != CommitStatus::Undone;
         self.written.writes.iter().filter(counts)
     }
 
-    pub(super) fn fate(&self, transaction: u32) -> Fate {
+    pub(super) fn fate(&self, transaction: u32) -> CommitStatus {
         self.reads.fates[transaction as usize]
     }
 
@@ -229,7 +233,7 @@ impl CandidateWriters<'_> {
         let could = move |write: &&Write| {
             write.is_last
                 && write.transaction != reader
-                && self.fate(write.transaction) != Fate::Undone
+                && self.fate(write.transaction) != CommitStatus::Undone
         };
         let writes = self.written.same(self.indexes[index].1).iter();
         writes.filter(could).map(|write| write.transaction)
@@ -261,7 +265,7 @@ impl CandidateWriters<'_> {
         let written = &self.written;
         let mut wrong: Vec<Verdict> = Vec::new();
         let mut happened: Vec<bool> =
-            self.reads.fates.iter().map(|fate| *fate == Fate::Committed).collect();
+            self.reads.fates.iter().map(|fate| *fate == CommitStatus::Committed).collect();
         let mut objects: Vec<ObjectVersions> =
             written.objects.iter().map(|it| ObjectVersions::new(it.0)).collect();
         let mut choices = choices.iter().peekable();
@@ -293,7 +297,7 @@ impl CandidateWriters<'_> {
         }
         // Contradictory reads do not establish any order.
         let contradicts = |odd: &&Finding| odd.anomaly == Anomaly::IncompatibleOrder;
-        for odd in self.reads.direct_anomalies(Level::Serializable).filter(contradicts) {
+        for odd in self.reads.direct_anomalies(ConsistencyModel::Serializable).filter(contradicts) {
             let index = odd.object.map_or(NOT_FOUND, |object| written.object(object));
             if let Some(object) = objects.get_mut(index) {
                 object.reads.clear();
@@ -375,7 +379,9 @@ impl AccessLog {
             return Err(garbage(reader, object, value));
         };
         let anomaly = match write {
-            Write { transaction, .. } if self.fates[*transaction as usize] == Fate::Undone => {
+            Write { transaction, .. }
+                if self.fates[*transaction as usize] == CommitStatus::Undone =>
+            {
                 Anomaly::AbortedRead
             }
             Write { transaction, .. } if *transaction == reader => Anomaly::FutureRead,
@@ -403,7 +409,7 @@ impl AccessLog {
         if last.transaction != write.transaction {
             return Err(Verdict::Unknown(AMBIGUOUS.to_owned()));
         }
-        if self.fates[write.transaction as usize] == Fate::Undone {
+        if self.fates[write.transaction as usize] == CommitStatus::Undone {
             let among = [write.transaction, reader];
             let finding = Finding::of(Anomaly::AbortedRead, &among, object, Some(value));
             return Err(Verdict::Violated(finding));

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use super::graph::{Dependency, DependencyGraph, Edge, Kind, NONE, VertexLayout};
+use super::graph::{Dependency, DependencyGraph, DependencyKind, Edge, NONE, VertexLayout};
 use super::reads::VersionHistory;
 use super::table::MultiMap;
-use super::{Anomaly, Fate, Finding, Level, Transaction, cycle, dependencies};
+use super::{Anomaly, CommitStatus, ConsistencyModel, Finding, Transaction, cycle, dependencies};
 
 /// A session's accesses to one object so far.
 #[derive(Default)]
@@ -24,7 +24,7 @@ struct SessionState {
 pub(super) fn find_violation(
     transactions: &[Transaction],
     versions: &VersionHistory,
-    level: Level,
+    level: ConsistencyModel,
 ) -> Option<Finding> {
     // Index the accesses by transaction, as (object, is a write, writer observed). Reads come before writes.
     let accesses = (0..).zip(&versions.objects).flat_map(|(index, object)| {
@@ -42,16 +42,16 @@ pub(super) fn find_violation(
             let past = pasts.entry((session, object)).or_default();
             let mut comes_before = |earlier: Option<u32>, later: u32, since: u32| {
                 if let Some(earlier) = earlier.filter(|earlier| *earlier != later) {
-                    let kind = Some(Kind::Overwrote);
+                    let kind = Some(DependencyKind::Overwrote);
                     orders.push(Edge { from: earlier, to: later, kind, object, since });
                 }
             };
             if is_write {
                 match level {
-                    Level::MonotonicWrites => {
+                    ConsistencyModel::MonotonicWrites => {
                         comes_before(past.wrote.last().map(|(last, _)| *last), transaction, NONE);
                     }
-                    Level::WritesFollowReads => match past.read {
+                    ConsistencyModel::WritesFollowReads => match past.read {
                         // The session already read this write, so the write would have to follow itself.
                         Some((reader, Some(source))) if source == transaction => {
                             let name = versions.objects[object as usize].name;
@@ -64,11 +64,11 @@ pub(super) fn find_violation(
                     _ => {}
                 }
                 // A write with an unknown outcome may take effect after later ones.
-                if fate != Fate::Committed {
+                if fate != CommitStatus::Committed {
                     continue;
                 }
                 let before = match past.wrote.last() {
-                    Some(&(last, before)) if level == Level::ReadYourWrites => {
+                    Some(&(last, before)) if level == ConsistencyModel::ReadYourWrites => {
                         comes_before(Some(last), relays, NONE);
                         comes_before(before, relays, NONE);
                         relays += 1;
@@ -80,7 +80,9 @@ pub(super) fn find_violation(
                 continue;
             }
             let seen = match level {
-                Level::ReadYourWrites => past.wrote.last().map(|(last, _)| (None, *last)),
+                ConsistencyModel::ReadYourWrites => {
+                    past.wrote.last().map(|(last, _)| (None, *last))
+                }
                 _ => past.read.and_then(|(reader, source)| Some((Some(reader), source?))),
             };
             match (seen, source) {
@@ -111,7 +113,13 @@ pub(super) fn find_violation(
         let last =
             chain.last().into_iter().flat_map(|last| rest.iter().map(move |next| [*last, *next]));
         for [from, to] in chain.windows(2).map(|pair| [pair[0], pair[1]]).chain(last) {
-            orders.push(Edge { from, to, kind: Some(Kind::Overwrote), object: index, since: NONE });
+            orders.push(Edge {
+                from,
+                to,
+                kind: Some(DependencyKind::Overwrote),
+                object: index,
+                since: NONE,
+            });
         }
     }
     orders.sort_by_key(|edge| edge.object);
@@ -132,13 +140,13 @@ fn stale_read(
     let dependency = |from, to, kind, object| Dependency { from, to, kind, object, since: None };
     let mut cycle = Vec::new();
     match reader {
-        None => cycle.push(dependency(writer, finds, Kind::Session, None)),
+        None => cycle.push(dependency(writer, finds, DependencyKind::Session, None)),
         Some(reader) => {
-            cycle.push(dependency(writer, reader, Kind::Read, name));
-            cycle.push(dependency(reader, finds, Kind::Session, None));
+            cycle.push(dependency(writer, reader, DependencyKind::Read, name));
+            cycle.push(dependency(reader, finds, DependencyKind::Session, None));
         }
     }
-    cycle.push(dependency(finds, writer, Kind::Missed, name));
+    cycle.push(dependency(finds, writer, DependencyKind::Missed, name));
     let mut among: Vec<u32> = cycle.iter().map(|dependency| dependency.from).collect();
     among.sort_unstable();
     among.dedup();

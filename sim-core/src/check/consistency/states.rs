@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::budget::WorkBudget;
 use super::reads::CandidateWriters;
-use super::{Fate, Finding, RequiredOrder, Transaction, Verdict};
+use super::{CommitStatus, Finding, RequiredOrder, Transaction, Verdict};
 use crate::check::minimal;
 
 /// Searches for a serial order of transactions on registers.
@@ -115,11 +115,11 @@ impl SerialOrderSearch {
                 sequences.push(Vec::new());
             }
             match transaction.fate {
-                Fate::Committed => sequences[sequence].push(number as usize),
-                Fate::Unknown => {
+                CommitStatus::Committed => sequences[sequence].push(number as usize),
+                CommitStatus::Unknown => {
                     optional.push((number as usize, sequence, sequences[sequence].len()))
                 }
-                Fate::Undone => {}
+                CommitStatus::Undone => {}
             }
         }
         for sequence in &sequences {

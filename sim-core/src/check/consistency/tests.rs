@@ -1,12 +1,12 @@
 //! Compares the checker with brute-force definitions on small histories, and bounds its work on long ones.
 
 use super::*;
-use crate::values::rng::{Draw, Key};
+use crate::values::rng::{Key, KeyedRng};
 
 #[derive(Clone, Debug)]
 struct TestTransaction {
     session: u32,
-    fate: Fate,
+    fate: CommitStatus,
     open: Range<u64>,
     operations: Vec<Operation>,
 }
@@ -27,10 +27,11 @@ impl TestTransaction {
     fn runs(&self, state: &mut State) -> bool {
         self.operations.iter().all(|operation| match operation {
             Operation::Read(object, value) => {
-                self.fate != Fate::Committed || state[*object as usize].last() == value.as_ref()
+                self.fate != CommitStatus::Committed
+                    || state[*object as usize].last() == value.as_ref()
             }
             Operation::ReadList(object, values) => {
-                self.fate != Fate::Committed || state[*object as usize] == *values
+                self.fate != CommitStatus::Committed || state[*object as usize] == *values
             }
             Operation::Write(object, value) => {
                 state[*object as usize] = vec![*value];
@@ -45,7 +46,7 @@ impl TestTransaction {
 
     /// Returns a copy whose reads are not checked.
     fn unread(&self) -> Self {
-        Self { fate: Fate::Unknown, ..self.clone() }
+        Self { fate: CommitStatus::Unknown, ..self.clone() }
     }
 
     fn writes(&self) -> Vec<u32> {
@@ -81,7 +82,7 @@ fn respects_order(
 ) -> bool {
     let comes_first = |one: usize, other: usize| {
         let (first, second) = (&samples[one], &samples[other]);
-        let returned = first.fate == Fate::Committed;
+        let returned = first.fate == CommitStatus::Committed;
         match required_order {
             RequiredOrder::Nothing => false,
             RequiredOrder::Sessions => returned && first.session == second.session && one < other,
@@ -220,9 +221,13 @@ fn sources(
 }
 
 /// Checks the models weaker than snapshot isolation, using Biswas & Enea's definitions over a total commit order.
-fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: Level) -> bool {
-    let committed = |index: &usize| samples[*index].fate == Fate::Committed;
-    let repeatable = level > Level::ReadCommitted;
+fn satisfies_weak_model(
+    samples: &[TestTransaction],
+    present: &[usize],
+    level: ConsistencyModel,
+) -> bool {
+    let committed = |index: &usize| samples[*index].fate == CommitStatus::Committed;
+    let repeatable = level > ConsistencyModel::ReadCommitted;
     let mut reads = Vec::new();
     for &reader in present.iter().filter(|index| committed(index)) {
         let Some(sources) = sources(samples, present, reader, repeatable) else { return false };
@@ -236,7 +241,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
             .filter_map(|found| found.source)
             .for_each(|source| sees[source][*reader] = true);
     }
-    if level > Level::ReadCommitted {
+    if level > ConsistencyModel::ReadCommitted {
         for &one in present {
             for &other in present {
                 sees[one][other] |=
@@ -245,7 +250,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
         }
     }
     let direct = sees.clone();
-    if level == Level::Causal {
+    if level == ConsistencyModel::Causal {
         for middle in 0..count {
             for one in 0..count {
                 for other in 0..count {
@@ -283,7 +288,7 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
                     list.as_ref().is_none_or(|list| *list == state[*object as usize])
                 })
             });
-            let newest = level == Level::ReadCommitted
+            let newest = level == ConsistencyModel::ReadCommitted
                 || reads.iter().all(|(reader, sources)| {
                     sources.iter().all(|ObservedRead { object, source, .. }| {
                         present.iter().all(|&other| {
@@ -303,10 +308,10 @@ fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: L
 fn satisfies_session_guarantee(
     samples: &[TestTransaction],
     present: &[usize],
-    level: Level,
+    level: ConsistencyModel,
 ) -> bool {
     let mut reads = Vec::new();
-    for &reader in present.iter().filter(|index| samples[**index].fate == Fate::Committed) {
+    for &reader in present.iter().filter(|index| samples[**index].fate == CommitStatus::Committed) {
         let Some(found) = sources(samples, present, reader, false) else { return false };
         reads.push((reader, found));
     }
@@ -321,7 +326,7 @@ fn satisfies_session_guarantee(
                 let earlier = |other: usize| {
                     other < one
                         && samples[other].session == samples[one].session
-                        && samples[other].fate == Fate::Committed
+                        && samples[other].fate == CommitStatus::Committed
                 };
                 let wrote: Vec<usize> = writers.iter().copied().filter(|&it| earlier(it)).collect();
                 let of = |reader: usize| {
@@ -346,14 +351,15 @@ fn satisfies_session_guarantee(
                         }
                         fits &= *list == state[object as usize];
                     }
-                    let seen = if level == Level::ReadYourWrites { &wrote } else { &saw };
+                    let seen =
+                        if level == ConsistencyModel::ReadYourWrites { &wrote } else { &saw };
                     fits &= seen.iter().all(|&writer| index(writer) <= at);
                     saw.extend(found.source);
                 }
                 if writers.contains(&one) {
                     let before = match level {
-                        Level::MonotonicWrites => &wrote,
-                        Level::WritesFollowReads => &saw,
+                        ConsistencyModel::MonotonicWrites => &wrote,
+                        ConsistencyModel::WritesFollowReads => &saw,
                         _ => continue,
                     };
                     fits &= before.iter().all(|&writer| index(writer) < index(one));
@@ -367,17 +373,17 @@ fn satisfies_session_guarantee(
 /// Checks a history by brute force, trying every subset of the transactions with an unknown outcome.
 fn satisfies(
     samples: &[TestTransaction],
-    level: Level,
+    level: ConsistencyModel,
     included: RequiredOrder,
     begins: &State,
 ) -> bool {
     let unknown: Vec<usize> =
-        (0..samples.len()).filter(|&it| samples[it].fate == Fate::Unknown).collect();
+        (0..samples.len()).filter(|&it| samples[it].fate == CommitStatus::Unknown).collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let takes_part = |index: &usize| match samples[*index].fate {
-            Fate::Committed => true,
-            Fate::Undone => false,
-            Fate::Unknown => {
+            CommitStatus::Committed => true,
+            CommitStatus::Undone => false,
+            CommitStatus::Unknown => {
                 let bit = unknown
                     .iter()
                     .position(|it| it == index)
@@ -387,9 +393,9 @@ fn satisfies(
         };
         let present: Vec<usize> = (0..samples.len()).filter(takes_part).collect();
         match level {
-            Level::Serializable => is_serializable(samples, &present, included, begins),
-            Level::Snapshot => is_snapshot(samples, &present, included, begins),
-            _ if level < Level::ReadCommitted => {
+            ConsistencyModel::Serializable => is_serializable(samples, &present, included, begins),
+            ConsistencyModel::Snapshot => is_snapshot(samples, &present, included, begins),
+            _ if level < ConsistencyModel::ReadCommitted => {
                 satisfies_session_guarantee(samples, &present, level)
             }
             _ => satisfies_weak_model(samples, &present, level),
@@ -398,7 +404,7 @@ fn satisfies(
 }
 
 /// Generates a random history in which most reads are plausible.
-fn draw(rng: &mut Draw, lists: bool) -> Vec<TestTransaction> {
+fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
     let count = 2 + rng.below(3);
     let mut value = 0;
     let mut samples: Vec<TestTransaction> = Vec::new();
@@ -406,9 +412,9 @@ fn draw(rng: &mut Draw, lists: bool) -> Vec<TestTransaction> {
     for _ in 0..count {
         time += 1 + rng.below(4);
         let fate = match rng.below(12) {
-            0 => Fate::Undone,
-            1 => Fate::Unknown,
-            _ => Fate::Committed,
+            0 => CommitStatus::Undone,
+            1 => CommitStatus::Unknown,
+            _ => CommitStatus::Committed,
         };
         let session = u32::try_from(rng.below(3)).unwrap();
         let operations = (0..1 + rng.below(3)).map(|_| {
@@ -441,7 +447,7 @@ fn draw(rng: &mut Draw, lists: bool) -> Vec<TestTransaction> {
     let mut states = vec![vec![Vec::new(); 4]];
     for &index in order {
         let mut state: State = states[states.len() - 1].clone();
-        if samples[index].fate != Fate::Undone || rng.below(8) == 0 {
+        if samples[index].fate != CommitStatus::Undone || rng.below(8) == 0 {
             samples[index].unread().runs(&mut state);
         }
         states.push(state);
@@ -496,20 +502,20 @@ fn rounds() -> u32 {
 }
 
 /// Returns all consistency models.
-fn levels() -> Vec<(Level, RequiredOrder)> {
-    let strong = [Level::Snapshot, Level::Serializable];
+fn levels() -> Vec<(ConsistencyModel, RequiredOrder)> {
+    let strong = [ConsistencyModel::Snapshot, ConsistencyModel::Serializable];
     let strong = strong.into_iter().flat_map(|level| {
         [RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time]
             .map(|required_order| (level, required_order))
     });
     let weak = [
-        Level::ReadYourWrites,
-        Level::MonotonicReads,
-        Level::MonotonicWrites,
-        Level::WritesFollowReads,
-        Level::ReadCommitted,
-        Level::ReadAtomic,
-        Level::Causal,
+        ConsistencyModel::ReadYourWrites,
+        ConsistencyModel::MonotonicReads,
+        ConsistencyModel::MonotonicWrites,
+        ConsistencyModel::WritesFollowReads,
+        ConsistencyModel::ReadCommitted,
+        ConsistencyModel::ReadAtomic,
+        ConsistencyModel::Causal,
     ];
     weak.map(|level| (level, RequiredOrder::Nothing)).into_iter().chain(strong).collect()
 }
@@ -549,10 +555,14 @@ fn the_exhaustive_search_is_correct_without_heuristics() {
         let sources = history.reads.sources();
         let choices = WriterAssignment::new(&sources, &history.transactions);
         let Ok(versions) = sources.versions(&choices) else { continue };
-        if !choices.is_empty() || history.reads.direct_anomalies(Level::Snapshot).next().is_some() {
+        if !choices.is_empty()
+            || history.reads.direct_anomalies(ConsistencyModel::Snapshot).next().is_some()
+        {
             continue;
         }
-        for (level, included) in levels().into_iter().filter(|it| it.0 >= Level::Snapshot) {
+        for (level, included) in
+            levels().into_iter().filter(|it| it.0 >= ConsistencyModel::Snapshot)
+        {
             let edges = dependencies::known(&history.transactions, &versions, level, included);
             let found = schedule::search(&versions, &edges, WorkBudget::new(1_000_000, &|| true));
             let expected = satisfies(&samples, level, included, &vec![Vec::new(); 4]);
@@ -590,7 +600,7 @@ fn alone(samples: &[TestTransaction], among: &[u32]) -> Vec<TestTransaction> {
         }
     }
     for (session, other) in (10..).zip(others) {
-        let (fate, open, operations) = (Fate::Committed, 0..u64::MAX, vec![other]);
+        let (fate, open, operations) = (CommitStatus::Committed, 0..u64::MAX, vec![other]);
         part.push(TestTransaction { session, fate, open, operations });
     }
     part
@@ -638,7 +648,10 @@ fn values_may_be_written_more_than_once() {
         let mut history = transactions(&samples);
         (0..2).for_each(|object| history.begins(object, Some(0)));
         let begins = vec![vec![0]; 4];
-        for (level, counts) in [Level::Snapshot, Level::Serializable].into_iter().zip(&mut counts) {
+        for (level, counts) in [ConsistencyModel::Snapshot, ConsistencyModel::Serializable]
+            .into_iter()
+            .zip(&mut counts)
+        {
             for included in all {
                 let expected = satisfies(&samples, level, included, &begins);
                 let found = history.judge_keeping(level, included, 1_000_000);
@@ -657,7 +670,7 @@ fn values_may_be_written_more_than_once() {
 
 /// Generates a strictly serializable history, in which each transaction runs atomically between its invocation and its
 /// return.
-fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
+fn serial(rng: &mut KeyedRng, length: usize, clients: usize) -> Transactions {
     let mut history = Vec::new();
     let mut open: Vec<(usize, bool, u64)> = Vec::new();
     let mut free: Vec<usize> = (0..clients).collect();
@@ -699,7 +712,7 @@ fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
     let mut transactions = Transactions::default();
     for (client, invoked, returned, accesses) in history {
         let session = u32::try_from(client).expect("the value is below a small bound");
-        transactions.add(session, Fate::Committed, invoked..returned, &accesses);
+        transactions.add(session, CommitStatus::Committed, invoked..returned, &accesses);
     }
     transactions
 }
@@ -710,10 +723,10 @@ fn an_order_of_registers_is_found_in_long_histories() {
     for clients in [2, 5, 20] {
         let history = serial(&mut rng, 5_000, clients);
         for (level, required_order) in [
-            (Level::Serializable, RequiredOrder::Time),
-            (Level::Serializable, RequiredOrder::Nothing),
-            (Level::Snapshot, RequiredOrder::Time),
-            (Level::Causal, RequiredOrder::Sessions),
+            (ConsistencyModel::Serializable, RequiredOrder::Time),
+            (ConsistencyModel::Serializable, RequiredOrder::Nothing),
+            (ConsistencyModel::Snapshot, RequiredOrder::Time),
+            (ConsistencyModel::Causal, RequiredOrder::Sessions),
         ] {
             let verdict = history.judge_keeping(level, required_order, 1 << 20);
             assert_eq!(verdict, Verdict::Holds, "{clients} clients, {level:?}, {required_order:?}");
@@ -732,16 +745,17 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
     ];
     for (session, access) in (0..).zip(accesses) {
         let time = 1_000_000 + u64::from(session) * 2;
-        history.add(session, Fate::Committed, time..time + 1, &[access]);
+        history.add(session, CommitStatus::Committed, time..time + 1, &[access]);
     }
     let Verdict::Violated(found) =
-        history.judge_keeping(Level::Serializable, RequiredOrder::Time, 1 << 20)
+        history.judge_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1 << 20)
     else {
         panic!("2 replaced 1 before the read")
     };
     assert_eq!((found.anomaly, &*found.among), (Anomaly::StaleRead, &[5_000, 5_001, 5_002][..]));
     for required_order in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
-        let verdict = history.judge_keeping(Level::Serializable, required_order, 1 << 20);
+        let verdict =
+            history.judge_keeping(ConsistencyModel::Serializable, required_order, 1 << 20);
         assert_eq!(verdict, Verdict::Holds, "the read is only stale under real-time order");
     }
 }

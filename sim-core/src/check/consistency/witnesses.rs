@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::graph::{AdjacencyLists, DependencyGraph, Kind, NONE, Vertex};
+use super::graph::{AdjacencyLists, DependencyGraph, DependencyKind, NONE, Vertex};
 use super::reads::VersionHistory;
 
 /// Returns the transactions in a cycle and those that justify its edges. The result is not necessarily minimal.
@@ -21,19 +21,20 @@ pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]
         }
         let edge = all.edges[number as usize];
         // Session and real-time order are transitive, so intermediate transactions are not needed.
-        if matches!(edge.kind, None | Some(Kind::Session | Kind::Time)) && !cycle.contains(&number)
+        if matches!(edge.kind, None | Some(DependencyKind::Session | DependencyKind::Time))
+            && !cycle.contains(&number)
         {
             continue;
         }
         found.extend([edge.from, edge.to].into_iter().filter_map(|vertex| all.transaction(vertex)));
         let Some(object) = versions.objects.get(edge.object as usize) else { continue };
-        if object.is_list && edge.kind != Some(Kind::Read) {
+        if object.is_list && edge.kind != Some(DependencyKind::Read) {
             found.extend(object.longest_reader());
         }
         if edge.since != NONE {
             found.push(edge.since);
             open.extend(paths.before(number, edge.from, all.layout.start(edge.since)));
-        } else if edge.kind == Some(Kind::Missed) && !object.is_list {
+        } else if edge.kind == Some(DependencyKind::Missed) && !object.is_list {
             // Show that the version that was read precedes the one that was missed, which in turn precedes the read.
             let reader = all.transaction(edge.from);
             let read = object.reads.iter().find(|(it, _)| Some(*it) == reader);

@@ -5,7 +5,7 @@ use std::fmt;
 use super::Model;
 use super::search::DeadEnd;
 use crate::check::rows::{COLUMNS, Columns, Row, fit};
-use crate::observe::history::{Moment, Operation, Outcome};
+use crate::observe::history::{HistoryTimestamp, Operation, Outcome};
 use crate::values::id::RequestId;
 
 /// Why a history is not linearizable. Prints as a few lines of at most 80 columns.
@@ -72,9 +72,9 @@ pub struct Entry {
     /// The ID of the request.
     pub id: RequestId,
     /// When the operation was invoked.
-    pub invoked: Moment,
+    pub invoked: HistoryTimestamp,
     /// When the client received the result, or `None` if it never did.
-    pub ended: Option<Moment>,
+    pub ended: Option<HistoryTimestamp>,
     /// The request, formatted as text.
     pub asked: String,
     /// The result that the client received.

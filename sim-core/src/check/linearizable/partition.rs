@@ -1,7 +1,7 @@
 //! Splits a history into one sequence of events for each key, in order of occurrence.
 //!
 //! This takes linear time. Invocations and returns are numbered consecutively, so they can be sorted by storing them in
-//! a table indexed by [`Moment::order`](crate::history::Moment::order).
+//! a table indexed by [`HistoryTimestamp::order`](crate::history::HistoryTimestamp::order).
 
 use super::Model;
 use crate::observe::history::{Operation, Outcome};

@@ -3,18 +3,18 @@
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::Fate;
+use crate::check::consistency::CommitStatus;
 
 /// Checks a counter that starts at 0. It can check every read, like Jepsen's `counter`, or only the final reads, like
 /// Maelstrom's `g-counter` and `pn-counter`.
 ///
 /// ```
-/// use sim_core::check::consistency::Fate;
+/// use sim_core::check::consistency::CommitStatus;
 /// use sim_core::check::workload::{Anomaly, Counter};
 ///
 /// let mut counter = Counter::default();
-/// counter.add(Fate::Committed, 0..1, 5);
-/// counter.add(Fate::Unknown, 0..u64::MAX, -2);
+/// counter.add(CommitStatus::Committed, 0..1, 5);
+/// counter.add(CommitStatus::Unknown, 0..u64::MAX, -2);
 /// counter.read(2..3, 4, true);
 /// let (found, least, most) = (4, 3, 5);
 /// assert!(counter.within_bounds().violations.is_empty(), "4 lies between 3 and 5");
@@ -30,7 +30,7 @@ pub struct Counter {
 
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
-    fate: Fate,
+    fate: CommitStatus,
     invoked: u64,
     returned: u64,
     amount: i64,
@@ -50,7 +50,7 @@ type Sum = i128;
 
 impl Counter {
     /// Records an addition. `open` is the interval from its invocation to its return.
-    pub fn add(&mut self, fate: Fate, open: Range<u64>, amount: i64) {
+    pub fn add(&mut self, fate: CommitStatus, open: Range<u64>, amount: i64) {
         let Range { start: invoked, end: returned } = open;
         self.adds.push(AddOperation { fate, invoked, returned, amount });
         self.operations += 1;
@@ -74,10 +74,10 @@ impl Counter {
     pub fn within_bounds(&self) -> Report {
         // An addition is definite if it returned before the read began, and possible if it began before the read
         // returned.
-        let in_effect = self.adds.iter().filter(|add| add.fate != Fate::Undone);
+        let in_effect = self.adds.iter().filter(|add| add.fate != CommitStatus::Undone);
         let mut invoked: Vec<(u64, i64)> =
             in_effect.clone().map(|add| (add.invoked, add.amount)).collect();
-        let certain = in_effect.filter(|add| add.fate == Fate::Committed);
+        let certain = in_effect.filter(|add| add.fate == CommitStatus::Committed);
         let mut returned: Vec<(u64, i64)> = certain.map(|add| (add.returned, add.amount)).collect();
         invoked.sort_unstable();
         returned.sort_unstable();
@@ -101,10 +101,10 @@ impl Counter {
     #[must_use]
     pub fn in_the_end(&self) -> Report {
         let mut report = Report::default();
-        let of = |fate: Fate| self.adds.iter().filter(move |add| add.fate == fate);
-        let certain: Sum = of(Fate::Committed).map(|add| Sum::from(add.amount)).sum();
+        let of = |fate: CommitStatus| self.adds.iter().filter(move |add| add.fate == fate);
+        let certain: Sum = of(CommitStatus::Committed).map(|add| Sum::from(add.amount)).sum();
         let mut sums = vec![(certain, certain)];
-        for add in of(Fate::Unknown) {
+        for add in of(CommitStatus::Unknown) {
             let amount = Sum::from(add.amount);
             let others = sums.iter().map(|(from, to)| (from + amount, to + amount));
             sums = joined(sums.iter().copied().chain(others).collect());

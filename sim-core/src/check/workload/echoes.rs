@@ -5,21 +5,24 @@ use super::{Anomaly, Finding, Report};
 /// Checks that each reply repeats its request, like Maelstrom's `echo`.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, Echoes};
+/// use sim_core::check::workload::{Anomaly, EchoReplyChecker};
 ///
-/// let mut echoes = Echoes::default();
+/// let mut echoes = EchoReplyChecker::default();
 /// echoes.add(7, 7);
 /// echoes.add(7, 8);
 /// let anomaly = Anomaly::WrongEcho { request: 7, reply: 8 };
 /// assert_eq!(echoes.report().violations[0].anomaly, anomaly);
 /// ```
 #[derive(Debug, Default)]
-pub struct Echoes {
+pub struct EchoReplyChecker {
     operations: u32,
     wrong: Vec<Finding>,
 }
 
-impl Echoes {
+/// The former name of [`EchoReplyChecker`], kept for backward compatibility.
+pub use self::EchoReplyChecker as Echoes;
+
+impl EchoReplyChecker {
     /// Records a request and its reply.
     pub fn add(&mut self, request: u32, reply: u32) {
         if request != reply {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::Fate;
+use crate::check::consistency::CommitStatus;
 
 /// Checks a grow-only set, like Jepsen's `set` and `set-full` and Maelstrom's `broadcast` and `g-set`.
 ///
@@ -13,11 +13,11 @@ use crate::check::consistency::Fate;
 /// reports elements that were never added, and requires every final read to be complete rather than only the last.
 ///
 /// ```
-/// use sim_core::check::consistency::Fate;
-/// use sim_core::check::workload::{Anomaly, Elements};
+/// use sim_core::check::consistency::CommitStatus;
+/// use sim_core::check::workload::{Anomaly, GrowOnlySetChecker};
 ///
-/// let mut set = Elements::default();
-/// set.add(Fate::Committed, 0..1, 7);
+/// let mut set = GrowOnlySetChecker::default();
+/// set.add(CommitStatus::Committed, 0..1, 7);
 /// set.read(2..3, &[], false);
 /// set.read(4..5, &[7], false);
 /// let report = set.report();
@@ -25,7 +25,7 @@ use crate::check::consistency::Fate;
 /// assert_eq!(report.notes[0].anomaly, Anomaly::Stale { value: 7 });
 /// ```
 #[derive(Debug, Default)]
-pub struct Elements {
+pub struct GrowOnlySetChecker {
     operations: u32,
     adds: Vec<AddOperation>,
     reads: Vec<ReadOperation>,
@@ -33,11 +33,14 @@ pub struct Elements {
     found: Vec<u32>,
 }
 
+/// The former name of [`GrowOnlySetChecker`], kept for backward compatibility.
+pub use self::GrowOnlySetChecker as Elements;
+
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
     index: u32,
     element: u32,
-    fate: Fate,
+    fate: CommitStatus,
     invoked: u64,
     returned: u64,
 }
@@ -63,9 +66,9 @@ struct ElementSummary {
     is_read: bool,
 }
 
-impl Elements {
+impl GrowOnlySetChecker {
     /// Records an attempt to add an element. `open` is the interval from its invocation to its return.
-    pub fn add(&mut self, fate: Fate, open: Range<u64>, element: u32) {
+    pub fn add(&mut self, fate: CommitStatus, open: Range<u64>, element: u32) {
         let Range { start: invoked, end: returned } = open;
         self.adds.push(AddOperation { index: self.operations, element, fate, invoked, returned });
         self.operations += 1;
@@ -119,7 +122,7 @@ impl Elements {
             if at == known.len() {
                 known.push(ElementSummary { element, since: None, found_by: 0, is_read: false });
             }
-            if fate == Fate::Committed {
+            if fate == CommitStatus::Committed {
                 see(&mut known[at].since, returned, index);
             }
         }
@@ -188,13 +191,13 @@ impl Elements {
     /// written. This is Jepsen's `causal-reverse`, also known as the *comments* workload.
     ///
     /// ```
-    /// use sim_core::check::consistency::Fate;
-    /// use sim_core::check::workload::{Anomaly, Elements};
+    /// use sim_core::check::consistency::CommitStatus;
+    /// use sim_core::check::workload::{Anomaly, GrowOnlySetChecker};
     ///
     /// // A comment, its correction, and a reader who sees only the latter.
-    /// let mut comments = Elements::default();
-    /// comments.add(Fate::Committed, 0..1, 1);
-    /// comments.add(Fate::Committed, 2..3, 2);
+    /// let mut comments = GrowOnlySetChecker::default();
+    /// comments.add(CommitStatus::Committed, 0..1, 1);
+    /// comments.add(CommitStatus::Committed, 2..3, 2);
     /// comments.read(0..4, &[2], false);
     /// let found = comments.in_order().violations[0].anomaly;
     /// assert_eq!(found, Anomaly::OutOfOrder { value: 1, seen: 2 });
@@ -202,7 +205,7 @@ impl Elements {
     #[must_use]
     pub fn in_order(&self) -> Report {
         let mut acknowledged: Vec<&AddOperation> =
-            self.adds.iter().filter(|add| add.fate == Fate::Committed).collect();
+            self.adds.iter().filter(|add| add.fate == CommitStatus::Committed).collect();
         acknowledged.sort_by_key(|add| add.returned);
         let adds: BTreeMap<u32, &AddOperation> =
             self.adds.iter().map(|add| (add.element, add)).collect();

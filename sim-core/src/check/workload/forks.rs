@@ -8,20 +8,23 @@ use super::{Anomaly, Finding, Report};
 /// but parallel snapshot isolation allows them.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, Forks};
+/// use sim_core::check::workload::{Anomaly, LongForkChecker};
 ///
-/// let mut forks = Forks::default();
+/// let mut forks = LongForkChecker::default();
 /// forks.read(&[(0, Some(1)), (1, None)]);
 /// forks.read(&[(0, None), (1, Some(1))]);
 /// assert_eq!(forks.report().violations[0].anomaly, Anomaly::Fork { one: 0, other: 1 });
 /// ```
 #[derive(Debug, Default)]
-pub struct Forks {
+pub struct LongForkChecker {
     /// The (register, value) pairs returned by each read.
     reads: Vec<Vec<(u32, Option<u32>)>>,
 }
 
-impl Forks {
+/// The former name of [`LongForkChecker`], kept for backward compatibility.
+pub use self::LongForkChecker as Forks;
+
+impl LongForkChecker {
     /// Records a successful read.
     pub fn read(&mut self, registers: &[(u32, Option<u32>)]) {
         let mut registers = registers.to_vec();

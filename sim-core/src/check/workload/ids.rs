@@ -7,16 +7,19 @@ use super::{Anomaly, Finding, Report};
 /// Checks an ID generator, like Jepsen's `unique-ids`.
 ///
 /// ```
-/// use sim_core::check::workload::Ids;
+/// use sim_core::check::workload::UniqueIdChecker;
 ///
-/// let mut ids = Ids::default();
+/// let mut ids = UniqueIdChecker::default();
 /// [7, 8].into_iter().for_each(|id| ids.add(id));
 /// assert!(ids.report().violations.is_empty());
 /// ```
 #[derive(Debug, Default)]
-pub struct Ids(Vec<u32>);
+pub struct UniqueIdChecker(Vec<u32>);
 
-impl Ids {
+/// The former name of [`UniqueIdChecker`], kept for backward compatibility.
+pub use self::UniqueIdChecker as Ids;
+
+impl UniqueIdChecker {
     /// Adds an identifier that an operation returned.
     pub fn add(&mut self, id: u32) {
         self.0.push(id);

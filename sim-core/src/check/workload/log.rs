@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::{Access, Fate, Level, RequiredOrder, Transactions, Verdict};
+use crate::check::consistency::{
+    Access, CommitStatus, ConsistencyModel, RequiredOrder, Transactions, Verdict,
+};
 
 /// Checks producers and consumers, like the `kafka` workloads in Jepsen and Maelstrom.
 ///
@@ -15,14 +17,14 @@ use crate::check::consistency::{Access, Fate, Level, RequiredOrder, Transactions
 /// their partitions are reassigned, either explicitly or by a consumer group (`subscribe`).
 ///
 /// ```
-/// use sim_core::check::consistency::Fate;
+/// use sim_core::check::consistency::CommitStatus;
 /// use sim_core::check::workload::{Anomaly, Log, Message};
 ///
 /// // The consumer finds the second message, and not the first one.
 /// let mut log = Log::default();
 /// let (key, of) = (0, |offset, value| Message { key: 0, offset: Some(offset), value });
-/// log.add(0, Fate::Committed, 0..1, &[of(0, 70), of(1, 71)], &[]);
-/// log.add(1, Fate::Committed, 2..3, &[], &[of(1, 71)]);
+/// log.add(0, CommitStatus::Committed, 0..1, &[of(0, 70), of(1, 71)], &[]);
+/// log.add(1, CommitStatus::Committed, 2..3, &[], &[of(1, 71)]);
 /// assert!(log.report().violations.iter().any(|it| it.anomaly == Anomaly::Skipped { key, value: 70 }));
 /// ```
 #[derive(Debug, Default)]
@@ -52,7 +54,7 @@ pub struct Message {
 #[derive(Debug)]
 struct Operation {
     client: u32,
-    fate: Fate,
+    fate: CommitStatus,
     open: Range<u64>,
     sent: Vec<Message>,
     polled: Vec<Message>,
@@ -88,7 +90,7 @@ impl Log {
     pub fn add(
         &mut self,
         client: u32,
-        fate: Fate,
+        fate: CommitStatus,
         open: Range<u64>,
         sent: &[Message],
         polled: &[Message],
@@ -108,9 +110,9 @@ impl Log {
 
     /// Records that a client now consumes these partitions. With a subscription, the consumer group may reassign them
     /// at any time.
-    pub fn assign(&mut self, client: u32, fate: Fate, keys: &[u32], is_subscription: bool) {
+    pub fn assign(&mut self, client: u32, fate: CommitStatus, keys: &[u32], is_subscription: bool) {
         self.is_subscribed |= is_subscription;
-        let assigned = Some(keys.to_vec()).filter(|_| fate != Fate::Undone);
+        let assigned = Some(keys.to_vec()).filter(|_| fate != CommitStatus::Undone);
         let (open, sent, polled, rebalanced) = (0..0, Vec::new(), Vec::new(), Vec::new());
         self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
     }
@@ -127,8 +129,10 @@ impl Log {
         self.find_lost(&partitions, &seen, &mut report.violations);
         self.find_jumps(&partitions, &mut report);
         self.find_cycle(&senders, &mut report.violations);
-        let is_tested =
-            self.operations.iter().any(|it| it.fate == Fate::Committed && !it.polled.is_empty());
+        let is_tested = self
+            .operations
+            .iter()
+            .any(|it| it.fate == CommitStatus::Committed && !it.polled.is_empty());
         if !is_tested && report.violations.is_empty() {
             report.untested = Some("no message was polled");
         }
@@ -150,16 +154,18 @@ impl Log {
 
     /// Returns the messages that were polled by successful operations.
     fn seen(&self) -> BTreeSet<MessageId> {
-        let answered = self.operations.iter().filter(|it| it.fate == Fate::Committed);
+        let answered = self.operations.iter().filter(|it| it.fate == CommitStatus::Committed);
         answered.flat_map(|it| it.polled.iter().map(|it| (it.key, it.value))).collect()
     }
 
     /// Whether an operation is known to have taken effect.
     fn has_happened(operation: &Operation, seen: &BTreeSet<MessageId>) -> bool {
         match operation.fate {
-            Fate::Committed => true,
-            Fate::Undone => false,
-            Fate::Unknown => operation.sent.iter().any(|it| seen.contains(&(it.key, it.value))),
+            CommitStatus::Committed => true,
+            CommitStatus::Undone => false,
+            CommitStatus::Unknown => {
+                operation.sent.iter().any(|it| seen.contains(&(it.key, it.value)))
+            }
         }
     }
 
@@ -201,7 +207,10 @@ impl Log {
                 let anomaly = match sender.map(|sender| &self.operations[sender as usize]) {
                     None => Anomaly::Unexpected { value },
                     Some(_) if sender == Some(index) => Anomaly::Uncommitted { key, value },
-                    Some(it) if it.fate == Fate::Undone && operation.fate == Fate::Committed => {
+                    Some(it)
+                        if it.fate == CommitStatus::Undone
+                            && operation.fate == CommitStatus::Committed =>
+                    {
                         Anomaly::Aborted { key, value }
                     }
                     Some(_) => continue,
@@ -222,7 +231,9 @@ impl Log {
     ) {
         // The furthest position that was polled in each partition, and the operation that polled it.
         let mut read: BTreeMap<u32, (usize, u32)> = BTreeMap::new();
-        for (index, operation) in self.numbered().filter(|(_, it)| it.fate == Fate::Committed) {
+        for (index, operation) in
+            self.numbered().filter(|(_, it)| it.fate == CommitStatus::Committed)
+        {
             for message in &operation.polled {
                 let of = partitions.get(&message.key).and_then(|of| of.indexes.get(&message.value));
                 if let Some(PositionRange { first, .. }) = of {
@@ -245,7 +256,7 @@ impl Log {
                 if let Some((_, reader)) = later {
                     let anomaly = Anomaly::Skipped { key, value };
                     violations.push(Finding::new(anomaly, [index, *reader]));
-                } else if operation.fate == Fate::Committed {
+                } else if operation.fate == CommitStatus::Committed {
                     violations.push(Finding::new(Anomaly::Unseen { key, value }, [index]));
                 }
             }
@@ -295,10 +306,10 @@ impl Log {
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }
             // A failed operation does not advance the consumer's position.
-            if operation.fate == Fate::Committed {
+            if operation.fate == CommitStatus::Committed {
                 polled.extend(within.into_iter().map(|(key, last)| ((client, key), (last, index))));
             }
-            if operation.fate == Fate::Undone {
+            if operation.fate == CommitStatus::Undone {
                 continue;
             }
             for &Message { key, value: to, .. } in &operation.sent {
@@ -331,7 +342,7 @@ impl Log {
             let is_sent = |message: &&Message| {
                 let sender = senders.get(&(message.key, message.value));
                 let sender = sender.map(|sender| self.operations[*sender as usize].fate);
-                sender.is_some_and(|fate| fate != Fate::Undone) && !own(message)
+                sender.is_some_and(|fate| fate != CommitStatus::Undone) && !own(message)
             };
             // Model each message as a separate write-once register.
             let polled: Vec<u32> = operation.polled.iter().filter(is_sent).map(&mut name).collect();
@@ -341,7 +352,8 @@ impl Log {
             let accesses: Vec<Access<'_>> = polled.chain(sent).collect();
             history.add(operation.client, operation.fate, operation.open.clone(), &accesses);
         }
-        let verdict = history.judge_keeping(Level::ReadCommitted, RequiredOrder::Time, 1 << 20);
+        let verdict =
+            history.judge_keeping(ConsistencyModel::ReadCommitted, RequiredOrder::Time, 1 << 20);
         if let Verdict::Violated(found) = verdict {
             let among = found.among.iter().map(|index| operations[*index as usize].0);
             violations.push(Finding::new(Anomaly::Circle, among));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::Fate;
+use crate::check::consistency::CommitStatus;
 
 /// Checks a queue for lost elements, like Jepsen's `total-queue`. Duplicate deliveries are allowed.
 ///
@@ -12,12 +12,12 @@ use crate::check::consistency::Fate;
 /// acknowledged element must be dequeued.
 ///
 /// ```
-/// use sim_core::check::consistency::Fate;
+/// use sim_core::check::consistency::CommitStatus;
 /// use sim_core::check::workload::{Anomaly, Queue};
 ///
 /// let mut queue = Queue::default();
-/// queue.enqueue(Fate::Committed, 0..1, 7);
-/// queue.enqueue(Fate::Committed, 2..3, 8);
+/// queue.enqueue(CommitStatus::Committed, 0..1, 7);
+/// queue.enqueue(CommitStatus::Committed, 2..3, 8);
 /// queue.drain(4..5, &[8]);
 /// assert_eq!(queue.report().violations[0].anomaly, Anomaly::LeftBehind { value: 7 });
 /// ```
@@ -42,10 +42,10 @@ struct Element {
 
 impl Queue {
     /// Records an enqueue. `open` is the interval from its invocation to its return.
-    pub fn enqueue(&mut self, fate: Fate, open: Range<u64>, element: u32) {
+    pub fn enqueue(&mut self, fate: CommitStatus, open: Range<u64>, element: u32) {
         let of = self.elements.entry(element).or_default();
         of.attempts += 1;
-        if fate == Fate::Committed {
+        if fate == CommitStatus::Committed {
             of.acknowledged.push((open.end, self.operations));
         }
         self.operations += 1;

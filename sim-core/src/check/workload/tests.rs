@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::*;
-use crate::check::consistency::Fate;
-use crate::values::rng::{Draw, Key};
+use crate::check::consistency::CommitStatus;
+use crate::values::rng::{Key, KeyedRng};
 
 /// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];
@@ -23,13 +23,18 @@ fn rounds() -> u32 {
     option_env!("ROUNDS").map_or(5_000, |rounds| rounds.parse().expect("a number"))
 }
 
-fn small(draw: &mut Draw, bound: u64) -> u32 {
+fn small(draw: &mut KeyedRng, bound: u64) -> u32 {
     u32::try_from(draw.below(bound)).expect("the value is below a small bound")
 }
 
-fn fate(draw: &mut Draw) -> Fate {
-    [Fate::Committed, Fate::Committed, Fate::Committed, Fate::Unknown, Fate::Undone]
-        [small(draw, 5) as usize]
+fn fate(draw: &mut KeyedRng) -> CommitStatus {
+    [
+        CommitStatus::Committed,
+        CommitStatus::Committed,
+        CommitStatus::Committed,
+        CommitStatus::Unknown,
+        CommitStatus::Undone,
+    ][small(draw, 5) as usize]
 }
 
 #[test]
@@ -37,7 +42,7 @@ fn elements_are_lost_if_no_later_read_finds_them() {
     let mut draw = Key::new(1).draw();
     let mut counts = [0; 3];
     for _ in 0..rounds() {
-        let mut set = Elements::default();
+        let mut set = GrowOnlySetChecker::default();
         let mut adds = Vec::new();
         let mut reads = Vec::new();
         for moment in (0..20).step_by(2) {
@@ -56,7 +61,7 @@ fn elements_are_lost_if_no_later_read_finds_them() {
             .filter(|element| {
                 let added = adds.iter().filter(|add| add.0 == *element);
                 let acknowledged =
-                    added.clone().filter(|add| add.1 == Fate::Committed).map(|add| add.2);
+                    added.clone().filter(|add| add.1 == CommitStatus::Committed).map(|add| add.2);
                 let finds = |(open, found): &&(Range<u64>, Vec<u32>)| {
                     found.contains(element).then_some(open.end)
                 };
@@ -86,9 +91,9 @@ fn elements_are_lost_if_no_later_read_finds_them() {
 #[test]
 fn each_set_anomaly_is_reported() {
     let set = |reads: &[(u64, &[u32], bool)]| {
-        let mut set = Elements::default();
-        set.add(Fate::Committed, 0..1, 1);
-        set.add(Fate::Unknown, 0..1, 2);
+        let mut set = GrowOnlySetChecker::default();
+        set.add(CommitStatus::Committed, 0..1, 1);
+        set.add(CommitStatus::Unknown, 0..1, 2);
         for &(moment, found, is_final) in reads {
             set.read(moment..moment + 1, found, is_final);
         }
@@ -118,7 +123,7 @@ fn comments_are_seen_with_those_before_them() {
     let mut draw = Key::new(2).draw();
     let mut counts = [0; 2];
     for _ in 0..rounds() {
-        let mut comments = Elements::default();
+        let mut comments = GrowOnlySetChecker::default();
         let mut adds = Vec::new();
         for element in 0..5 {
             let (moment, fate) = (draw.below(20), fate(&mut draw));
@@ -132,7 +137,7 @@ fn comments_are_seen_with_those_before_them() {
             (0..5_u32).any(|other| {
                 let (fate, open) = &adds[other as usize];
                 let is_before = open.end < adds[*seen as usize].1.start;
-                *fate == Fate::Committed && is_before && !found.contains(&other)
+                *fate == CommitStatus::Committed && is_before && !found.contains(&other)
             })
         });
         assert_eq!(comments.in_order().violations.is_empty(), !is_missing, "{adds:?} {found:?}");
@@ -145,12 +150,12 @@ fn comments_are_seen_with_those_before_them() {
 fn a_queue_gives_back_what_was_put_in_before_it_was_drained() {
     let queue = |dequeued: &[u32], drained: Option<&[u32]>| {
         let mut queue = Queue::default();
-        queue.enqueue(Fate::Committed, 0..1, 1);
-        queue.enqueue(Fate::Unknown, 0..1, 2);
+        queue.enqueue(CommitStatus::Committed, 0..1, 1);
+        queue.enqueue(CommitStatus::Unknown, 0..1, 2);
         dequeued.iter().for_each(|element| queue.dequeue(*element));
         if let Some(drained) = drained {
             queue.drain(4..5, drained);
-            queue.enqueue(Fate::Committed, 4..6, 3);
+            queue.enqueue(CommitStatus::Committed, 4..6, 3);
         }
         queue
     };
@@ -186,8 +191,8 @@ fn counter_verdicts_match_brute_force() {
         let sums = |certain: &dyn Fn(&Range<u64>) -> bool,
                     possible: &dyn Fn(&Range<u64>) -> bool| {
             let mut sums = vec![0];
-            for (fate, open, amount) in adds.iter().filter(|add| add.0 != Fate::Undone) {
-                if *fate == Fate::Committed && certain(open) {
+            for (fate, open, amount) in adds.iter().filter(|add| add.0 != CommitStatus::Undone) {
+                if *fate == CommitStatus::Committed && certain(open) {
                     sums.iter_mut().for_each(|sum| *sum += amount);
                 } else if possible(open) {
                     let others: Vec<i64> = sums.iter().map(|sum| sum + amount).collect();
@@ -229,7 +234,7 @@ fn a_long_fork_is_two_incomparable_reads() {
     let mut draw = Key::new(4).draw();
     let mut counts = [0; 2];
     for _ in 0..rounds() {
-        let mut forks = Forks::default();
+        let mut forks = LongForkChecker::default();
         let reads: Vec<u64> = (0..3).map(|_| draw.below(8)).collect();
         for read in &reads {
             let registers: Vec<(u32, Option<u32>)> =
@@ -260,11 +265,16 @@ fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
     for (moment, &(client, fate, sent, polled)) in (0..).step_by(2).zip(operations) {
         let open = moment..moment + 1;
         let fate = match fate {
-            '+' => Fate::Committed,
-            '-' => Fate::Undone,
-            '?' => Fate::Unknown,
+            '+' => CommitStatus::Committed,
+            '-' => CommitStatus::Undone,
+            '?' => CommitStatus::Unknown,
             _ => {
-                log.assign(client, Fate::Committed, &[polled.parse().expect("a key")], fate == 's');
+                log.assign(
+                    client,
+                    CommitStatus::Committed,
+                    &[polled.parse().expect("a key")],
+                    fate == 's',
+                );
                 continue;
             }
         };
@@ -341,7 +351,7 @@ fn a_log_that_works_has_no_anomalies() {
                 polled.extend((*next..until).map(message));
                 *next = until;
             }
-            log.add(client, Fate::Committed, moment..moment + 1, &sent, &polled);
+            log.add(client, CommitStatus::Committed, moment..moment + 1, &sent, &polled);
         }
         let left = log.report().violations;
         let is_unseen = |finding: &Finding| matches!(finding.anomaly, Anomaly::Unseen { .. });

@@ -6,13 +6,13 @@ use crate::values::time::{Duration, Time};
 /// The settings shared by all clients.
 ///
 /// ```
-/// use sim_core::world::{ClientSettings, Pace};
+/// use sim_core::world::{ClientSettings, RequestPacing};
 /// use sim_core::{Duration, Simulation};
 /// # let mut setup = sim_core::example::asking(&[]);
 ///
 /// setup.world.clients = ClientSettings {
 ///     count: 3,
-///     pace: Pace::Open { every: Duration::from_millis(10) },
+///     pace: RequestPacing::Open { every: Duration::from_millis(10) },
 ///     keys: 5,
 ///     ..ClientSettings::none()
 /// };
@@ -28,7 +28,7 @@ pub struct ClientSettings {
     /// The number of clients. An open-loop load may add more.
     pub count: u32,
     /// How requests are spaced in time.
-    pub pace: Pace,
+    pub pace: RequestPacing,
     /// The relative frequency of each of the protocol's operations, by index.
     pub mix: Vec<u32>,
     /// The number of distinct keys that requests use.
@@ -49,7 +49,7 @@ impl ClientSettings {
     pub const fn none() -> Self {
         Self {
             count: 0,
-            pace: Pace::Closed { think: Delay::NONE },
+            pace: RequestPacing::Closed { think: Delay::NONE },
             mix: Vec::new(),
             keys: 1,
             timeout: Duration::from_secs(1),
@@ -64,17 +64,17 @@ impl ClientSettings {
 ///
 /// ```
 /// use sim_core::units::Rate;
-/// use sim_core::world::Pace;
+/// use sim_core::world::RequestPacing;
 /// use sim_core::Duration;
 ///
 /// // Three clients that together send fifty requests a second.
 /// let rate: Rate = "50/s".parse()?;
 /// let every = rate.gap(3).expect("the interval is representable");
-/// assert_eq!(Pace::Open { every }, Pace::Open { every: Duration::from_millis(60) });
+/// assert_eq!(RequestPacing::Open { every }, RequestPacing::Open { every: Duration::from_millis(60) });
 /// # Ok::<(), sim_core::units::UnitError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Pace {
+pub enum RequestPacing {
     /// Open loop: operations arrive as a Poisson process, whether or not the previous one was answered. If the client
     /// is busy and [operations may overlap](super::Client::OVERLAPS), an extra client sends the request.
     Open {
@@ -87,3 +87,6 @@ pub enum Pace {
         think: Delay,
     },
 }
+
+/// The former name of [`RequestPacing`], kept for backward compatibility.
+pub use self::RequestPacing as Pace;

@@ -7,8 +7,8 @@ use crate::values::id::{NodeId, RequestId};
 /// Methods for running one protocol inside another.
 impl<P: Protocol> Context<P> {
     /// Runs a protocol inside this one with a context of its own, and converts its effects in
-    /// order: see [`Lift`].
-    pub fn within<Q: Protocol, L: Lift<Q, Outer = P>, T>(
+    /// order: see [`EffectAdapter`].
+    pub fn within<Q: Protocol, L: EffectAdapter<Q, Outer = P>, T>(
         &mut self,
         lift: &mut L,
         run: impl FnOnce(&mut Context<Q>) -> T,
@@ -38,7 +38,7 @@ impl<P: Protocol> Context<P> {
     }
 
     /// Converts an effect of an inner protocol. Its source location is only known in traced runs.
-    fn lift<Q: Protocol, L: Lift<Q, Outer = P>>(
+    fn lift<Q: Protocol, L: EffectAdapter<Q, Outer = P>>(
         &mut self,
         lift: &mut L,
         effect: Effect<Q>,
@@ -72,7 +72,7 @@ impl<P: Protocol> Context<P> {
 /// Converts the effects of an inner protocol into those of the protocol around it.
 ///
 /// ```
-/// use sim_core::context::Lift;
+/// use sim_core::context::EffectAdapter;
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
 /// # use sim_core::example::{Highest, Tell};
 ///
@@ -90,7 +90,7 @@ impl<P: Protocol> Context<P> {
 ///
 /// struct GreeterLift;
 ///
-/// impl Lift<Highest> for GreeterLift {
+/// impl EffectAdapter<Highest> for GreeterLift {
 ///     type Outer = Greeter;
 ///
 ///     fn message(&mut self, number: u64) -> Message {
@@ -130,7 +130,7 @@ impl<P: Protocol> Context<P> {
 /// Greeter::new(NodeId(0), &cluster).on_timer(&mut cx, Tell);
 /// assert_eq!(cx.effects(), ["-> * Highest(0)", "timer Tell in 10ms", "-> * Hello"]);
 /// ```
-pub trait Lift<Q: Protocol> {
+pub trait EffectAdapter<Q: Protocol> {
     /// The outer protocol.
     type Outer: Protocol;
 
@@ -160,3 +160,6 @@ pub trait Lift<Q: Protocol> {
         cx.redirect(request, to);
     }
 }
+
+/// The former name of [`EffectAdapter`], kept for backward compatibility.
+pub use self::EffectAdapter as Lift;

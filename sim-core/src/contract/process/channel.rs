@@ -14,7 +14,7 @@ use super::mailbox::Mailbox;
 /// use sim_core::process::channel;
 /// # use sim_core::process::{Node, Process, Program};
 /// # use sim_core::protocol::Never;
-/// # use sim_core::{Cluster, Seat, Setup, Simulation, Time, world::World};
+/// # use sim_core::{Cluster, MachineId, Setup, Simulation, Time, world::World};
 /// # struct Adder;
 /// # impl Program for Adder {
 /// #     type Config = ();
@@ -39,7 +39,7 @@ use super::mailbox::Mailbox;
 /// # let mut run: Simulation<Process<Adder>> =
 /// #     Simulation::new(Setup::new(1, World::calm(1, Time::ZERO), Cluster::new(vec![()])));
 /// # run.run();
-/// # assert_eq!(*run.process(Seat(0)).expect("the node is up").state(), 6);
+/// # assert_eq!(*run.process(MachineId(0)).expect("the node is up").state(), 6);
 /// ```
 #[must_use]
 pub fn channel<T>() -> (Sender<T>, Receiver<T>) {

@@ -15,7 +15,7 @@ use super::shared::SharedState;
 use super::sleepers::SleepFuture;
 use super::syncs::{DiskFailed, SyncFuture};
 use super::tasks::Task;
-use crate::contract::protocol::Recovered;
+use crate::contract::protocol::RecoveredRecords;
 use crate::contract::signed::Signed;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
@@ -111,8 +111,8 @@ impl<A: Program> Node<A> {
 
     /// Takes the records that were on disk at startup, oldest first. Later calls return no records.
     #[must_use]
-    pub fn recover(&self) -> Recovered<A::Record> {
-        self.shared.found.replace(Recovered::new(Vec::new()))
+    pub fn recover(&self) -> RecoveredRecords<A::Record> {
+        self.shared.found.replace(RecoveredRecords::new(Vec::new()))
     }
 
     /// Whether this process was restarted after a crash.

@@ -9,7 +9,7 @@ use super::syncs::PendingSyncs;
 use super::tasks::CommandQueue;
 use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
-use crate::contract::protocol::{Cluster, Recovered};
+use crate::contract::protocol::{Cluster, RecoveredRecords};
 use crate::values::chance::Delay;
 use crate::values::id::{NodeId, RequestId};
 
@@ -22,7 +22,7 @@ pub(super) struct SharedState<A: Program> {
     cx: RefCell<Context<Process<A>>>,
     phase: Cell<StepPhase>,
     pub(super) state: RefCell<A::State>,
-    pub(super) found: RefCell<Recovered<A::Record>>,
+    pub(super) found: RefCell<RecoveredRecords<A::Record>>,
     /// Whether an earlier process of this node has crashed.
     pub(super) has_crashed: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
@@ -49,7 +49,7 @@ impl<A: Program> SharedState<A> {
             cx: RefCell::new(Context::new(me, cluster.size())),
             phase: Cell::new(StepPhase::BetweenSteps),
             state: RefCell::default(),
-            found: RefCell::new(Recovered::new(Vec::new())),
+            found: RefCell::new(RecoveredRecords::new(Vec::new())),
             has_crashed: Cell::new(false),
             messages: Mailbox::new(),
             requests: Mailbox::new(),

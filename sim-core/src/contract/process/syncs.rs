@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use crate::contract::protocol::{DiskDone, Tag};
+use crate::contract::protocol::{SyncOutcome, Tag};
 
 /// The error returned when a sync fails. Records that were not yet durable may have been lost, and retrying the sync
 /// does not recover them.
@@ -50,10 +50,10 @@ enum SyncState {
 
 impl PendingSyncs {
     /// Records the result of a sync and wakes the task that is waiting for it.
-    pub(super) fn end(syncs: &RefCell<Self>, done: DiskDone) {
+    pub(super) fn end(syncs: &RefCell<Self>, done: SyncOutcome) {
         let (Tag(number), result) = match done {
-            DiskDone::Synced(tag) => (tag, Ok(())),
-            DiskDone::Failed(tag) => (tag, Err(DiskFailed)),
+            SyncOutcome::Synced(tag) => (tag, Ok(())),
+            SyncOutcome::Failed(tag) => (tag, Err(DiskFailed)),
         };
         let before = syncs
             .borrow_mut()

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::{LostWrites, UnsyncedWrites};
 use crate::contract::decide::SurvivingWrites;
-use crate::contract::protocol::{Recovered, RecoveredEntry};
+use crate::contract::protocol::{RecoveredEntry, RecoveredRecords};
 
 #[derive(Clone, Hash)]
 pub(super) struct Log<R> {
@@ -110,7 +110,7 @@ impl<R: Clone + fmt::Debug> Log<R> {
         matches!(self.durable.last(), Some(RecoveredEntry::Torn))
     }
 
-    pub(super) fn read(&self) -> Recovered<R> {
-        Recovered::new(self.durable.clone())
+    pub(super) fn read(&self) -> RecoveredRecords<R> {
+        RecoveredRecords::new(self.durable.clone())
     }
 }

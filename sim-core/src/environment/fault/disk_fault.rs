@@ -1,6 +1,6 @@
 //! Disk faults.
 
-use super::Family;
+use super::FaultCategory;
 use crate::values::chance::{Chance, Delay};
 
 /// A disk fault, temporary or permanent.
@@ -8,12 +8,12 @@ use crate::values::chance::{Chance, Delay};
 /// ```
 /// use sim_core::chance::Chance;
 /// use sim_core::fault::{DiskFault, Fault, FaultKind};
-/// use sim_core::{Duration, Seat, Simulation, Time};
+/// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let at = |millis| Time::ZERO + Duration::from_millis(millis);
-/// let disk = |ails| FaultKind::Disk { seats: vec![Seat(0)], ails };
-/// let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+/// let disk = |ails| FaultKind::Disk { seats: vec![MachineId(0)], ails };
+/// let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
 /// // The only record becomes corrupt. The process notices only when it restarts and reads its
 /// // disk.
 /// let rots = disk(DiskFault::Rots { place: Chance::ALWAYS });
@@ -23,7 +23,7 @@ use crate::values::chance::{Chance, Delay};
 /// ];
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(0));
+/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(0));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DiskFault {
@@ -52,19 +52,19 @@ impl DiskFault {
     /// Returns the fault's category, which gives it its name in scenarios, traces and counters.
     ///
     /// ```
-    /// use sim_core::fault::{DiskFault, Family};
+    /// use sim_core::fault::{DiskFault, FaultCategory};
     ///
-    /// assert_eq!(DiskFault::Full.family(), Family::DiskFull);
+    /// assert_eq!(DiskFault::Full.family(), FaultCategory::DiskFull);
     /// assert_eq!(DiskFault::Full.family().name(), "disk_full");
     /// ```
     #[must_use]
-    pub const fn family(&self) -> Family {
+    pub const fn family(&self) -> FaultCategory {
         match self {
-            Self::Fails => Family::DiskFails,
-            Self::Full => Family::DiskFull,
-            Self::Slow { .. } => Family::DiskSlow,
-            Self::Rots { .. } => Family::DiskRots,
-            Self::Forgets => Family::DiskForgets,
+            Self::Fails => FaultCategory::DiskFails,
+            Self::Full => FaultCategory::DiskFull,
+            Self::Slow { .. } => FaultCategory::DiskSlow,
+            Self::Rots { .. } => FaultCategory::DiskRots,
+            Self::Forgets => FaultCategory::DiskForgets,
         }
     }
 

@@ -10,12 +10,12 @@ use crate::values::time::Duration;
 ///
 /// ```
 /// use sim_core::world::{Endpoint, LinkSettings};
-/// use sim_core::{Duration, Seat, Simulation};
+/// use sim_core::{Duration, MachineId, Simulation};
 /// # use sim_core::chance::Chance;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // All messages from `n0` to `n2` are lost.
-/// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(2)));
+/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(2)));
 /// let network = &mut setup.world.network;
 /// let lossy = LinkSettings { loss: Chance::ALWAYS, ..network.link };
 /// network.overrides.insert((from, to), lossy);
@@ -82,7 +82,7 @@ impl Default for LinkSettings {
 ///
 /// ```
 /// use sim_core::world::Regions;
-/// use sim_core::{Duration, Seat, Simulation, Time};
+/// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // Two nodes in Europe, one in America.
@@ -92,7 +92,7 @@ impl Default for LinkSettings {
 ///     latency: [((0, 0), ms(1)), ((0, 1), ms(40)), ((1, 0), ms(40))].into(),
 /// };
 /// let mut run = Simulation::new(setup);
-/// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
+/// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(10 + 40));
 /// ```
 #[derive(Clone, Default, Debug)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Fate, Link, Port, happens, key_of};
+use super::{DeliveryOutcome, Link, Port, happens, key_of};
 use crate::values::chance::{Chance, Delay};
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
@@ -13,22 +13,22 @@ use crate::values::units::Bandwidth;
 ///
 /// ```
 /// use sim_core::units::Bandwidth;
-/// use sim_core::world::Traffic;
+/// use sim_core::world::TrafficLimits;
 /// use sim_core::{Duration, Simulation, Time};
-/// # use sim_core::Seat;
+/// # use sim_core::MachineId;
 ///
-/// let mut traffic = Traffic::default();
+/// let mut traffic = TrafficLimits::default();
 /// traffic.processing = Duration::from_millis(3).into();
 /// # let setup = sim_core::example::asking(&[7]);
 /// let mut run = Simulation::new(setup);
 /// run.limit(traffic);
-/// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
+/// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// // `n0` broadcasts after 10 ms. The message takes 1 ms to arrive, and 3 ms to process.
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(10 + 1 + 3));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Traffic {
+pub struct TrafficLimits {
     /// The bandwidth of each link in each direction. A message is queued until the earlier ones have been transmitted.
     /// Its [size](crate::hash::size) is the total size of its fields.
     pub bandwidth: Option<Bandwidth>,
@@ -43,7 +43,10 @@ pub struct Traffic {
     pub processing: Delay,
 }
 
-impl Default for Traffic {
+/// The former name of [`TrafficLimits`], kept for backward compatibility.
+pub use self::TrafficLimits as Traffic;
+
+impl Default for TrafficLimits {
     fn default() -> Self {
         Self {
             bandwidth: None,
@@ -57,7 +60,7 @@ impl Default for Traffic {
 
 /// The queueing state of all links and nodes.
 pub(crate) struct TrafficQueues {
-    limits: Traffic,
+    limits: TrafficLimits,
     /// The queue of each link that has carried a message, keyed by (sender, receiver).
     links: BTreeMap<(Port, Port), LinkQueue>,
     /// The time at which each node finishes processing its queued messages, indexed by port.
@@ -77,7 +80,7 @@ const BURST: u64 = 5;
 const RESET: u64 = 6;
 
 impl TrafficQueues {
-    pub(super) const fn new(limits: Traffic) -> Self {
+    pub(super) const fn new(limits: TrafficLimits) -> Self {
         Self { limits, links: BTreeMap::new(), free: Vec::new() }
     }
 
@@ -105,9 +108,9 @@ impl TrafficQueues {
         link: Link,
         network: Key,
         (now, size): (Time, u64),
-        fate: Fate,
-    ) -> Fate {
-        let Traffic { bandwidth, ordered, resets: every, .. } = self.limits;
+        fate: DeliveryOutcome,
+    ) -> DeliveryOutcome {
+        let TrafficLimits { bandwidth, ordered, resets: every, .. } = self.limits;
         if bandwidth.is_none() && !ordered && every.is_none() {
             return fate;
         }
@@ -118,7 +121,7 @@ impl TrafficQueues {
             queue.free = queue.free.max(now).saturating_add(bandwidth.time_for(size));
         }
         let leaves = queue.free.max(now);
-        let Fate::Arrives { after, copy } = fate else { return fate };
+        let DeliveryOutcome::Arrives { after, copy } = fate else { return fate };
         let mut arrival = |after: Duration| {
             let mut at = leaves.saturating_add(after);
             if ordered {
@@ -134,8 +137,8 @@ impl TrafficQueues {
             Some(at.since(now))
         };
         match arrival(after) {
-            None => Fate::Lost,
-            Some(after) => Fate::Arrives { after, copy: copy.and_then(arrival) },
+            None => DeliveryOutcome::Lost,
+            Some(after) => DeliveryOutcome::Arrives { after, copy: copy.and_then(arrival) },
         }
     }
 
@@ -178,35 +181,37 @@ mod tests {
         Time::ZERO + ms(millis)
     }
 
-    fn arrives(after: Duration) -> Fate {
-        Fate::Arrives { after, copy: None }
+    fn arrives(after: Duration) -> DeliveryOutcome {
+        DeliveryOutcome::Arrives { after, copy: None }
     }
 
     #[test]
     fn messages_leave_one_after_another() {
         let bandwidth = Some(Bandwidth::bytes_per_second(1_000_000));
-        let mut queues = TrafficQueues::new(Traffic { bandwidth, ..Traffic::default() });
+        let mut queues =
+            TrafficQueues::new(TrafficLimits { bandwidth, ..TrafficLimits::default() });
         let mut send =
             |now, link| queues.carry(link, Key::new(1), (at(now), 2_000), arrives(ms(5)));
         assert_eq!([send(0, LINK), send(0, LINK), send(1, LINK)], [7, 9, 10].map(ms).map(arrives));
         let back = Link { from: Port(1), to: Port(0) };
         assert_eq!([send(1, back), send(20, LINK)], [ms(7); 2].map(arrives), "these are free");
-        queues.carry(LINK, Key::new(1), (at(40), 2_000), Fate::Lost);
+        queues.carry(LINK, Key::new(1), (at(40), 2_000), DeliveryOutcome::Lost);
         let behind = queues.carry(LINK, Key::new(1), (at(40), 2_000), arrives(ms(5)));
         assert_eq!(behind, arrives(ms(9)), "a lost message has left too");
     }
 
     #[test]
     fn an_ordered_link_delivers_in_the_order_of_sending() {
-        let mut queues = TrafficQueues::new(Traffic { ordered: true, ..Traffic::default() });
+        let mut queues =
+            TrafficQueues::new(TrafficLimits { ordered: true, ..TrafficLimits::default() });
         let key = Key::new(3);
         let mut last = Time::ZERO;
         for sent in 0..1_000 {
             let latency = Delay::from(ms(1)..=ms(50)).draw(&mut key.about(sent).draw());
             let copy = sent.is_multiple_of(7).then_some(latency);
-            let fate = Fate::Arrives { after: latency, copy };
+            let fate = DeliveryOutcome::Arrives { after: latency, copy };
             let fate = queues.carry(LINK, key, (at(sent), 0), fate);
-            let Fate::Arrives { after, copy } = fate else { panic!("it is {fate:?}") };
+            let DeliveryOutcome::Arrives { after, copy } = fate else { panic!("it is {fate:?}") };
             assert!(at(sent) + after > last && copy.is_none_or(|copy| copy > after));
             last = at(sent) + copy.unwrap_or(after);
         }
@@ -214,7 +219,8 @@ mod tests {
 
     #[test]
     fn losses_in_bursts_are_as_frequent_as_others() {
-        let queues = TrafficQueues::new(Traffic { bursts: Some(ms(100)), ..Traffic::default() });
+        let queues =
+            TrafficQueues::new(TrafficLimits { bursts: Some(ms(100)), ..TrafficLimits::default() });
         let loss = Chance::from_percent(10);
         let lost = |now| queues.loses(Key::new(5), Key::new(now), at(now), loss);
         let lost: Vec<bool> = (0..1_000_000).map(lost).collect();
@@ -239,8 +245,10 @@ mod tests {
     /// By the Pollaczek–Khinchine formula, an M/D/1 queue at 50% load has a mean wait of half the service time.
     #[test]
     fn messages_wait_as_in_a_queue() {
-        let mut queues =
-            TrafficQueues::new(Traffic { processing: ms(1).into(), ..Traffic::default() });
+        let mut queues = TrafficQueues::new(TrafficLimits {
+            processing: ms(1).into(),
+            ..TrafficLimits::default()
+        });
         let (mut now, mut waited) = (Time::ZERO, Duration::ZERO);
         const MESSAGES: u64 = 200_000;
         for message in 0..MESSAGES {

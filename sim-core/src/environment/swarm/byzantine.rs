@@ -4,8 +4,8 @@ use super::{Span, Swarm, between, pick, u32_below};
 use crate::environment::adversary::{Attack, ByzantineBehaviour};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::World;
-use crate::values::id::{NodeId, NodeSet, Seat};
-use crate::values::rng::Draw;
+use crate::values::id::{MachineId, NodeId, NodeSet};
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for nodes that are Byzantine for the whole run.
@@ -13,7 +13,7 @@ use crate::values::time::{Duration, Time};
 /// ```
 /// use sim_core::adversary::ByzantineBehaviour;
 /// use sim_core::swarm::ByzantineNodes;
-/// # use sim_core::{Duration, Time, rng::Keys};
+/// # use sim_core::{Duration, Time, rng::RootKeys};
 /// # use sim_core::{swarm::Swarm, world::World};
 ///
 /// let settings = ByzantineNodes {
@@ -24,7 +24,7 @@ use crate::values::time::{Duration, Time};
 /// };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
 /// # let swarm = Swarm { corrupt: Some(settings), chaos, ..Swarm::calm() };
-/// # let draw = |seed| swarm.draw(&World::calm(7, chaos), &Keys::new(seed)).faults;
+/// # let draw = |seed| swarm.draw(&World::calm(7, chaos), &RootKeys::new(seed)).faults;
 /// let counts: Vec<usize> = (0..20).map(|seed| draw(seed).len()).collect();
 /// assert!(counts.contains(&1) && counts.contains(&2));
 /// assert!(!counts.contains(&0) && !counts.contains(&3), "at most two of seven nodes");
@@ -43,7 +43,7 @@ pub struct ByzantineNodes {
 
 impl Swarm {
     /// Makes random nodes Byzantine. They never recover, since a protocol that tolerates them must work without them.
-    pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
         let nodes = world.nodes;
         let bound =
@@ -74,7 +74,8 @@ impl Swarm {
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),
                 _ => Time::ZERO,
             };
-            let kind = FaultKind::Corrupt { seats: vec![Seat(node)], lie: Attack { how, towards } };
+            let kind =
+                FaultKind::Corrupt { seats: vec![MachineId(node)], lie: Attack { how, towards } };
             world.faults.push(Fault { at, until: None, kind });
         }
     }

@@ -4,8 +4,8 @@ use super::{Span, Swarm, between, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::World;
 use crate::values::chance::Chance;
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for random clogs. A clog holds back all messages to and from half of the nodes, and delivers them when it
@@ -13,24 +13,24 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::chance::Chance;
-/// use sim_core::swarm::Clogs;
+/// use sim_core::swarm::LinkStallSettings;
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::Family, rng::Keys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultCategory, rng::RootKeys, swarm::Swarm, world::World};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let clogs = Clogs {
+/// let clogs = LinkStallSettings {
 ///     every: (secs(1), secs(2)),
 ///     lasting: (ms(50), secs(1)),
 ///     swizzle: Chance::from_percent(50),
 /// };
 /// # let chaos = Time::ZERO + secs(20);
 /// # let swarm = Swarm { clog: Some(clogs), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(5, Time::ZERO + secs(30)), &Keys::new(1));
-/// assert!(world.faults.iter().all(|fault| fault.kind.family() == Family::Clog));
+/// # let world = swarm.draw(&World::calm(5, Time::ZERO + secs(30)), &RootKeys::new(1));
+/// assert!(world.faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
 /// assert!(world.faults.len() > 6, "a clog starts every one to three seconds");
 /// ```
 #[derive(Clone, Debug)]
-pub struct Clogs {
+pub struct LinkStallSettings {
     /// The time from the end of one clog to the beginning of the next.
     pub every: Span<Duration>,
     /// The duration of a clog.
@@ -40,8 +40,11 @@ pub struct Clogs {
     pub swizzle: Chance,
 }
 
+/// The former name of [`LinkStallSettings`], kept for backward compatibility.
+pub use self::LinkStallSettings as Clogs;
+
 impl Swarm {
-    pub(super) fn draw_clogs(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_clogs(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(clogs) = &self.clog else { return };
         if world.nodes < 2 {
             return;
@@ -65,7 +68,7 @@ impl Swarm {
                 } else {
                     (at, until)
                 };
-                let others: Vec<Seat> =
+                let others: Vec<MachineId> =
                     half[..place].iter().chain(&half[place + 1..]).chain(&rest).copied().collect();
                 if from < to {
                     world.faults.extend(clog(seat, &others, from, to));
@@ -77,7 +80,7 @@ impl Swarm {
 }
 
 /// Clogs the links between a node and the others, in both directions.
-fn clog(seat: Seat, others: &[Seat], at: Time, until: Time) -> [Fault; 2] {
+fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault; 2] {
     let (one, rest) = (ends(&[seat]), ends(others));
     let (out, into) = ((one.clone(), rest.clone()), (rest, one));
     [out, into].map(|(from, to)| Fault {

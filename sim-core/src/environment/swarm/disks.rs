@@ -1,26 +1,26 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
-use super::{AtMost, Feature, Outages, Span, Swarm, between, chance_between, u32_below};
+use super::{Feature, NodeLimit, OutageSettings, Span, Swarm, between, chance_between, u32_below};
 use crate::environment::fault::{DiskFault, Fault, FaultKind};
 use crate::environment::world::World;
 use crate::values::chance::{Chance, Delay};
-use crate::values::id::Seat;
-use crate::values::rng::{Draw, Keys};
+use crate::values::id::MachineId;
+use crate::values::rng::{KeyedRng, RootKeys};
 use crate::values::time::{Duration, Time};
 
 /// Settings for random disk faults. Each kind is enabled independently.
 ///
 /// ```
-/// use sim_core::swarm::{AtMost, DataLoss, Disks};
+/// use sim_core::swarm::{NodeLimit, DataLoss, DiskFaultSettings};
 /// use sim_core::Duration;
 /// # use sim_core::fault::{DiskFault, FaultKind};
-/// # use sim_core::{Time, rng::Keys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, rng::RootKeys, swarm::Swarm, world::World};
 ///
 /// let every = (Duration::from_secs(1), Duration::from_secs(2));
-/// let disks = Disks { rots: Some(DataLoss { every, at_most: AtMost::Minority }), ..Disks::healthy() };
+/// let disks = DiskFaultSettings { rots: Some(DataLoss { every, at_most: NodeLimit::Minority }), ..DiskFaultSettings::healthy() };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
 /// # let swarm = Swarm { disks, chaos, ..Swarm::calm() };
-/// # let faults = swarm.draw(&World::calm(5, chaos), &Keys::new(1)).faults;
+/// # let faults = swarm.draw(&World::calm(5, chaos), &RootKeys::new(1)).faults;
 /// let mut rotten: Vec<_> = faults.iter().map(|fault| match &fault.kind {
 ///     FaultKind::Disk { seats, ails: DiskFault::Rots { .. } } => seats[0],
 ///     other => panic!("{other:?}"),
@@ -30,13 +30,13 @@ use crate::values::time::{Duration, Time};
 /// assert_eq!(rotten.len(), 2, "only a minority of the five disks");
 /// ```
 #[derive(Clone, Debug)]
-pub struct Disks {
+pub struct DiskFaultSettings {
     /// Syncs fail.
-    pub fails: Option<Outages>,
+    pub fails: Option<OutageSettings>,
     /// Disks are full.
-    pub full: Option<Outages>,
+    pub full: Option<OutageSettings>,
     /// Disks are slow.
-    pub slow: Option<Outages>,
+    pub slow: Option<OutageSettings>,
     /// The fsync latency of a slow disk.
     pub slow_fsync: Span<Duration>,
     /// Records become corrupt.
@@ -49,7 +49,10 @@ pub struct Disks {
     pub lose_unsynced: Option<Span<Chance>>,
 }
 
-impl Disks {
+/// The former name of [`DiskFaultSettings`], kept for backward compatibility.
+pub use self::DiskFaultSettings as Disks;
+
+impl DiskFaultSettings {
     /// No disk faults.
     #[must_use]
     pub const fn healthy() -> Self {
@@ -69,13 +72,13 @@ impl Disks {
 /// Settings for disk faults that lose data permanently.
 ///
 /// ```
-/// use sim_core::swarm::{AtMost, DataLoss};
+/// use sim_core::swarm::{NodeLimit, DataLoss};
 /// use sim_core::Duration;
 ///
 /// // Lose data every few seconds, but only on a minority of the disks.
 /// let data_loss = DataLoss {
 ///     every: (Duration::from_secs(1), Duration::from_secs(10)),
-///     at_most: AtMost::Minority,
+///     at_most: NodeLimit::Minority,
 /// };
 /// assert!(data_loss.every.0 < data_loss.every.1);
 /// ```
@@ -85,11 +88,11 @@ pub struct DataLoss {
     pub every: Span<Duration>,
     /// The maximum number of nodes with permanent faults over the whole run. Data loss counts as permanent, because the
     /// data does not come back after the fault phase.
-    pub at_most: AtMost,
+    pub at_most: NodeLimit,
 }
 
 impl Swarm {
-    pub(super) fn draw_disks(&self, world: &mut World, keys: &Keys) {
+    pub(super) fn draw_disks(&self, world: &mut World, keys: &RootKeys) {
         let disks = &self.disks;
         let passing = [
             (Feature::DiskFails, &disks.fails, DiskFault::Fails),
@@ -125,23 +128,23 @@ impl Swarm {
         &self,
         world: &mut World,
         (feature, data_loss): (Feature, &DataLoss),
-        draw: &mut Draw,
+        draw: &mut KeyedRng,
     ) {
-        let at_most = if world.safety_only { AtMost::Any } else { data_loss.at_most };
+        let at_most = if world.safety_only { NodeLimit::Any } else { data_loss.at_most };
         let mut at = Time::ZERO;
         loop {
             at = at.saturating_add(between(draw, data_loss.every));
             if at >= self.chaos {
                 return;
             }
-            let seat = Seat(u32_below(draw, world.nodes));
+            let seat = MachineId(u32_below(draw, world.nodes));
             let ails = match feature {
                 Feature::DiskRots => {
                     DiskFault::Rots { place: chance_between(draw, Chance::NEVER, Chance::ALWAYS) }
                 }
                 _ => DiskFault::Forgets,
             };
-            let others = (0..world.nodes).map(Seat).filter(|&other| other != seat);
+            let others = (0..world.nodes).map(MachineId).filter(|&other| other != seat);
             let damaged = others.filter(|&other| is_damaged(world, other)).count();
             if damaged < at_most.of(world.nodes) {
                 let kind = FaultKind::Disk { seats: vec![seat], ails };
@@ -152,7 +155,7 @@ impl Swarm {
 }
 
 /// Whether a node is permanently down or has lost data.
-pub(super) fn is_damaged(world: &World, seat: Seat) -> bool {
+pub(super) fn is_damaged(world: &World, seat: MachineId) -> bool {
     world.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => {
             fault.until.is_none() && seats.contains(&seat)
@@ -170,18 +173,18 @@ mod tests {
     #[test]
     fn permanent_faults_hit_at_most_a_minority_and_the_remaining_majority_is_intact() {
         let every = (Duration::from_millis(200), Duration::from_secs(1));
-        let crash = Outages {
+        let crash = OutageSettings {
             every,
             lasting: every,
-            at_most: AtMost::Any,
+            at_most: NodeLimit::Any,
             mid_step: Chance::NEVER,
             aims: vec![OutageTarget::Any],
             for_ever: Chance::from_percent(5),
         };
-        let rots = Some(DataLoss { every, at_most: AtMost::Minority });
+        let rots = Some(DataLoss { every, at_most: NodeLimit::Minority });
         let swarm = Swarm {
             crash: Some(crash),
-            disks: Disks { rots, ..Disks::healthy() },
+            disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() },
             remains: Chance::from_percent(50),
             chaos: Time::ZERO + Duration::from_secs(10),
             ..Swarm::calm()
@@ -189,8 +192,9 @@ mod tests {
         let base = World::calm(5, Time::ZERO + Duration::from_secs(20));
         let (mut rotten, mut alone) = (0, 0);
         for seed in 0..200 {
-            let world = swarm.draw(&base, &Keys::new(seed));
-            let damaged: Vec<u32> = (0..5).filter(|&seat| is_damaged(&world, Seat(seat))).collect();
+            let world = swarm.draw(&base, &RootKeys::new(seed));
+            let damaged: Vec<u32> =
+                (0..5).filter(|&seat| is_damaged(&world, MachineId(seat))).collect();
             assert!(damaged.len() <= 2, "seed {seed}: {damaged:?}");
             assert!(world.core.iter().all(|node| !damaged.contains(&node.0)), "seed {seed}");
             let rots = |fault: &Fault| matches!(fault.kind, FaultKind::Disk { .. });

@@ -4,42 +4,42 @@ use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::World;
 use crate::values::chance::Chance;
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for random node outages, such as crashes or pauses.
 ///
 /// ```
 /// use sim_core::chance::Chance;
-/// use sim_core::swarm::{OutageTarget, AtMost, Outages};
+/// use sim_core::swarm::{OutageTarget, NodeLimit, OutageSettings};
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::Keys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let crashes = Outages {
+/// let crashes = OutageSettings {
 ///     every: (secs(1), secs(2)),
 ///     lasting: (ms(10), ms(500)),
-///     at_most: AtMost::One,
+///     at_most: NodeLimit::One,
 ///     mid_step: Chance::NEVER,
 ///     aims: vec![OutageTarget::Any],
 ///     for_ever: Chance::NEVER,
 /// };
 /// # let chaos = Time::ZERO + secs(20);
 /// # let swarm = Swarm { crash: Some(crashes), chaos, ..Swarm::calm() };
-/// # let faults = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &Keys::new(1)).faults;
+/// # let faults = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &RootKeys::new(1)).faults;
 /// // A crashed node restarts before the next one crashes.
 /// assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
 /// assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Outages {
+pub struct OutageSettings {
     /// The time from the beginning of one outage to the beginning of the next.
     pub every: Span<Duration>,
     /// The duration of an outage.
     pub lasting: Span<Duration>,
     /// The maximum number of nodes that are affected at the same time.
-    pub at_most: AtMost,
+    pub at_most: NodeLimit,
     /// The probability that a crash happens in the middle of a step.
     pub mid_step: Chance,
     /// The ways to select nodes, chosen uniformly. If empty, each outage affects one random node.
@@ -47,6 +47,9 @@ pub struct Outages {
     /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
     pub for_ever: Chance,
 }
+
+/// The former name of [`OutageSettings`], kept for backward compatibility.
+pub use self::OutageSettings as Outages;
 
 /// Selects which nodes an outage affects.
 ///
@@ -82,14 +85,14 @@ impl OutageTarget {
 /// A limit on the number of nodes that are affected at the same time.
 ///
 /// ```
-/// use sim_core::swarm::AtMost;
+/// use sim_core::swarm::NodeLimit;
 ///
-/// let named = |text| AtMost::ALL.iter().find(|(name, _)| *name == text).map(|(_, bound)| *bound);
-/// assert_eq!(named("minority"), Some(AtMost::Minority));
+/// let named = |text| NodeLimit::ALL.iter().find(|(name, _)| *name == text).map(|(_, bound)| *bound);
+/// assert_eq!(named("minority"), Some(NodeLimit::Minority));
 /// assert_eq!(named("2"), None);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AtMost {
+pub enum NodeLimit {
     /// At most one node is affected at a time.
     One,
     /// Fewer than half of the nodes.
@@ -98,7 +101,10 @@ pub enum AtMost {
     Any,
 }
 
-impl AtMost {
+/// The former name of [`NodeLimit`], kept for backward compatibility.
+pub use self::NodeLimit as AtMost;
+
+impl NodeLimit {
     /// All bounds, with their names in scenarios.
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
@@ -114,13 +120,13 @@ impl AtMost {
 
 /// An outage of one node.
 struct NodeOutage {
-    seat: Seat,
+    seat: MachineId,
     at: Time,
     until: Time,
 }
 
 impl Swarm {
-    pub(super) fn draw_crashes(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_crashes(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(crashes) = &self.crash else { return };
         self.draw_outages(world, crashes, draw, |seat, draw| {
             let mid_step = draw.chance(crashes.mid_step);
@@ -128,14 +134,14 @@ impl Swarm {
         });
     }
 
-    pub(super) fn draw_pauses(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_pauses(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(pauses) = &self.pause else { return };
         self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
     }
 
     /// Cuts the incoming links of some paused nodes until after they resume. Such a node acts on stale state, and
     /// mistakes replies that were queued before the cut for fresh ones.
-    pub(super) fn draw_isolated_resumes(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_isolated_resumes(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
         for fault in &world.faults {
@@ -146,8 +152,8 @@ impl Swarm {
             let at = fault.at.saturating_add(between(draw, (Duration::ZERO, asleep)));
             let until = resumes.saturating_add(between(draw, partitions.lasting)).min(self.chaos);
             if draw.below(2) == 0 && at < until {
-                let all = (0..world.nodes).map(Seat);
-                let rest: Vec<Seat> = all.filter(|seat| !seats.contains(seat)).collect();
+                let all = (0..world.nodes).map(MachineId);
+                let rest: Vec<MachineId> = all.filter(|seat| !seats.contains(seat)).collect();
                 let kind = FaultKind::Cut { from: ends(&rest), to: ends(seats) };
                 cuts.push(Fault { at, until: Some(until), kind });
             }
@@ -155,7 +161,7 @@ impl Swarm {
         world.faults.extend(cuts);
     }
 
-    pub(super) fn draw_clock_stops(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_clock_stops(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(stops) = &self.clock_stops else { return };
         self.draw_outages(world, stops, draw, |seat, _| FaultKind::ClockStops {
             seats: vec![seat],
@@ -165,12 +171,12 @@ impl Swarm {
     pub(super) fn draw_outages(
         &self,
         world: &mut World,
-        outages: &Outages,
-        draw: &mut Draw,
-        kind: impl Fn(Seat, &mut Draw) -> FaultKind,
+        outages: &OutageSettings,
+        draw: &mut KeyedRng,
+        kind: impl Fn(MachineId, &mut KeyedRng) -> FaultKind,
     ) {
         let nodes = world.nodes;
-        let at_most = if world.safety_only { AtMost::Any } else { outages.at_most };
+        let at_most = if world.safety_only { NodeLimit::Any } else { outages.at_most };
         let bound = at_most.of(nodes);
         let mut back: Vec<Time> = vec![Time::ZERO; nodes as usize];
         let mut gone = 0;
@@ -189,7 +195,7 @@ impl Swarm {
                 if back[seat.index()] > at || out >= bound {
                     continue;
                 }
-                let most_gone = AtMost::Minority.of(nodes).min(bound);
+                let most_gone = NodeLimit::Minority.of(nodes).min(bound);
                 let never = !outages.for_ever.is_never() && draw.chance(outages.for_ever);
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
@@ -203,22 +209,28 @@ impl Swarm {
     }
 }
 
-impl Outages {
+impl OutageSettings {
     /// Chooses the nodes that an outage affects, and the interval for each.
-    fn targets(&self, nodes: u32, (at, until): (Time, Time), draw: &mut Draw) -> Vec<NodeOutage> {
+    fn targets(
+        &self,
+        nodes: u32,
+        (at, until): (Time, Time),
+        draw: &mut KeyedRng,
+    ) -> Vec<NodeOutage> {
         let aim = match &self.aims[..] {
             [] => OutageTarget::Any,
             [one] => *one,
             several => *pick(several, draw),
         };
-        let at_once = |seats: &[Seat]| {
+        let at_once = |seats: &[MachineId]| {
             seats.iter().map(|&seat| NodeOutage { seat, at, until }).collect::<Vec<NodeOutage>>()
         };
         match aim {
-            OutageTarget::Any => at_once(&[Seat(u32_below(draw, nodes))]),
+            OutageTarget::Any => at_once(&[MachineId(u32_below(draw, nodes))]),
             OutageTarget::Minority => {
-                let most =
-                    u32::try_from(AtMost::Minority.of(nodes)).expect("fewer than 2³² nodes").max(1);
+                let most = u32::try_from(NodeLimit::Minority.of(nodes))
+                    .expect("fewer than 2³² nodes")
+                    .max(1);
                 let many = 1 + u32_below(draw, most);
                 at_once(&shuffled(nodes, draw)[..many as usize])
             }

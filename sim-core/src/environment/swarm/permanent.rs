@@ -1,22 +1,22 @@
 //! Generates permanent failures, so that only a bare majority of the nodes works after the fault phase.
 
 use super::disks::is_damaged;
-use super::{AtMost, Swarm, ends, shuffled};
+use super::{NodeLimit, Swarm, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::{Endpoint, World};
-use crate::values::id::{ClientId, NodeId, NodeSet, Seat};
-use crate::values::rng::Draw;
+use crate::values::id::{ClientId, MachineId, NodeId, NodeSet};
+use crate::values::rng::KeyedRng;
 
 impl Swarm {
     /// Permanently fails every node outside a bare majority. Nodes that already have a permanent fault are kept out of
     /// the majority.
-    pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut Draw) {
-        let (damaged, mut order): (Vec<Seat>, Vec<Seat>) =
+    pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut KeyedRng) {
+        let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =
             shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
         order.extend(damaged);
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let clients: Vec<Endpoint> = clients.collect();
-        let broken = order.split_off(order.len() - AtMost::Minority.of(world.nodes));
+        let broken = order.split_off(order.len() - NodeLimit::Minority.of(world.nodes));
         for seat in broken {
             let kind = match draw.below(4) {
                 0 => FaultKind::Crash { seats: vec![seat], mid_step: false },
@@ -32,7 +32,7 @@ impl Swarm {
             };
             world.faults.push(Fault { at: self.chaos, until: None, kind });
         }
-        let core: NodeSet = order.into_iter().map(|Seat(node)| NodeId(node)).collect();
+        let core: NodeSet = order.into_iter().map(|MachineId(node)| NodeId(node)).collect();
         world.core = core.iter().collect();
     }
 }

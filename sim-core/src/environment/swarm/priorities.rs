@@ -3,8 +3,8 @@
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::{LinkSettings, World};
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for random message priorities, which change a few times during a run. This is modelled on the PCT thread
@@ -14,15 +14,15 @@ use crate::values::time::{Duration, Time};
 /// bounds. Each change demotes one node, or one of its links, to the lowest priority.
 ///
 /// ```
-/// use sim_core::swarm::Priorities;
+/// use sim_core::swarm::PrioritySettings;
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::Keys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
 ///
 /// let ms = Duration::from_millis;
-/// let priorities = Priorities { latency: (ms(1), ms(400)), changes: 2 };
+/// let priorities = PrioritySettings { latency: (ms(1), ms(400)), changes: 2 };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
 /// # let swarm = Swarm { priorities: Some(priorities), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(3, chaos), &Keys::new(1));
+/// # let world = swarm.draw(&World::calm(3, chaos), &RootKeys::new(1));
 /// # let latency = |kind: &FaultKind| match kind {
 /// #     FaultKind::Link { link, .. } => link.latency.to_string(),
 /// #     _ => unreachable!("nothing else is configured"),
@@ -32,16 +32,24 @@ use crate::values::time::{Duration, Time};
 /// assert_eq!(latencies, ["25ms", "50ms", "100ms", "200ms", "400ms"]);
 /// ```
 #[derive(Clone, Debug)]
-pub struct Priorities {
+pub struct PrioritySettings {
     /// The lowest latency, and the latency at the lowest priority.
     pub latency: Span<Duration>,
     /// The number of priority changes. In the paper's terms, this targets bugs of depth `changes + 1`.
     pub changes: u32,
 }
 
+/// The former name of [`PrioritySettings`], kept for backward compatibility.
+pub use self::PrioritySettings as Priorities;
+
 impl Swarm {
     /// Adds the priorities as link faults. All settings except the latency are taken from `link`.
-    pub(super) fn draw_priorities(&self, world: &mut World, link: LinkSettings, draw: &mut Draw) {
+    pub(super) fn draw_priorities(
+        &self,
+        world: &mut World,
+        link: LinkSettings,
+        draw: &mut KeyedRng,
+    ) {
         let Some(priorities) = &self.priorities else { return };
         let all = shuffled(world.nodes, draw);
         let mut demotions: Vec<Demotion> =
@@ -62,7 +70,7 @@ impl Swarm {
         for (place, (at, from, to)) in demotions.into_iter().enumerate() {
             let latency = priorities.latency(lowest - place).into();
             let others = || all.iter().copied().filter(|&other| other != from).collect();
-            let to: Vec<Seat> = to.map_or_else(others, |to| vec![to]);
+            let to: Vec<MachineId> = to.map_or_else(others, |to| vec![to]);
             let (from, to, link) = (ends(&[from]), ends(&to), LinkSettings { latency, ..link });
             if !to.is_empty() {
                 let kind = FaultKind::Link { from, to, link };
@@ -73,9 +81,9 @@ impl Swarm {
 }
 
 /// A demotion to the lowest priority, as (time, sender, receiver). A receiver of `None` means all receivers.
-type Demotion = (Time, Seat, Option<Seat>);
+type Demotion = (Time, MachineId, Option<MachineId>);
 
-impl Priorities {
+impl PrioritySettings {
     /// Returns the latency of the priority level that has `below` levels beneath it.
     fn latency(&self, below: usize) -> Duration {
         let (shortest, longest) = self.latency;
@@ -89,19 +97,19 @@ impl Priorities {
 mod tests {
     use super::*;
     use crate::values::chance::{Chance, Delay};
-    use crate::values::rng::Keys;
+    use crate::values::rng::RootKeys;
 
     #[test]
     fn a_changed_priority_is_the_lowest() {
         let ms = Duration::from_millis;
         let chaos = Time::ZERO + Duration::from_secs(20);
         let loss = Some((Chance::from_percent(5), Chance::from_percent(5)));
-        let priorities = Some(Priorities { latency: (ms(1), ms(400)), changes: 3 });
+        let priorities = Some(PrioritySettings { latency: (ms(1), ms(400)), changes: 3 });
         let swarm = Swarm { priorities, loss, chaos, ..Swarm::calm() };
         let base = World::calm(5, chaos);
         let (mut links, mut nodes) = (0, 0);
         for seed in 0..100 {
-            let world = swarm.draw(&base, &Keys::new(seed));
+            let world = swarm.draw(&base, &RootKeys::new(seed));
             let mut longest = Duration::ZERO;
             // Skip the first fault, which applies to the whole network.
             for fault in &world.faults[1..] {

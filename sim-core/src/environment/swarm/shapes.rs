@@ -3,51 +3,54 @@
 use super::{Span, Swarm, between, ends, pick, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::World;
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for random network partitions.
 ///
 /// ```
-/// use sim_core::swarm::{Partitions, Shape};
+/// use sim_core::swarm::{PartitionSettings, PartitionShape};
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::Keys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let partitions = Partitions {
+/// let partitions = PartitionSettings {
 ///     every: (secs(1), secs(2)),
 ///     lasting: (ms(50), secs(1)),
-///     shapes: vec![Shape::Halves, Shape::OneAlone],
+///     shapes: vec![PartitionShape::Halves, PartitionShape::OneAlone],
 /// };
 /// # let chaos = Time::ZERO + secs(20);
 /// # let swarm = Swarm { partition: Some(partitions), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &Keys::new(1));
+/// # let world = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &RootKeys::new(1));
 /// // A partition starts every one to three seconds, for twenty seconds.
 /// assert!((6..=20).contains(&world.faults.len()), "{} partitions", world.faults.len());
 /// assert!(world.faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Partitions {
+pub struct PartitionSettings {
     /// The time from the end of one partition to the beginning of the next.
     pub every: Span<Duration>,
     /// The duration of a partition.
     pub lasting: Span<Duration>,
     /// The possible shapes, each equally likely.
-    pub shapes: Vec<Shape>,
+    pub shapes: Vec<PartitionShape>,
 }
+
+/// The former name of [`PartitionSettings`], kept for backward compatibility.
+pub use self::PartitionSettings as Partitions;
 
 /// How a partition divides the nodes.
 ///
 /// ```
-/// use sim_core::swarm::Shape;
+/// use sim_core::swarm::PartitionShape;
 ///
-/// let named = |text| Shape::ALL.iter().find(|(name, _)| *name == text).map(|(_, shape)| *shape);
-/// assert_eq!(named("one_way"), Some(Shape::OneWay));
+/// let named = |text| PartitionShape::ALL.iter().find(|(name, _)| *name == text).map(|(_, shape)| *shape);
+/// assert_eq!(named("one_way"), Some(PartitionShape::OneWay));
 /// assert_eq!(named("thirds"), None);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Shape {
+pub enum PartitionShape {
     /// One node is isolated from all others.
     OneAlone,
     /// Two halves of equal size, or as equal as possible.
@@ -64,7 +67,10 @@ pub enum Shape {
     Flapping,
 }
 
-impl Shape {
+/// The former name of [`PartitionShape`], kept for backward compatibility.
+pub use self::PartitionShape as Shape;
+
+impl PartitionShape {
     /// All shapes, with their names in scenarios.
     pub const ALL: [(&'static str, Self); 7] = [
         ("one_alone", Self::OneAlone),
@@ -78,7 +84,7 @@ impl Shape {
 }
 
 impl Swarm {
-    pub(super) fn draw_partitions(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_partitions(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(partitions) = &self.partition else { return };
         if world.nodes < 2 {
             return;
@@ -92,7 +98,7 @@ impl Swarm {
             }
             let shape = *pick(&partitions.shapes, draw);
             let order = shuffled(world.nodes, draw);
-            if let Shape::Flapping = shape {
+            if let PartitionShape::Flapping = shape {
                 world.faults.extend(flapping(&order, (at, until), draw));
             } else {
                 let kinds = divide(shape, order, draw).into_iter();
@@ -106,7 +112,7 @@ impl Swarm {
 /// The maximum number of times that a flapping partition isolates its node.
 const FLAPS: u64 = 8;
 
-fn flapping(order: &[Seat], (at, until): (Time, Time), draw: &mut Draw) -> Vec<Fault> {
+fn flapping(order: &[MachineId], (at, until): (Time, Time), draw: &mut KeyedRng) -> Vec<Fault> {
     let flaps = 2 + draw.below(FLAPS - 1);
     let turn = until.since(at).as_nanos() / (2 * flaps);
     let begins = |flap: u64| at.saturating_add(Duration::from_nanos(2 * flap * turn));
@@ -120,32 +126,34 @@ fn flapping(order: &[Seat], (at, until): (Time, Time), draw: &mut Draw) -> Vec<F
     (0..flaps).filter(|_| turn > 0).map(flap).collect()
 }
 
-fn divide(shape: Shape, mut order: Vec<Seat>, draw: &mut Draw) -> Vec<FaultKind> {
-    let partition = |groups: &[&[Seat]]| {
+fn divide(shape: PartitionShape, mut order: Vec<MachineId>, draw: &mut KeyedRng) -> Vec<FaultKind> {
+    let partition = |groups: &[&[MachineId]]| {
         vec![FaultKind::Partition { groups: groups.iter().map(|group| ends(group)).collect() }]
     };
     let half = order.len() / 2;
     match shape {
         // A bridge needs a third node between the two sides.
-        Shape::Bridge if order.len() < 3 => Vec::new(),
-        Shape::OneAlone | Shape::Flapping => partition(&[&order[..1], &order[1..]]),
-        Shape::Halves => partition(&[&order[..half], &order[half..]]),
-        Shape::OneWay => {
+        PartitionShape::Bridge if order.len() < 3 => Vec::new(),
+        PartitionShape::OneAlone | PartitionShape::Flapping => {
+            partition(&[&order[..1], &order[1..]])
+        }
+        PartitionShape::Halves => partition(&[&order[..half], &order[half..]]),
+        PartitionShape::OneWay => {
             let rest = order.split_off(1);
             let deaf = draw.below(2) == 0;
             let (from, to) = if deaf { (rest, order) } else { (order, rest) };
             vec![FaultKind::Cut { from: ends(&from), to: ends(&to) }]
         }
         // The node in neither group reaches both.
-        Shape::Bridge => partition(&[&order[..half], &order[half + 1..]]),
-        Shape::MajoritiesRing => majorities_ring(&order),
-        Shape::Random => {
+        PartitionShape::Bridge => partition(&[&order[..half], &order[half + 1..]]),
+        PartitionShape::MajoritiesRing => majorities_ring(&order),
+        PartitionShape::Random => {
             let groups = 2 + usize::from(draw.below(2) == 1);
             let mut divided = vec![Vec::new(); groups];
             for seat in order {
                 divided[draw.index(groups)].push(seat);
             }
-            let divided: Vec<&[Seat]> =
+            let divided: Vec<&[MachineId]> =
                 divided.iter().filter(|group| !group.is_empty()).map(Vec::as_slice).collect();
             if divided.len() < 2 { Vec::new() } else { partition(&divided) }
         }
@@ -153,12 +161,12 @@ fn divide(shape: Shape, mut order: Vec<Seat>, draw: &mut Draw) -> Vec<FaultKind>
 }
 
 /// Arranges the nodes in a ring, and cuts links so that each node reaches just enough neighbours to form a majority.
-fn majorities_ring(ring: &[Seat]) -> Vec<FaultKind> {
+fn majorities_ring(ring: &[MachineId]) -> Vec<FaultKind> {
     let nodes = ring.len();
     let near = (nodes / 2).div_ceil(2);
     let cut = |place: usize| {
         let far = (near + 1..nodes - near).map(|step| ring[(place + step) % nodes]);
-        let to: Vec<Seat> = far.collect();
+        let to: Vec<MachineId> = far.collect();
         (!to.is_empty()).then(|| FaultKind::Cut { from: ends(&[ring[place]]), to: ends(&to) })
     };
     (0..nodes).filter_map(cut).collect()
@@ -173,10 +181,11 @@ mod tests {
     #[test]
     fn in_a_ring_of_majorities_each_node_reaches_a_different_one() {
         for nodes in [5, 7, 9] {
-            let order: Vec<Seat> = (0..nodes).map(Seat).collect();
-            let cuts = divide(Shape::MajoritiesRing, order.clone(), &mut Key::new(1).draw());
-            let reached = |from: Seat| {
-                let passes = |to: &Seat| {
+            let order: Vec<MachineId> = (0..nodes).map(MachineId).collect();
+            let cuts =
+                divide(PartitionShape::MajoritiesRing, order.clone(), &mut Key::new(1).draw());
+            let reached = |from: MachineId| {
+                let passes = |to: &MachineId| {
                     !cuts.iter().any(|cut| match cut {
                         FaultKind::Cut { from: one, to: other } => {
                             one.contains(&Endpoint::Seat(from))
@@ -185,21 +194,21 @@ mod tests {
                         _ => panic!("only cuts make a ring"),
                     })
                 };
-                order.iter().copied().filter(passes).collect::<Vec<Seat>>()
+                order.iter().copied().filter(passes).collect::<Vec<MachineId>>()
             };
-            let all: Vec<Vec<Seat>> = order.iter().map(|&seat| reached(seat)).collect();
+            let all: Vec<Vec<MachineId>> = order.iter().map(|&seat| reached(seat)).collect();
             for (place, one) in all.iter().enumerate() {
                 assert!(one.len() > order.len() / 2, "{one:?} of {nodes}");
                 assert!(!all[..place].contains(one), "{one:?} twice");
             }
         }
-        let three = (0..3).map(Seat).collect();
-        assert_eq!(divide(Shape::MajoritiesRing, three, &mut Key::new(1).draw()), []);
+        let three = (0..3).map(MachineId).collect();
+        assert_eq!(divide(PartitionShape::MajoritiesRing, three, &mut Key::new(1).draw()), []);
     }
 
     #[test]
     fn a_flapping_partition_stays_within_its_time() {
-        let order: Vec<Seat> = (0..3).map(Seat).collect();
+        let order: Vec<MachineId> = (0..3).map(MachineId).collect();
         let (at, until) = (Time::from_nanos(1_000), Time::from_nanos(2_000));
         for key in 0..50 {
             let flaps = flapping(&order, (at, until), &mut Key::new(key).draw());
@@ -212,8 +221,8 @@ mod tests {
     #[test]
     fn a_random_partition_has_at_least_two_groups() {
         for key in 0..200 {
-            let order = (0..4).map(Seat).collect();
-            for kind in divide(Shape::Random, order, &mut Key::new(key).draw()) {
+            let order = (0..4).map(MachineId).collect();
+            for kind in divide(PartitionShape::Random, order, &mut Key::new(key).draw()) {
                 let FaultKind::Partition { groups } = kind else { panic!("no partition") };
                 assert!(groups.len() >= 2 && groups.iter().flatten().count() == 4);
             }

@@ -5,8 +5,8 @@ use crate::environment::fault::FaultKind;
 use crate::environment::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
 use crate::environment::world::{Endpoint, World};
 use crate::values::chance::{Chance, Delay};
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Settings for random traps, which inject a fault when a given protocol event occurs.
@@ -15,21 +15,21 @@ use crate::values::time::{Duration, Time};
 /// follower. A fault that is triggered by the leader's election is much more likely to.
 ///
 /// ```
-/// use sim_core::fault::Family;
-/// use sim_core::swarm::{Swarm, Traps};
+/// use sim_core::fault::FaultCategory;
+/// use sim_core::swarm::{Swarm, TriggeredFaultSettings};
 /// use sim_core::trap::Trigger;
-/// use sim_core::{Duration, Time, rng::Keys, world::World};
+/// use sim_core::{Duration, Time, rng::RootKeys, world::World};
 ///
 /// let ms = Duration::from_millis;
 /// let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
-/// let traps = Traps { at: vec![Trigger::Role("leader")], count: 3, after, lasting };
+/// let traps = TriggeredFaultSettings { at: vec![Trigger::Role("leader")], count: 3, after, lasting };
 /// let swarm = Swarm { traps: Some(traps), chaos: Time::ZERO + ms(20_000), ..Swarm::calm() };
-/// let world = swarm.draw(&World::calm(3, Time::ZERO + ms(30_000)), &Keys::new(1));
+/// let world = swarm.draw(&World::calm(3, Time::ZERO + ms(30_000)), &RootKeys::new(1));
 /// assert!((1..=3).contains(&world.traps.len()));
 /// assert!(world.traps.iter().all(|trap| trap.until == swarm.chaos));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Traps {
+pub struct TriggeredFaultSettings {
     /// The triggers to choose from for each trap.
     pub at: Vec<Trigger>,
     /// The maximum number of event-triggered faults (traps) to set up in a run.
@@ -40,12 +40,15 @@ pub struct Traps {
     pub lasting: Span<Duration>,
 }
 
+/// The former name of [`TriggeredFaultSettings`], kept for backward compatibility.
+pub use self::TriggeredFaultSettings as Traps;
+
 /// The possible probabilities, in percent, that a trap fires when its trigger occurs. If traps always fired, the
 /// protocol might never make enough progress for a fault to do any damage.
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl Swarm {
-    pub(super) fn draw_traps(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_traps(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(traps) = &self.traps else { return };
         for _ in 0..=u32_below(draw, traps.count) {
             let when = pick(&traps.at, draw).clone();
@@ -67,7 +70,7 @@ const DUPLICATE_PERCENTS: [u32; 3] = [20, 5, 1];
 impl Swarm {
     /// Delivers some messages a second time long after they were sent, for example after a restart or two elections.
     /// This applies to half of the runs that have message triggers, and only if the network is allowed to duplicate.
-    pub(super) fn draw_late_copies(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_late_copies(&self, world: &mut World, draw: &mut KeyedRng) {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
@@ -88,8 +91,8 @@ impl Swarm {
 
 /// Chooses a fault for the triggering node: a crash, a mid-step crash, a pause, or a partition that isolates it either
 /// alone or with one other node.
-fn blow(draw: &mut Draw) -> TrapAction {
-    let partition = |with: &[Seat]| {
+fn blow(draw: &mut KeyedRng) -> TrapAction {
+    let partition = |with: &[MachineId]| {
         let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();
         FaultKind::Partition { groups: vec![group, vec![Endpoint::Seat(REST)]] }
     };
@@ -105,17 +108,17 @@ fn blow(draw: &mut Draw) -> TrapAction {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::rng::Keys;
+    use crate::values::rng::RootKeys;
 
     #[test]
     fn every_fault_is_combined_with_every_trigger() {
         let ms = Duration::from_millis;
         let at = vec![Trigger::Role("leader"), Trigger::Reached("split_vote")];
         let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
-        let traps = Some(Traps { at: at.clone(), count: 3, after, lasting });
+        let traps = Some(TriggeredFaultSettings { at: at.clone(), count: 3, after, lasting });
         let swarm = Swarm { traps, chaos: Time::ZERO + ms(20_000), ..Swarm::calm() };
         let base = World::calm(3, Time::ZERO + ms(30_000));
-        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &Keys::new(seed)).traps);
+        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootKeys::new(seed)).traps);
         let drawn: Vec<Trap> = drawn.collect();
         // Each of the 300 runs has one to three traps, so expect 600 in total, with a standard deviation of 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());

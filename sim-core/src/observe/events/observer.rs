@@ -14,7 +14,7 @@ use crate::values::time::Time;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::events::{Effect, Event, Observer, Untyped};
+/// use sim_core::events::{Effect, Event, Observer, ObserverAdapter};
 /// use sim_core::{Simulation, Time};
 /// # use sim_core::example::asking;
 ///
@@ -33,9 +33,9 @@ use crate::values::time::Time;
 /// # let setup = asking(&[7]);
 /// let writes = Rc::new(RefCell::new(Writes::default()));
 /// let mut run = Simulation::new(setup);
-/// run.follow(Box::new(Untyped(writes.clone())));
+/// run.follow(Box::new(ObserverAdapter(writes.clone())));
 /// run.run();
-/// assert_eq!(writes.borrow().0[0], "0.000ms Seat(0) 7");
+/// assert_eq!(writes.borrow().0[0], "0.000ms MachineId(0) 7");
 /// ```
 pub trait Observer {
     /// Called for each event.

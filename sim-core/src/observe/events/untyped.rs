@@ -10,7 +10,7 @@ use super::{Effect, Event, Input, Message, Observer, Process};
 use crate::contract::client::{Answer, Client};
 use crate::contract::context;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::{Cause, Trace, TraceEvent};
+use crate::observe::trace::{HandlerInput, Trace, TraceEvent};
 use crate::values::id::Endpoint;
 use crate::values::time::Time;
 
@@ -36,16 +36,16 @@ impl<'a, P: Protocol> From<&'a context::Effect<P>> for Effect<'a> {
     }
 }
 
-impl<'a, P: Protocol> From<&'a Cause<'a, P>> for Input<'a> {
-    fn from(cause: &'a Cause<'a, P>) -> Self {
+impl<'a, P: Protocol> From<&'a HandlerInput<'a, P>> for Input<'a> {
+    fn from(cause: &'a HandlerInput<'a, P>) -> Self {
         match cause {
-            Cause::Start { found } => Self::Start { found: found.map(|found| found as _) },
-            Cause::Message { from, message } => {
+            HandlerInput::Start { found } => Self::Start { found: found.map(|found| found as _) },
+            HandlerInput::Message { from, message } => {
                 Self::Message { from: *from, message: untyped_message::<P>(message) }
             }
-            Cause::Timer { timer } => Self::Timer { timer },
-            Cause::Request { id, request } => Self::Request { id: *id, request },
-            Cause::Disk { done } => Self::Disk { done: *done },
+            HandlerInput::Timer { timer } => Self::Timer { timer },
+            HandlerInput::Request { id, request } => Self::Request { id: *id, request },
+            HandlerInput::Disk { done } => Self::Disk { done: *done },
         }
     }
 }
@@ -57,7 +57,7 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
 /// An adapter for attaching a type-erased [`Observer`] to a typed [`Simulation`](crate::Simulation).
 ///
 /// ```
-/// use sim_core::events::{Event, Observer, Untyped};
+/// use sim_core::events::{Event, Observer, ObserverAdapter};
 /// use sim_core::{Simulation, Time};
 /// # use sim_core::example::asking;
 ///
@@ -69,15 +69,18 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
 ///
 /// # let setup = || asking(&[7]);
 /// let (mut alone, mut followed) = (Simulation::new(setup()), Simulation::new(setup()));
-/// followed.follow(Box::new(Untyped(Silent)));
+/// followed.follow(Box::new(ObserverAdapter(Silent)));
 /// alone.run();
 /// followed.run();
 /// assert_eq!(alone.fingerprint(), followed.fingerprint());
 /// ```
 #[derive(Debug)]
-pub struct Untyped<F>(pub F);
+pub struct ObserverAdapter<F>(pub F);
 
-impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for Untyped<F> {
+/// The former name of [`ObserverAdapter`], kept for backward compatibility.
+pub use self::ObserverAdapter as Untyped;
+
+impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for ObserverAdapter<F> {
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.0.happened(
             time,

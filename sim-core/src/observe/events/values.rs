@@ -4,23 +4,23 @@ use std::any::Any;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 
-use crate::contract::protocol::{Kind, Recovered, RecoveredEntry};
+use crate::contract::protocol::{MessageKindId, RecoveredEntry, RecoveredRecords};
 use crate::values::hash::content;
 
 /// A message between nodes.
 ///
 /// ```
 /// use sim_core::events::Message;
-/// use sim_core::protocol::Kind;
+/// use sim_core::protocol::MessageKindId;
 ///
 /// let (vote, same) = (("vote", 3), ("vote", 3));
-/// let [vote, same] = [&vote, &same].map(|payload| Message { kind: Kind(0), payload });
+/// let [vote, same] = [&vote, &same].map(|payload| Message { kind: MessageKindId(0), payload });
 /// assert_eq!(vote.payload.content(), same.payload.content());
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Message<'a> {
     /// The message kind, as an index into the protocol's list of message names.
-    pub kind: Kind,
+    pub kind: MessageKindId,
     /// The content of the message.
     pub payload: &'a dyn Payload,
 }
@@ -79,9 +79,9 @@ impl<T: Debug + Any> State for T {}
 ///
 /// ```
 /// use sim_core::events::Records;
-/// use sim_core::protocol::{RecoveredEntry, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 ///
-/// let found = Recovered::new(vec![RecoveredEntry::Record(7), RecoveredEntry::Torn]);
+/// let found = RecoveredRecords::new(vec![RecoveredEntry::Record(7), RecoveredEntry::Torn]);
 /// let records: &dyn Records = &found;
 /// assert_eq!(records.count(), 2);
 /// assert!(matches!(records.record(1), RecoveredEntry::Torn));
@@ -107,7 +107,7 @@ impl<R: Debug> Records for Vec<R> {
     }
 }
 
-impl<R: Debug> Records for Recovered<R> {
+impl<R: Debug> Records for RecoveredRecords<R> {
     fn count(&self) -> usize {
         self.found().len()
     }

@@ -40,12 +40,12 @@ impl fmt::Display for Value {
 /// An operation in a protocol-independent form.
 ///
 /// ```
-/// use sim_core::history::{Access, Reading, Value};
+/// use sim_core::history::{Access, GenericOperation, Value};
 ///
 /// // A read of x that returned 7.
 /// let x = Value::Name("x".to_owned());
 /// let found = Some(Value::Number(7));
-/// let read = Reading {
+/// let read = GenericOperation {
 ///     function: "read",
 ///     object: Some(x.clone()),
 ///     given: Value::Nil,
@@ -56,7 +56,7 @@ impl fmt::Display for Value {
 /// assert_eq!(read.accesses.map(|accesses| accesses.len()), Some(1));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Reading {
+pub struct GenericOperation {
     /// The name of the operation. Registers use `read`, `write` and `cas`, as in Knossos.
     pub function: &'static str,
     /// The object, if the operation affects exactly one. The history of each object is checked separately.
@@ -70,6 +70,9 @@ pub struct Reading {
     /// The operation as a transaction, or `None` if it cannot be expressed as a list of accesses.
     pub accesses: Option<Vec<Access>>,
 }
+
+/// The former name of [`GenericOperation`], kept for backward compatibility.
+pub use self::GenericOperation as Reading;
 
 /// One access of a transaction to one object.
 ///

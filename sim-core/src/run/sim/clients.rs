@@ -5,19 +5,21 @@ use std::collections::VecDeque;
 use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
 use crate::check::builtin;
-use crate::contract::client::{Answer, Client, ClientAction, ClientContext, ClientSetup, Scripted};
-use crate::contract::decide::{Sent, TrafficKind, ask};
+use crate::contract::client::{
+    Answer, Client, ClientAction, ClientContext, ClientSetup, ScriptedTask,
+};
+use crate::contract::decide::{TrafficHeader, TrafficKind, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port};
-use crate::environment::world::{Endpoint, Pace};
+use crate::environment::world::{Endpoint, RequestPacing};
 use crate::observe::history::Outcome;
 use crate::observe::trace::TraceEvent;
 use crate::run::timers::{Deadline, TimerEntryAction, TimerState};
 use crate::values::chance::Delay;
-use crate::values::fate::Fate;
+use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::content;
-use crate::values::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
-use crate::values::rng::{Draw, Key};
+use crate::values::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
+use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::{Duration, Time};
 
 /// Added to the positions of a client's messages, so that they get different random numbers from the messages of a
@@ -53,7 +55,7 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
 enum ClientLocation {
     Own,
     /// Co-located with the node that a script sends its requests through.
-    Beside(Seat),
+    Beside(MachineId),
     /// Shares the links of another client, which was busy when a request arrived.
     With(ClientId),
 }
@@ -117,7 +119,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let beside: NodeSet = self.script.iter().map(|line| line.through).collect();
         for (client, node) in (self.state.world.clients.count..).zip(beside.iter()) {
-            self.add_client(ClientId(client), ClientLocation::Beside(Seat(node.0)));
+            self.add_client(ClientId(client), ClientLocation::Beside(MachineId(node.0)));
         }
     }
 
@@ -172,7 +174,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let task = workload(id, &mut self.state.client_draws(client, drawn));
         let at = (!self.state.begins_when_free).then_some(self.state.now);
         let mut taker = client;
-        if let Pace::Open { .. } = self.state.world.clients.pace {
+        if let RequestPacing::Open { .. } = self.state.world.clients.pace {
             self.plan_arrival(client, self.state.now);
             taker = self.free_client(client);
         }
@@ -203,7 +205,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn scripted(&mut self, number: u32) {
         let line = &self.script[number as usize];
-        let beside = ClientLocation::Beside(Seat(line.through.0));
+        let beside = ClientLocation::Beside(MachineId(line.through.0));
         let client = self.clients.iter().position(|state| state.location == beside);
         let client = client.expect("each line of the script has a client");
         let task = QueuedTask { task: line.task.clone(), line: Some(number), at: None };
@@ -261,7 +263,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn deliver_request(
         &mut self,
         from: ClientId,
-        to: Seat,
+        to: MachineId,
         id: RequestId,
         hash: u64,
         request: P::Request,
@@ -280,7 +282,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn deliver_answer(
         &mut self,
-        from: Seat,
+        from: MachineId,
         id: RequestId,
         hash: u64,
         answer: Answer<P::Reply>,
@@ -302,7 +304,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(super) fn answer(
         &mut self,
-        from: Seat,
+        from: MachineId,
         id: RequestId,
         answer: Answer<P::Reply>,
         what: u64,
@@ -312,7 +314,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let link = Link { from: Port(from.0), to: self.client_port(id.client) };
         let position = self.state.positions.next(self.state.now, link.from, link.to);
         let (from_end, to_end) = (Endpoint::Seat(from), Endpoint::Client(id.client));
-        let sent = Sent { from: from_end, to: to_end, what: TrafficKind::Reply };
+        let sent = TrafficHeader { from: from_end, to: to_end, what: TrafficKind::Reply };
         let size = self.state.network.message_size(&answer);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Answer { from, id, hash, answer: answer.clone() });
@@ -373,8 +375,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.emit(|| TraceEvent::Asked { id, request, to });
         let hash = content(request);
         // A Byzantine twin shares its node's ID, so it receives the request too.
-        self.send_request_to_seat(from, Seat(to.0), id, hash, request);
-        for twin in (self.state.world.nodes..).map(Seat).take(self.state.world.twins.len()) {
+        self.send_request_to_seat(from, MachineId(to.0), id, hash, request);
+        for twin in (self.state.world.nodes..).map(MachineId).take(self.state.world.twins.len()) {
             if self.state.world.identity(twin) == to {
                 self.send_request_to_seat(from, twin, id, hash, request);
             }
@@ -384,7 +386,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_request_to_seat(
         &mut self,
         from: ClientId,
-        to: Seat,
+        to: MachineId,
         id: RequestId,
         hash: u64,
         request: &P::Request,
@@ -394,7 +396,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             CLIENT_POSITION + self.state.positions.next(self.state.now, sender, Port(to.0));
         let link = Link { from: self.client_port(from), to: Port(to.0) };
         let (from_end, to_end) = (Endpoint::Client(from), Endpoint::Seat(to));
-        let sent = Sent { from: from_end, to: to_end, what: TrafficKind::Request };
+        let sent = TrafficHeader { from: from_end, to: to_end, what: TrafficKind::Request };
         let size = self.state.network.message_size(request);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Request {
@@ -442,7 +444,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let ClientLocation::With(first) = self.clients[client.index()].location {
             self.clients[first.index()].extra.push(client);
         }
-        if line.is_none() && matches!(self.state.world.clients.pace, Pace::Closed { .. }) {
+        if line.is_none() && matches!(self.state.world.clients.pace, RequestPacing::Closed { .. }) {
             self.plan_arrival(client, self.state.now);
         }
     }
@@ -472,7 +474,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             unfinished.extend((line.at > self.state.world.end).then_some(number));
         }
         for line in unfinished {
-            let Scripted { task, expect: Some(expected), .. } = &self.script[line as usize] else {
+            let ScriptedTask { task, expect: Some(expected), .. } = &self.script[line as usize]
+            else {
                 continue;
             };
             if !expected.is_met_by(&Outcome::Unknown) {
@@ -497,14 +500,22 @@ impl RunState {
     }
 
     #[inline(always)]
-    fn fate(&mut self, link: Link, position: u32, size: u64, sent: &Sent) -> Fate {
+    fn fate(
+        &mut self,
+        link: Link,
+        position: u32,
+        size: u64,
+        sent: &TrafficHeader,
+    ) -> DeliveryOutcome {
         if link.from == link.to {
-            return Fate::Arrives { after: Duration::ZERO, copy: None };
+            return DeliveryOutcome::Arrives { after: Duration::ZERO, copy: None };
         }
         let drawn = match self.network.fate(link, self.now, position, size) {
             // Clients use connections, so their messages may be lost or delayed but are never duplicated. Otherwise one
             // copy of a request could be refused with a redirect while the other took effect.
-            Fate::Arrives { after, copy: _ } => Fate::Arrives { after, copy: None },
+            DeliveryOutcome::Arrives { after, copy: _ } => {
+                DeliveryOutcome::Arrives { after, copy: None }
+            }
             fate => fate,
         };
         ask(self.decider.as_ref(), drawn, |decider, drawn| decider.fate(sent, drawn))
@@ -513,8 +524,8 @@ impl RunState {
     /// Draws when a client gets its next task, unless that would be after the clients have stopped.
     fn next_arrival(&self, client: ClientId, key: Key, after: Time) -> Option<Time> {
         let drawn = match self.world.clients.pace {
-            Pace::Open { every } => Delay::exponential(every).draw(&mut key.draw()),
-            Pace::Closed { think } => think.draw(&mut key.draw()),
+            RequestPacing::Open { every } => Delay::exponential(every).draw(&mut key.draw()),
+            RequestPacing::Closed { think } => think.draw(&mut key.draw()),
         };
         let gap = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.gap(client, drawn));
         let at = after.saturating_add(gap);
@@ -522,7 +533,7 @@ impl RunState {
     }
 
     /// Returns the random number generator for one of a client's tasks or operations.
-    fn client_draws(&self, client: ClientId, key: Key) -> Draw {
+    fn client_draws(&self, client: ClientId, key: Key) -> KeyedRng {
         ask(self.decider.as_ref(), key, |decider, key| decider.stream(client, key)).draw()
     }
 }

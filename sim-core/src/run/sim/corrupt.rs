@@ -6,13 +6,13 @@ use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::Protocol;
 use crate::environment::adversary::{Adversary, Attack, ByzantineBehaviour, GenericAdversary};
-use crate::environment::fault::Family;
+use crate::environment::fault::FaultCategory;
 use crate::environment::world::World;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{ActiveAdversary, Input, Status};
 use crate::values::id::Endpoint;
-use crate::values::id::{NodeId, Seat};
+use crate::values::id::{MachineId, NodeId};
 use crate::values::rng::Key;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -21,14 +21,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// # Panics
     ///
     /// If there is no such machine.
-    pub fn corrupt(&mut self, seat: Seat, adversary: Box<dyn Adversary<P>>) {
+    pub fn corrupt(&mut self, seat: MachineId, adversary: Box<dyn Adversary<P>>) {
         self.add_adversary(seat, None, adversary, 0);
         self.mark_byzantine(self.state.world.identity(seat));
     }
 
     fn add_adversary(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         fault: Option<u32>,
         adversary: Box<dyn Adversary<P>>,
         about: u64,
@@ -53,11 +53,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn begin_corruption(&mut self, fault: u32, seat: Seat, attack: &Attack) {
+    pub(super) fn begin_corruption(&mut self, fault: u32, seat: MachineId, attack: &Attack) {
         if self.nodes[seat.index()].status == Status::Left {
             return;
         }
-        self.state.counters.fault(Family::Corrupt);
+        self.state.counters.fault(FaultCategory::Corrupt);
         let node = self.state.world.identity(seat);
         self.mark_byzantine(node);
         match attack.how {
@@ -96,7 +96,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, attack: &Attack) {
+    pub(super) fn end_corruption(&mut self, fault: u32, seat: MachineId, attack: &Attack) {
         match attack.how {
             ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
             ByzantineBehaviour::Twins => {
@@ -123,7 +123,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Looks up the protocol's message forger for a behaviour. Equivocation uses the first one.
-    fn forgery(&self, how: ByzantineBehaviour) -> Option<crate::environment::adversary::Forge<P>> {
+    fn forgery(
+        &self,
+        how: ByzantineBehaviour,
+    ) -> Option<crate::environment::adversary::ForgeFn<P>> {
         let mut forgeries = self.forgeries.iter();
         let found = match how {
             ByzantineBehaviour::Forge(name) => forgeries.find(|(known, _)| *known == name),
@@ -134,7 +137,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Shows an incoming message to a node's adversaries before the process receives it.
-    pub(super) fn show_to_adversaries(&mut self, seat: Seat, input: &Input<P>) {
+    pub(super) fn show_to_adversaries(&mut self, seat: MachineId, input: &Input<P>) {
         if let Input::Message { from, message } = input {
             let from = self.state.world.identity(*from);
             for corruption in &mut self.nodes[seat.index()].adversaries {
@@ -145,7 +148,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Lets a machine's adversaries rewrite the effects that its process has just recorded.
     #[cold]
-    pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: Seat) {
+    pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: MachineId) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
             // Detach the run's `Decider`, which may only override the choices of correct processes.
@@ -165,7 +168,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-fn twin(world: &World, node: NodeId) -> Option<Seat> {
+fn twin(world: &World, node: NodeId) -> Option<MachineId> {
     world.seats_of(node).nth(1)
 }
 
@@ -174,7 +177,7 @@ fn links(world: &World, node: NodeId, attack: &Attack) -> (Vec<Endpoint>, Vec<En
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),
-        None => (0..world.seats()).map(|seat| Endpoint::Seat(Seat(seat))).collect(),
+        None => (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat))).collect(),
     };
     (ends_of(node).collect(), targets)
 }

@@ -1,4 +1,4 @@
-//! The deadlines of liveness properties ([`Goal`](crate::check::Goal)s) and of replies. Nothing here is generic, so it
+//! The deadlines of liveness properties ([`LivenessChecker`](crate::check::LivenessChecker)s) and of replies. Nothing here is generic, so it
 //! is compiled only once.
 
 use crate::check::builtin;

@@ -3,13 +3,13 @@
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
-use crate::contract::protocol::{DiskDone, Protocol, Tag};
-use crate::environment::fault::Family;
+use crate::contract::protocol::{Protocol, SyncOutcome, Tag};
+use crate::environment::fault::FaultCategory;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{Input, Status};
 use crate::values::chance::Delay;
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::time::Duration;
 
 /// The immediate result of starting a flush.
@@ -23,7 +23,7 @@ pub(super) enum FlushStatus {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(super) fn begin_flush(&mut self, seat: Seat) -> FlushStatus {
+    pub(super) fn begin_flush(&mut self, seat: MachineId) -> FlushStatus {
         if self.nodes[seat.index()].disk.is_clean() {
             return FlushStatus::Over;
         }
@@ -43,7 +43,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         FlushStatus::Over
     }
 
-    pub(super) fn begin_sync(&mut self, seat: Seat, tag: Tag) {
+    pub(super) fn begin_sync(&mut self, seat: MachineId, tag: Tag) {
         let latency = self.fsync_latency(seat);
         let node = &self.nodes[seat.index()];
         let (incarnation, upto) = (node.incarnation, node.disk.written());
@@ -51,7 +51,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.queue.push_rare(self.state.now.saturating_add(latency), event);
     }
 
-    fn fsync_latency(&mut self, seat: Seat) -> Duration {
+    fn fsync_latency(&mut self, seat: MachineId) -> Duration {
         self.state.counters.syncs += 1;
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
@@ -67,7 +67,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Completes a flush, and applies the effects that were waiting for it.
     #[inline(never)]
-    pub(super) fn durable(&mut self, seat: Seat, incarnation: u32, upto: u64) {
+    pub(super) fn durable(&mut self, seat: MachineId, incarnation: u32, upto: u64) {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
@@ -88,7 +88,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(never)]
-    pub(super) fn synced(&mut self, seat: Seat, incarnation: u32, upto: u64, tag: Tag) {
+    pub(super) fn synced(&mut self, seat: MachineId, incarnation: u32, upto: u64, tag: Tag) {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
@@ -105,7 +105,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Drops some or all of the writes that a failed sync covered. Returns whether it covered any.
     #[cold]
-    fn forget_unsynced(&mut self, seat: Seat, upto: u64) -> bool {
+    fn forget_unsynced(&mut self, seat: MachineId, upto: u64) -> bool {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
@@ -129,21 +129,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         covers
     }
 
-    pub(super) fn emit_losses(&mut self, seat: Seat, writes: &[String]) {
+    pub(super) fn emit_losses(&mut self, seat: MachineId, writes: &[String]) {
         if !writes.is_empty() {
             self.emit(|| TraceEvent::DiskLost { seat, writes });
         }
     }
 
     /// Crashes a process whose flush has failed. It stays down until its disk works again.
-    pub(super) fn flush_failed(&mut self, seat: Seat) {
-        self.state.counters.fault(Family::Crash);
+    pub(super) fn flush_failed(&mut self, seat: MachineId) {
+        self.state.counters.fault(FaultCategory::Crash);
         self.nodes[seat.index()].down_by.hold(FaultCause::Disk);
         self.crash(seat);
     }
 }
 
 /// The result that a sync reports to the process.
-const fn done(tag: Tag, failed: bool) -> DiskDone {
-    if failed { DiskDone::Failed(tag) } else { DiskDone::Synced(tag) }
+const fn done(tag: Tag, failed: bool) -> SyncOutcome {
+    if failed { SyncOutcome::Failed(tag) } else { SyncOutcome::Synced(tag) }
 }

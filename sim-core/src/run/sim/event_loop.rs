@@ -64,10 +64,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Processes the next event, and returns whether there was one.
     ///
     /// ```
-    /// # use sim_core::{Duration, Seat, Simulation, Time, example::asking};
+    /// # use sim_core::{Duration, MachineId, Simulation, Time, example::asking};
     /// # let mut run = Simulation::new(asking(&[7]));
     /// // Step through the run until `n2` has received 7.
-    /// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) {
+    /// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) {
     ///     assert!(run.next_event(), "the run is over");
     /// }
     /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(11));

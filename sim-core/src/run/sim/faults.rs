@@ -5,12 +5,12 @@ use super::lifecycle::PageCache;
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{Family, Fault, FaultKind};
+use crate::environment::fault::{Fault, FaultCategory, FaultKind};
 use crate::environment::network::LinkState;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::Status;
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::time::Time;
 
 /// Identifies the random stream for mid-step crash points. The value is large so that it cannot collide with the
@@ -139,7 +139,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Calls `act` for each target machine, and counts the fault once for each machine on which it had an effect.
-    fn each(&mut self, fault: &Fault, seats: &[Seat], act: &dyn Fn(&mut Self, Seat) -> bool) {
+    fn each(
+        &mut self,
+        fault: &Fault,
+        seats: &[MachineId],
+        act: &dyn Fn(&mut Self, MachineId) -> bool,
+    ) {
         for &seat in seats {
             if act(self, seat) {
                 self.state.counters.fault(fault.kind.family());
@@ -147,7 +152,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn begin_crash(&mut self, fault: u32, seat: Seat, mid_step: bool, cache: PageCache) {
+    fn begin_crash(&mut self, fault: u32, seat: MachineId, mid_step: bool, cache: PageCache) {
         let node = &mut self.nodes[seat.index()];
         if matches!(node.status, Status::Absent | Status::Left) {
             return;
@@ -160,7 +165,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
             return;
         }
-        self.state.counters.fault(Family::Crash);
+        self.state.counters.fault(FaultCategory::Crash);
         if mid_step {
             // The key depends on the time and the node rather than the fault's index, so that removing another fault
             // does not change it.
@@ -172,13 +177,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Upgrades a node. A process that is already down gets the new configuration when it starts.
-    fn begin_upgrade(&mut self, fault: u32, seat: Seat, to: u32, at_once: bool) {
+    fn begin_upgrade(&mut self, fault: u32, seat: MachineId, to: u32, at_once: bool) {
         let node = &mut self.nodes[seat.index()];
         if node.status == Status::Left {
             return;
         }
         self.cluster.upgrade(node.identity, self.upgrades[to as usize].clone());
-        self.state.counters.fault(Family::Upgrade);
+        self.state.counters.fault(FaultCategory::Upgrade);
         if node.status == Status::Absent {
             return;
         }
@@ -190,20 +195,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Removes a reason for which a process is down, and restarts it if that was the last one.
-    pub(super) fn release(&mut self, seat: Seat, cause: FaultCause) {
+    pub(super) fn release(&mut self, seat: MachineId, cause: FaultCause) {
         let node = &mut self.nodes[seat.index()];
         if node.down_by.release(cause) && node.status == Status::Down {
             self.start(seat);
         }
     }
 
-    fn restart_seat(&mut self, seat: Seat) -> bool {
+    fn restart_seat(&mut self, seat: MachineId) -> bool {
         let stopped = matches!(self.nodes[seat.index()].status, Status::Down | Status::Absent);
         self.start(seat);
         stopped
     }
 
-    fn pause(&mut self, fault: u32, seat: Seat) -> bool {
+    fn pause(&mut self, fault: u32, seat: MachineId) -> bool {
         let node = &mut self.nodes[seat.index()];
         let up = node.status == Status::Up;
         if node.status.is_alive() {
@@ -213,7 +218,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         up
     }
 
-    fn resume(&mut self, seat: Seat) -> bool {
+    fn resume(&mut self, seat: MachineId) -> bool {
         let node = &mut self.nodes[seat.index()];
         let paused = node.status == Status::Paused;
         node.paused_by.clear();
@@ -224,7 +229,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         paused
     }
 
-    fn leave(&mut self, seat: Seat) -> bool {
+    fn leave(&mut self, seat: MachineId) -> bool {
         let alive = self.nodes[seat.index()].status.is_alive();
         self.crash(seat);
         self.nodes[seat.index()].status = Status::Left;

@@ -8,12 +8,12 @@ use super::{Event, Reseed, Setup, Simulation, postpone};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
-use crate::environment::world::Traffic;
+use crate::environment::world::TrafficLimits;
 use crate::observe::history::History;
 use crate::observe::trace::Trace;
 use crate::run::node::Node;
 use crate::run::queue::Queue;
-use crate::values::id::{NodeId, Seat};
+use crate::values::id::{MachineId, NodeId};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Creates a simulation that is ready to process its first event.
@@ -111,7 +111,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let cx = self.cx.get_or_insert_with(|| Box::new(Context::new(NodeId(0), 0)));
         cx.resize(self.state.world.nodes);
         cx.disarm_all();
-        cx.choices_mut().decided_by(None, Seat(0));
+        cx.choices_mut().decided_by(None, MachineId(0));
         self.held.clear();
         self.history.clear();
         for (name, within, goal) in &self.properties.goals {
@@ -125,7 +125,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Sets the capacity limits of links and nodes. Call this before the first event, because it does not affect
     /// messages that are already in flight.
-    pub fn limit(&mut self, traffic: Traffic) {
+    pub fn limit(&mut self, traffic: TrafficLimits) {
         self.state.network.limit(traffic);
     }
 
@@ -184,7 +184,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn reset_machines(&mut self) {
         let seats = self.state.world.seats();
         self.nodes.truncate(seats as usize);
-        for seat in (0..seats).map(Seat) {
+        for seat in (0..seats).map(MachineId) {
             let identity = self.state.world.identity(seat);
             let clock = self.state.clock(seat);
             match self.nodes.get_mut(seat.index()) {

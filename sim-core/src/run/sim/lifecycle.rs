@@ -8,7 +8,7 @@ use crate::contract::protocol::Protocol;
 use crate::environment::disk::UnsyncedWrites;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::{Input, Status};
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 
 /// What happens to the page cache when a process ends.
 #[derive(Clone, Copy, PartialEq)]
@@ -21,7 +21,7 @@ pub(super) enum PageCache {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Starts a new process, which recovers from the disk that the previous one left.
-    pub(super) fn start(&mut self, seat: Seat) {
+    pub(super) fn start(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         if node.status.is_alive() || node.status == Status::Left {
             return;
@@ -51,12 +51,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Crashes a machine. Its process and page cache are lost, and only its disk survives.
-    pub(super) fn crash(&mut self, seat: Seat) {
+    pub(super) fn crash(&mut self, seat: MachineId) {
         self.end_process(seat, PageCache::Lost);
     }
 
     /// Terminates the process on a machine, if one is running.
-    pub(super) fn end_process(&mut self, seat: Seat, cache: PageCache) {
+    pub(super) fn end_process(&mut self, seat: MachineId, cache: PageCache) {
         if !self.nodes[seat.index()].status.is_alive() {
             return;
         }
@@ -85,7 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Decides which of a node's unsynced writes survive. Returns descriptions of the lost ones if the run is traced.
-    pub(super) fn discard_unsynced(&mut self, seat: Seat, cache: PageCache) -> Vec<String> {
+    pub(super) fn discard_unsynced(&mut self, seat: MachineId, cache: PageCache) -> Vec<String> {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));

@@ -4,26 +4,26 @@ use super::step::SEND;
 use super::{Event, FingerprintTag, Simulation, count};
 use crate::contract::client::Client;
 use crate::contract::context::Destination;
-use crate::contract::decide::{Sent, TrafficKind, ask};
+use crate::contract::decide::{TrafficHeader, TrafficKind, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port, position};
-use crate::observe::trace::{TraceEvent, Undelivered};
+use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
-use crate::values::fate::Fate;
+use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::content;
 use crate::values::id::Endpoint;
-use crate::values::id::{NodeId, Seat};
+use crate::values::id::{MachineId, NodeId};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
-    pub(super) fn send(&mut self, from: Seat, to: &Destination, message: &P::Message) {
+    pub(super) fn send(&mut self, from: MachineId, to: &Destination, message: &P::Message) {
         let hash = content(message);
         let kind = P::kind(message).0;
         match to {
             Destination::One(node) if self.state.world.twins.is_empty() => {
                 self.check_receiver(*node);
                 self.state.fingerprint.absorb_both(hash, SEND ^ u64::from(node.0));
-                self.send_to_seat(from, Seat(node.0), hash, message);
+                self.send_to_seat(from, MachineId(node.0), hash, message);
                 self.state.counters.kind(kind, 1);
             }
             _ => {
@@ -36,7 +36,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(never)]
-    fn send_to_several(&mut self, from: Seat, to: &Destination, hash: u64, message: &P::Message) {
+    fn send_to_several(
+        &mut self,
+        from: MachineId,
+        to: &Destination,
+        hash: u64,
+        message: &P::Message,
+    ) {
         let me = self.nodes[from.index()].identity;
         match to {
             Destination::One(node) => self.send_to(from, *node, hash, message),
@@ -59,10 +65,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Sends a message to a node, and to any twin that shares its identity.
     #[inline]
-    fn send_to(&mut self, from: Seat, node: NodeId, hash: u64, message: &P::Message) {
+    fn send_to(&mut self, from: MachineId, node: NodeId, hash: u64, message: &P::Message) {
         self.check_receiver(node);
-        self.send_to_seat(from, Seat(node.0), hash, message);
-        for twin in (self.state.world.nodes..).map(Seat).take(self.state.world.twins.len()) {
+        self.send_to_seat(from, MachineId(node.0), hash, message);
+        for twin in (self.state.world.nodes..).map(MachineId).take(self.state.world.twins.len()) {
             if self.state.world.identity(twin) == node {
                 self.send_to_seat(from, twin, hash, message);
             }
@@ -70,7 +76,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    fn send_to_seat(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message) {
+    fn send_to_seat(&mut self, from: MachineId, to: MachineId, hash: u64, message: &P::Message) {
         count(&mut self.state.counters.sent);
         let message_id =
             self.state.positions.next_message_id(self.state.now, Port(from.0), Port(to.0));
@@ -82,7 +88,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(never)]
-    fn send_on(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message, position: u32) {
+    fn send_on(
+        &mut self,
+        from: MachineId,
+        to: MachineId,
+        hash: u64,
+        message: &P::Message,
+        position: u32,
+    ) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
         let size = self.state.network.message_size(message);
         let mut drawn = self.state.network.fate(link, self.state.now, position, size);
@@ -94,7 +107,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let fate = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
-            decider.fate(&Sent { from, to, what: TrafficKind::Message(P::kind(message)) }, drawn)
+            decider.fate(
+                &TrafficHeader { from, to, what: TrafficKind::Message(P::kind(message)) },
+                drawn,
+            )
         });
         let may_be_postponed = self.scheduler.is_some() || self.state.network.processes();
         self.travel(Endpoint::Seat(to), fate, || {
@@ -108,12 +124,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Queues the arrival of a message, request or reply, or counts its loss.
     #[inline(always)]
-    pub(super) fn travel(&mut self, to: Endpoint, fate: Fate, event: impl Fn() -> Event<P>) {
+    pub(super) fn travel(
+        &mut self,
+        to: Endpoint,
+        fate: DeliveryOutcome,
+        event: impl Fn() -> Event<P>,
+    ) {
         self.emit(move || TraceEvent::Fate { to, fate });
         match fate {
-            Fate::Cut => self.state.counters.cut += 1,
-            Fate::Lost => self.state.counters.lost += 1,
-            Fate::Arrives { after, copy } => {
+            DeliveryOutcome::Cut => self.state.counters.cut += 1,
+            DeliveryOutcome::Lost => self.state.counters.lost += 1,
+            DeliveryOutcome::Arrives { after, copy } => {
                 self.queue.push(self.state.now.saturating_add(after), &event);
                 if let Some(after) = copy {
                     self.state.counters.duplicated += 1;
@@ -126,8 +147,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     pub(super) fn dispatch_message(
         &mut self,
-        from: Seat,
-        to: Seat,
+        from: MachineId,
+        to: MachineId,
         hash: u64,
         message: P::Message,
     ) {
@@ -136,7 +157,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    pub(super) fn deliver(&mut self, from: Seat, to: Seat, hash: u64, message: P::Message) {
+    pub(super) fn deliver(
+        &mut self,
+        from: MachineId,
+        to: MachineId,
+        hash: u64,
+        message: P::Message,
+    ) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
         let ends = (Endpoint::Seat(from), Endpoint::Seat(to));
         match self.state.network.link_state(link) {
@@ -154,17 +181,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(super) fn receiver_down(&mut self, (from, to): (Endpoint, Endpoint)) {
         self.state.counters.to_the_down += 1;
-        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Down });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: NonDeliveryReason::Down });
     }
 
     pub(super) fn cut_in_flight(&mut self, (from, to): (Endpoint, Endpoint)) {
         self.state.counters.cut += 1;
-        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Cut });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: NonDeliveryReason::Cut });
     }
 
     pub(super) fn hold(&mut self, link: Link, (from, to): (Endpoint, Endpoint), event: Event<P>) {
         self.state.counters.held += 1;
-        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Held });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: NonDeliveryReason::Held });
         self.held.push((link, event));
     }
 }

@@ -6,10 +6,10 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::Port;
 use crate::environment::world::World;
-use crate::observe::trace::{TraceEvent, Undelivered};
+use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
-use crate::run::scheduler::{DelayPredicate, Due};
-use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
+use crate::run::scheduler::{DelayPredicate, DueMessage};
+use crate::values::id::{ClientId, Endpoint, MachineId, RequestId};
 use crate::values::time::{Duration, Time};
 
 /// Looks up the scheduler that the network settings select, and its delay.
@@ -28,8 +28,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn postpone_or_deliver(
         &mut self,
-        from: Seat,
-        to: Seat,
+        from: MachineId,
+        to: MachineId,
         hash: u64,
         message: P::Message,
     ) {
@@ -45,10 +45,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Returns the new delivery time if the scheduler decides to delay this message.
-    fn postponed_until(&self, from: Seat, to: Seat, message: &P::Message) -> Option<Time> {
+    fn postponed_until(
+        &self,
+        from: MachineId,
+        to: MachineId,
+        message: &P::Message,
+    ) -> Option<Time> {
         let (puts_off, late) = self.scheduler?;
         let (sender, receiver) = (self.state.world.identity(from), self.state.world.identity(to));
-        let due = Due { from: sender, to: receiver, message, nodes: &self.nodes };
+        let due = DueMessage { from: sender, to: receiver, message, nodes: &self.nodes };
         puts_off(&due).then(|| self.state.now.saturating_add(late))
     }
 
@@ -56,7 +61,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn request_reaches(
         &mut self,
         from: ClientId,
-        to: Seat,
+        to: MachineId,
         id: RequestId,
         hash: u64,
         request: P::Request,
@@ -78,7 +83,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn take_request(
         &mut self,
         from: ClientId,
-        to: Seat,
+        to: MachineId,
         id: RequestId,
         request: P::Request,
     ) {
@@ -92,6 +97,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn emit_turn(&mut self, (from, to): (Endpoint, Endpoint), until: Time) {
-        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::PutOff { until } });
+        self.emit(|| TraceEvent::Undelivered {
+            to,
+            from,
+            why: NonDeliveryReason::PutOff { until },
+        });
     }
 }

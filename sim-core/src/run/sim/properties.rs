@@ -1,19 +1,19 @@
 //! Checks the properties of a run: invariants, liveness properties and the reply deadline.
 
 use super::Simulation;
-use crate::check::{Goal, Invariant, Step, UpcomingStep, builtin};
+use crate::check::{Invariant, LivenessChecker, Step, UpcomingStep, builtin};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::{Node, Status};
-use crate::values::id::{NodeId, RequestId, Seat};
+use crate::values::id::{MachineId, NodeId, RequestId};
 use crate::values::time::{Duration, Time};
 
 /// The checkers for the invariants and liveness properties of a run.
 pub(super) struct Properties<P: Protocol> {
     pub(super) invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
-    pub(super) goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
+    pub(super) goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
     /// The positions of the invariants that [observe inputs](Invariant::observes_inputs).
     pub(super) input_observers: Vec<usize>,
 }
@@ -21,7 +21,7 @@ pub(super) struct Properties<P: Protocol> {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13 in
     /// the crate docs).
-    pub(super) fn check_step(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
+    pub(super) fn check_step(&mut self, seat: MachineId, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
         let state = if complete { node.process.as_ref() } else { None };
         if node.is_byzantine {
@@ -166,13 +166,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The names of the liveness properties that were checked, which are those whose deadline is within the run.
     ///
     /// ```
-    /// use sim_core::check::{Goal, Step};
+    /// use sim_core::check::{LivenessChecker, Step};
     /// use sim_core::{Duration, Simulation, Time};
     /// # use sim_core::example::{Highest, asking};
     ///
     /// struct Never;
     ///
-    /// impl Goal<Highest> for Never {
+    /// impl LivenessChecker<Highest> for Never {
     ///     fn observe(&mut self, _: &Step<'_, Highest>) {}
     ///     fn met_since(&self) -> Option<Time> {
     ///         None
@@ -194,8 +194,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Returns a liveness property that could not be checked, and the reason: either a
-    /// [precondition](Goal::unmet_precondition) was not met, or the run [ended too soon after a
-    /// request](Goal::is_undone_by_requests).
+    /// [precondition](LivenessChecker::unmet_precondition) was not met, or the run [ended too soon after a
+    /// request](LivenessChecker::is_undone_by_requests).
     #[must_use]
     pub fn unchecked_goal(&self) -> Option<(&'static str, String)> {
         self.state.deadlines.unchecked()
@@ -224,7 +224,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl<P: Protocol> Properties<P> {
     pub(super) fn new(
         invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
-        goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
+        goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
     ) -> Self {
         let observes = |position: &usize| invariants[*position].1.observes_inputs();
         let input_observers = (0..invariants.len()).filter(observes).collect();

@@ -3,8 +3,8 @@
 use super::Simulation;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::values::id::Seat;
-use crate::values::rng::{Key, Keys};
+use crate::values::id::MachineId;
+use crate::values::rng::{Key, RootKeys};
 use crate::values::time::Time;
 
 /// Switches to another seed at a given time.
@@ -16,7 +16,7 @@ use crate::values::time::Time;
 /// ```
 /// use sim_core::sim::Reseed;
 /// use sim_core::{Duration, Simulation, Time};
-/// # use sim_core::world::{Pace, World};
+/// # use sim_core::world::{RequestPacing, World};
 /// # let run = |reseeds: &[Reseed]| {
 /// #     let mut setup = sim_core::example::asking(&[7]);
 /// #     setup.world.network.link.latency = sim_core::chance::Delay::Uniform {
@@ -53,11 +53,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     pub(super) fn reseed(&mut self, seed: u64) {
-        self.state.keys = Keys::new(seed);
-        let Keys { network, ties, clients, .. } = self.state.keys;
+        self.state.keys = RootKeys::new(seed);
+        let RootKeys { network, ties, clients, .. } = self.state.keys;
         self.state.network.draw_from(network);
         self.queue.draw_ties_from(ties);
-        for seat in (0..self.state.world.seats()).map(Seat) {
+        for seat in (0..self.state.world.seats()).map(MachineId) {
             self.reseed_seat(seat);
         }
         for client in &mut self.clients {
@@ -65,7 +65,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn reseed_seat(&mut self, seat: Seat) {
+    fn reseed_seat(&mut self, seat: MachineId) {
         let key = self.process_key(seat);
         let corrupted = self.adversary_key(seat);
         let node = &mut self.nodes[seat.index()];
@@ -78,13 +78,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// The key from which a process's random numbers are derived.
-    pub(super) fn process_key(&self, seat: Seat) -> Key {
+    pub(super) fn process_key(&self, seat: MachineId) -> Key {
         let incarnation = self.nodes[seat.index()].incarnation;
         self.state.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
     }
 
     /// The key from which the random numbers of a node's adversaries are derived.
-    pub(super) fn adversary_key(&self, seat: Seat) -> Key {
+    pub(super) fn adversary_key(&self, seat: MachineId) -> Key {
         self.state.keys.adversary.about(u64::from(seat.0))
     }
 }

@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use super::Reseed;
-use crate::check::{Goal, Invariant};
-use crate::contract::client::{Client, Scripted};
+use crate::check::{Invariant, LivenessChecker};
+use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::environment::adversary::Forge;
+use crate::environment::adversary::ForgeFn;
 use crate::environment::world::World;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::RequestId;
-use crate::values::rng::Draw;
+use crate::values::rng::KeyedRng;
 use crate::values::time::Duration;
 
 /// A function that generates a client's next task at random.
@@ -21,38 +21,38 @@ use crate::values::time::Duration;
 ///
 /// use sim_core::sim::Workload;
 /// use sim_core::{Duration, Simulation};
-/// use sim_core::world::Pace;
+/// use sim_core::world::RequestPacing;
 /// # let mut setup = sim_core::example::asking(&[]);
 ///
 /// // Two clients send numbers below 100, and after each reply wait for 20 ms.
 /// let workload: Rc<Workload<u64>> = Rc::new(|_, draw| draw.below(100));
 /// setup.workload = Some(workload);
 /// setup.world.clients.count = 2;
-/// setup.world.clients.pace = Pace::Closed { think: Duration::from_millis(20).into() };
+/// setup.world.clients.pace = RequestPacing::Closed { think: Duration::from_millis(20).into() };
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert!(run.history().operations().iter().all(|operation| operation.asked < 100));
 /// assert_eq!(run.history().operations().len(), 2 * 4, "after 20, 40, 60 and 80 ms");
 /// ```
-pub type Workload<T> = dyn Fn(RequestId, &mut Draw) -> T;
+pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 
 /// Everything that determines a run.
 ///
 /// ```
-/// use sim_core::client::{Expected, OneReply, Scripted};
+/// use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
 /// use sim_core::{Cluster, Duration, NodeId, Setup, Simulation, Time, world::World};
 /// # use sim_core::example::Highest;
 ///
 /// let ms = Duration::from_millis;
 /// let world = World::calm(3, Time::ZERO + ms(100));
 /// let cluster = Cluster::new(vec![ms(10); 3]);
-/// let mut setup = Setup::<Highest, OneReply<Highest>>::new(1, world, cluster);
+/// let mut setup = Setup::<Highest, SingleReplyClient<Highest>>::new(1, world, cluster);
 /// setup.world.disk.fsync = ms(2).into();
-/// setup.script.push(Scripted {
+/// setup.script.push(ScriptedTask {
 ///     at: Time::ZERO + ms(5),
 ///     through: NodeId(1),
 ///     task: 7,
-///     expect: Some(Expected::Ok),
+///     expect: Some(ExpectedOutcome::Ok),
 /// });
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -71,11 +71,11 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     /// The workload of the clients. `None` if only a script sends requests.
     pub workload: Option<Rc<Workload<C::Task>>>,
     /// Client operations that are submitted at fixed times.
-    pub script: Vec<Scripted<C::Task, C::Told>>,
+    pub script: Vec<ScriptedTask<C::Task, C::Told>>,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     /// The liveness properties, each with its name and its deadline after the last fault.
-    pub goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
+    pub goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
     /// The longest time from a request, or from the last fault if that is later, to its reply.
     pub reply_within: Option<Duration>,
     /// An optional hook that can record or override the run's random decisions.
@@ -83,7 +83,7 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     /// The times at which the run switches to a different seed.
     pub reseeds: Vec<Reseed>,
     /// The functions that forge this protocol's messages, by name.
-    pub forgeries: Vec<(&'static str, Forge<P>)>,
+    pub forgeries: Vec<(&'static str, ForgeFn<P>)>,
     /// The adversarial schedulers of this protocol, by name. The network settings select one.
     pub schedulers: Vec<(&'static str, DelayPredicate<P>)>,
 }

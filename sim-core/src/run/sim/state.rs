@@ -20,13 +20,13 @@ use crate::observe::violation::Violation;
 use crate::run::counters::Counters;
 use crate::run::panics::panic_message;
 use crate::values::hash::Fingerprint;
-use crate::values::id::Seat;
-use crate::values::rng::Keys;
+use crate::values::id::MachineId;
+use crate::values::rng::RootKeys;
 use crate::values::time::{Duration, Time};
 
 /// The time, the environment and the results of a run.
 pub(super) struct RunState {
-    pub(super) keys: Keys,
+    pub(super) keys: RootKeys,
     pub(super) world: World,
     pub(super) now: Time,
     /// The number of events at this instant.
@@ -58,7 +58,7 @@ pub(super) struct RunState {
     /// The number of crashes outside the fault schedule.
     pub(super) unplanned_crashes: u32,
     /// The process whose handler is running, to which a panic is attributed.
-    pub(super) running: Option<Seat>,
+    pub(super) running: Option<MachineId>,
     /// A handler panicked, so the state of this simulation is unreliable (rule 12 in the crate docs).
     pub(super) poisoned: bool,
 }
@@ -67,7 +67,7 @@ pub(super) struct RunState {
 pub(super) enum InitialEvent {
     FaultBegins(u32),
     FaultEnds(u32),
-    Start(Seat),
+    Start(MachineId),
     TrapSet(u32),
 }
 
@@ -83,7 +83,7 @@ impl RunState {
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
         world.seat_twins();
-        let keys = Keys::new(seed);
+        let keys = RootKeys::new(seed);
         let traps = TrapStates::new(&world);
         let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
@@ -139,7 +139,7 @@ impl RunState {
                 plan(until, InitialEvent::FaultEnds(number));
             }
         }
-        for seat in (0..self.world.seats()).map(Seat) {
+        for seat in (0..self.world.seats()).map(MachineId) {
             if starts_at_once(&self.world, seat) {
                 plan(Time::ZERO, InitialEvent::Start(seat));
             }
@@ -157,7 +157,7 @@ impl RunState {
     }
 
     /// Creates a machine's clock, with its initial offset and drift.
-    pub(super) fn clock(&self, seat: Seat) -> Clock {
+    pub(super) fn clock(&self, seat: MachineId) -> Clock {
         Clock::off_by(self.world.clock(seat, &self.keys))
     }
 
@@ -225,9 +225,9 @@ fn hits_process_at_start(fault: &Fault) -> bool {
 
 /// Whether a machine starts at time zero. Late nodes and the twins of a Byzantine fault are started by their faults
 /// instead.
-fn starts_at_once(world: &World, seat: Seat) -> bool {
+fn starts_at_once(world: &World, seat: MachineId) -> bool {
     let node = world.identity(seat);
-    let own = Seat(node.0);
+    let own = MachineId(node.0);
     let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);
     !world.late.contains(&node) && !world.faults.iter().any(creates)
 }

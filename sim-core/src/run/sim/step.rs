@@ -8,11 +8,11 @@ use crate::contract::client::{Answer, Client};
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::ask;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::{Cause, TraceEvent};
+use crate::observe::trace::{HandlerInput, TraceEvent};
 use crate::run::node::{Input, SuspendedStep};
 use crate::values::chance::Delay;
 use crate::values::hash::content;
-use crate::values::id::{Endpoint, Seat};
+use crate::values::id::{Endpoint, MachineId};
 
 /// The fingerprint tags of the common effects. They must match [`Effect::discriminant`].
 pub(super) const SEND: u64 = 1 << 56;
@@ -23,7 +23,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Passes an input to a process, or queues it if the process is busy or paused. Returns `false` if the process is
     /// not alive.
     #[inline(always)]
-    pub(super) fn input(&mut self, seat: Seat, input: impl FnOnce() -> Input<P>) -> bool {
+    pub(super) fn input(&mut self, seat: MachineId, input: impl FnOnce() -> Input<P>) -> bool {
         let node = &mut self.nodes[seat.index()];
         if node.is_ready() {
             // A node that becomes ready first handles all its queued inputs, so none are queued
@@ -43,7 +43,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Handles the inputs that were queued while the process was busy or paused.
-    pub(super) fn catch_up(&mut self, seat: Seat) {
+    pub(super) fn catch_up(&mut self, seat: MachineId) {
         while self.state.violation.is_none() && self.nodes[seat.index()].is_ready() {
             let Some(input) = self.nodes[seat.index()].waiting.pop_front() else { return };
             self.observed_step(seat, input);
@@ -52,13 +52,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Executes a step with all hooks. This is correct for any step, but slower.
     #[inline(never)]
-    fn observed_step(&mut self, seat: Seat, input: Input<P>) {
+    fn observed_step(&mut self, seat: MachineId, input: Input<P>) {
         self.step::<true>(seat, input);
     }
 
     // Inlined because the kind of input is known at each call, which removes most branches here.
     #[inline(always)]
-    fn step<const OBSERVED: bool>(&mut self, seat: Seat, input: Input<P>) {
+    fn step<const OBSERVED: bool>(&mut self, seat: MachineId, input: Input<P>) {
         let timer = match &input {
             Input::Timer { slot, due } => {
                 match self.nodes[seat.index()].timers.fire(*slot, *due) {
@@ -98,7 +98,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn call_observed(
         &mut self,
         cx: &mut Context<P>,
-        seat: Seat,
+        seat: MachineId,
         input: Input<P>,
         timer: Option<P::Timer>,
     ) {
@@ -123,18 +123,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Shows the input of a step to the invariants that observe inputs, and to the trace.
-    fn show_input(&mut self, seat: Seat, input: &Input<P>, timer: Option<P::Timer>) {
+    fn show_input(&mut self, seat: MachineId, input: &Input<P>, timer: Option<P::Timer>) {
         let node = &self.nodes[seat.index()];
         let restarts = matches!(input, Input::Start) && node.incarnation > 0;
         let found = restarts.then(|| node.disk.read());
         let cause = match input {
-            Input::Start => Cause::Start { found: found.as_ref() },
-            Input::Message { from, message } => Cause::Message { from: *from, message },
-            Input::Timer { .. } => {
-                Cause::Timer { timer: timer.expect("the timer was looked up before the step") }
-            }
-            Input::Request { id, request } => Cause::Request { id: *id, request },
-            Input::Disk { done } => Cause::Disk { done: *done },
+            Input::Start => HandlerInput::Start { found: found.as_ref() },
+            Input::Message { from, message } => HandlerInput::Message { from: *from, message },
+            Input::Timer { .. } => HandlerInput::Timer {
+                timer: timer.expect("the timer was looked up before the step"),
+            },
+            Input::Request { id, request } => HandlerInput::Request { id: *id, request },
+            Input::Disk { done } => HandlerInput::Disk { done: *done },
         };
         let state = node.process.as_ref().expect("only a running process takes a step");
         let step = UpcomingStep { seat, node: node.identity, state, cause, cluster: &self.cluster };
@@ -147,8 +147,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    fn call(&mut self, cx: &mut Context<P>, seat: Seat, input: Input<P>, timer: Option<P::Timer>) {
-        let identity = |from: Seat| self.state.world.identity(from);
+    fn call(
+        &mut self,
+        cx: &mut Context<P>,
+        seat: MachineId,
+        input: Input<P>,
+        timer: Option<P::Timer>,
+    ) {
+        let identity = |from: MachineId| self.state.world.identity(from);
         let node = &mut self.nodes[seat.index()];
         cx.load(node.identity, node.clock.read(self.state.now));
         cx.choices_mut().draw_from(node.choices);
@@ -166,7 +172,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Applies the effects that the handler recorded.
     #[inline(always)]
-    fn end_step<const OBSERVED: bool>(&mut self, cx: &mut Context<P>, seat: Seat) {
+    fn end_step<const OBSERVED: bool>(&mut self, cx: &mut Context<P>, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         node.choices = cx.choices_mut().stream();
         let is_special =
@@ -186,13 +192,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Applies the effects of a step that does not crash.
     #[inline(never)]
-    fn apply_all(&mut self, cx: &mut Context<P>, seat: Seat) {
+    fn apply_all(&mut self, cx: &mut Context<P>, seat: MachineId) {
         self.apply(cx, seat, 0, None);
     }
 
     /// Checks a step whose effects have all been applied.
     #[inline(always)]
-    fn complete_step(&mut self, seat: Seat, effects: &[Effect<P>]) {
+    fn complete_step(&mut self, seat: MachineId, effects: &[Effect<P>]) {
         self.state.running = None;
         if self.state.observed {
             self.check_step(seat, effects, true);
@@ -202,7 +208,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Lets adversaries rewrite the effects, and decides after how many effects the process
     /// crashes, if it does. A process that halts crashes after its last effect.
     #[inline(never)]
-    fn intercept(&mut self, cx: &mut Context<P>, seat: Seat) -> Option<usize> {
+    fn intercept(&mut self, cx: &mut Context<P>, seat: MachineId) -> Option<usize> {
         if !self.nodes[seat.index()].adversaries.is_empty() {
             self.rewrite(cx, seat);
         }
@@ -229,7 +235,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Picks how many effects are applied before a pending mid-step crash.
-    fn crash_point(&mut self, seat: Seat, effects: usize) -> Option<usize> {
+    fn crash_point(&mut self, seat: MachineId, effects: usize) -> Option<usize> {
         let mut draw = self.nodes[seat.index()].pending_crash.take()?;
         let drawn = draw.index(effects + 1);
         Some(ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
@@ -242,7 +248,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn apply(
         &mut self,
         cx: &mut Context<P>,
-        seat: Seat,
+        seat: MachineId,
         applied: usize,
         crash_after: Option<usize>,
     ) {
@@ -274,7 +280,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn apply_rest(
         &mut self,
         cx: &mut Context<P>,
-        seat: Seat,
+        seat: MachineId,
         applied: usize,
         crash_after: Option<usize>,
     ) {
@@ -285,7 +291,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn suspend(
         &mut self,
         cx: &mut Context<P>,
-        seat: Seat,
+        seat: MachineId,
         applied: usize,
         crash_after: Option<usize>,
     ) {
@@ -297,7 +303,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Applies the rest of a suspended step once its flush has completed.
-    pub(super) fn resume_step(&mut self, seat: Seat) {
+    pub(super) fn resume_step(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         if node.suspended.as_ref().is_some_and(|step| !step.durable) {
             return;
@@ -322,7 +328,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    fn perform(&mut self, seat: Seat, effect: &Effect<P>) -> FlushStatus {
+    fn perform(&mut self, seat: MachineId, effect: &Effect<P>) -> FlushStatus {
         match effect {
             Effect::Send { to, message } => self.send(seat, to, message),
             Effect::SetTimer { timer, delay } => self.set_timer(seat, *timer, *delay),
@@ -336,7 +342,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline]
-    fn set_timer(&mut self, seat: Seat, timer: P::Timer, delay: Delay) {
+    fn set_timer(&mut self, seat: MachineId, timer: P::Timer, delay: Delay) {
         let node = &mut self.nodes[seat.index()];
         let (slot, named) = node.timers.slot(timer, node.key);
         let drawn = delay.sample(named.next_key());
@@ -352,7 +358,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(never)]
-    fn perform_other(&mut self, seat: Seat, effect: &Effect<P>) {
+    fn perform_other(&mut self, seat: MachineId, effect: &Effect<P>) {
         let what = effect.discriminant() << 56;
         match effect {
             Effect::CancelTimer { timer } => {

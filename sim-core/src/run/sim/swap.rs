@@ -8,13 +8,13 @@ use crate::contract::protocol::Protocol;
 use crate::environment::world::World;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, RequestId};
-use crate::values::rng::{Draw, Keys};
+use crate::values::rng::{KeyedRng, RootKeys};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
 /// Replaces one reply of a correct node with a different reply that was given earlier to the same kind of request.
 pub(super) struct ReplySwapper {
-    draw: Draw,
+    draw: KeyedRng,
     /// The earliest time at which the swap happens.
     after: Time,
     /// The sequence number and kind of each client's latest request.
@@ -36,7 +36,7 @@ struct RequestKind {
 const MEMORY: usize = 64;
 
 impl ReplySwapper {
-    pub(super) fn new(keys: &Keys, world: &World) -> Self {
+    pub(super) fn new(keys: &RootKeys, world: &World) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);

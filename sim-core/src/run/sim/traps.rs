@@ -10,16 +10,16 @@ use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
-use crate::contract::protocol::{Kind, Protocol};
+use crate::contract::protocol::{MessageKindId, Protocol};
 use crate::environment::fault::Fault;
 use crate::environment::schedule::StepName;
 use crate::environment::trap::{Tampering, Trap, TrapAction, TrapTargets, Trigger};
 use crate::environment::world::World;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
-use crate::values::fate::Fate;
-use crate::values::id::Seat;
-use crate::values::rng::Draw;
+use crate::values::fate::DeliveryOutcome;
+use crate::values::id::MachineId;
+use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// Identifies the random stream for event-triggered faults. The value is large so that it cannot collide with the
@@ -48,7 +48,7 @@ enum TriggerEvent<'a> {
     Role(&'static str),
     Reached(&'static str),
     Persisted,
-    Message(Kind),
+    Message(MessageKindId),
     Step(&'a StepCause<'a>),
 }
 
@@ -76,7 +76,7 @@ impl TrapStates {
 
     /// Returns the role of a machine's process, if the role has changed or the process has restarted since the last
     /// check.
-    fn new_role<P: Protocol>(&self, seat: Seat, node: &Node<P>) -> Option<&'static str> {
+    fn new_role<P: Protocol>(&self, seat: MachineId, node: &Node<P>) -> Option<&'static str> {
         let role = node.process.as_ref()?.role();
         let (incarnation, last) = self.roles[seat.index()];
         // Roles are string literals, so equal ones usually have the same address.
@@ -99,7 +99,7 @@ impl TrapStates {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Injects any faults that are triggered by a role change in the step that has just completed.
     #[inline]
-    pub(super) fn notice_role(&mut self, seat: Seat) {
+    pub(super) fn notice_role(&mut self, seat: MachineId) {
         let node = &self.nodes[seat.index()];
         let Some(role) = self.state.traps.new_role(seat, node) else { return };
         self.state.traps.roles[seat.index()] = (node.incarnation, role);
@@ -110,7 +110,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// If there is none, the next node to take the role triggers it.
     #[cold]
     pub(super) fn fire_for_current_role(&mut self, number: usize) {
-        let role_of = |seat: Seat| self.nodes[seat.index()].process.as_ref().map(P::role);
+        let role_of = |seat: MachineId| self.nodes[seat.index()].process.as_ref().map(P::role);
         let first = self.state.world.faults.len();
         if let Some(seat) = self.state.fire_for_current_role(number, &role_of) {
             self.queue_trap_faults(seat, first);
@@ -118,18 +118,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    pub(super) fn notice_point(&mut self, seat: Seat, point: &'static str) {
+    pub(super) fn notice_point(&mut self, seat: MachineId, point: &'static str) {
         self.notice(seat, None, TriggerEvent::Reached(point));
     }
 
     #[inline(always)]
-    pub(super) fn notice_persisted(&mut self, seat: Seat) {
+    pub(super) fn notice_persisted(&mut self, seat: MachineId) {
         self.notice(seat, None, TriggerEvent::Persisted);
     }
 
     /// Injects any faults that are triggered by sending this kind of message, and returns what happens to the message.
     #[inline(always)]
-    pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
+    pub(super) fn notice_message(
+        &mut self,
+        from: MachineId,
+        to: MachineId,
+        kind: MessageKindId,
+        drawn: DeliveryOutcome,
+    ) -> DeliveryOutcome {
         self.notice(from, Some(to), TriggerEvent::Message(kind));
         if !self.state.armed.tampering.may_match(TriggerEvent::Message(kind)) {
             return drawn;
@@ -146,7 +152,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     pub(super) fn notice_step(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
@@ -178,7 +184,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Queues the faults that are triggered by a protocol event.
     #[inline(always)]
-    fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: TriggerEvent<'_>) {
+    fn notice(&mut self, seat: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         if !self.state.armed.faults.may_match(what) {
             return;
         }
@@ -191,7 +197,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Traces and queues the triggered faults that have been appended to the schedule, starting at index `first`.
     #[cold]
-    fn queue_trap_faults(&mut self, seat: Seat, first: usize) {
+    fn queue_trap_faults(&mut self, seat: MachineId, first: usize) {
         for index in first..self.state.world.faults.len() {
             let fault = &self.state.world.faults[index];
             if let Some(trace) = &mut self.trace {
@@ -211,12 +217,12 @@ impl RunState {
     fn fire_for_current_role(
         &mut self,
         number: usize,
-        role_of: &dyn Fn(Seat) -> Option<&'static str>,
-    ) -> Option<Seat> {
+        role_of: &dyn Fn(MachineId) -> Option<&'static str>,
+    ) -> Option<MachineId> {
         let Trigger::Role(role) = self.world.traps[number].when else { return None };
         let seats = self.world.seats();
-        let holders: Vec<Seat> =
-            (0..seats).map(Seat).filter(|&seat| role_of(seat) == Some(role)).collect();
+        let holders: Vec<MachineId> =
+            (0..seats).map(MachineId).filter(|&seat| role_of(seat) == Some(role)).collect();
         if holders.is_empty() {
             return None;
         }
@@ -227,7 +233,7 @@ impl RunState {
     }
 
     /// Appends all faults that are triggered by a protocol event to the fault schedule.
-    fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: TriggerEvent<'_>) {
+    fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
             if !matches!(trap.blow, TrapAction::Fault(_)) || !what.matches(&trap.when) {
@@ -245,12 +251,12 @@ impl RunState {
 
     /// Applies the triggered faults that drop, delay or duplicate a message. Returns what happens to the message, and
     /// how many faults were applied.
-    fn tamper(&mut self, kind: Kind, drawn: Fate) -> (Fate, usize) {
+    fn tamper(&mut self, kind: MessageKindId, drawn: DeliveryOutcome) -> (DeliveryOutcome, usize) {
         let (mut fate, mut times) = (drawn, 0);
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
             let TrapAction::Tamper(tampering) = trap.blow else { continue };
-            if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
+            if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == DeliveryOutcome::Cut {
                 continue;
             }
             if let Some(mut draw) = self.try_fire(number) {
@@ -279,7 +285,7 @@ impl RunState {
     }
 
     /// Counts an occurrence of a trap's trigger. If the trap fires, returns the generator for the details of its fault.
-    fn try_fire(&mut self, number: usize) -> Option<Draw> {
+    fn try_fire(&mut self, number: usize) -> Option<KeyedRng> {
         let trap = &self.world.traps[number];
         let seen = self.traps.count(number, trap, self.now)?;
         let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
@@ -303,7 +309,7 @@ impl RunState {
     }
 
     /// Appends a triggered fault to the fault schedule. The caller must queue its start and end events.
-    fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: Draw) {
+    fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: KeyedRng) {
         let trap = &self.world.traps[number];
         let TrapAction::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
@@ -337,7 +343,7 @@ fn effects_until_trigger<P: Protocol>(
 }
 
 /// Picks the start and end of the fault for a trap that fires now, or returns `None` if it would start too late.
-fn interval(trap: &Trap, now: Time, draw: &mut Draw) -> Option<(Time, Option<Time>)> {
+fn interval(trap: &Trap, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option<Time>)> {
     let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
     let last = last_moment(trap);
     if at >= last {
@@ -356,17 +362,17 @@ fn last_moment(trap: &Trap) -> Time {
 /// The minimum delay of a triggered fault, which makes it start after all events at the instant of its trigger.
 const NEXT: Duration = Duration::from_nanos(1);
 
-fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {
+fn tampered(tampering: Tampering, fate: DeliveryOutcome, draw: &mut KeyedRng) -> DeliveryOutcome {
     match (tampering, fate) {
-        (Tampering::Drop, _) => Fate::Lost,
-        (Tampering::Delay(delay), Fate::Arrives { copy, .. }) => {
-            Fate::Arrives { after: delay.draw(draw), copy }
+        (Tampering::Drop, _) => DeliveryOutcome::Lost,
+        (Tampering::Delay(delay), DeliveryOutcome::Arrives { copy, .. }) => {
+            DeliveryOutcome::Arrives { after: delay.draw(draw), copy }
         }
-        (Tampering::Copy(delay), Fate::Arrives { after, .. }) => {
-            Fate::Arrives { after, copy: Some(delay.draw(draw)) }
+        (Tampering::Copy(delay), DeliveryOutcome::Arrives { after, .. }) => {
+            DeliveryOutcome::Arrives { after, copy: Some(delay.draw(draw)) }
         }
         (Tampering::Delay(delay) | Tampering::Copy(delay), _) => {
-            Fate::Arrives { after: delay.draw(draw), copy: None }
+            DeliveryOutcome::Arrives { after: delay.draw(draw), copy: None }
         }
     }
 }

@@ -4,17 +4,17 @@ use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{PendingStep, StepCause, ask};
-use crate::contract::protocol::{Kind, Protocol};
-use crate::environment::fault::Family;
+use crate::contract::protocol::{MessageKindId, Protocol};
+use crate::environment::fault::FaultCategory;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{Input, UnscheduledCrash};
-use crate::values::id::Seat;
+use crate::values::id::MachineId;
 use crate::values::time::{Duration, Time};
 
 /// The kind of input that a handler was called with. It is saved before the call, which consumes the input itself.
 pub(super) enum InputKind<T> {
     Start,
-    Message(Kind),
+    Message(MessageKindId),
     Timer(T),
     Request,
     Disk,
@@ -39,7 +39,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// is the crash point from the fault schedule, which a fault trigger or a `Decider` can bring forward.
     pub(super) fn crash_in_this_step(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         input: &InputKind<P::Timer>,
         effects: &[Effect<P>],
         planned: Option<usize>,
@@ -69,13 +69,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         node.down_by.hold(FaultCause::UnscheduledCrash(number));
         node.unplanned = Some(UnscheduledCrash { number, lasting: crash.lasting, over });
-        self.state.counters.fault(Family::Crash);
+        self.state.counters.fault(FaultCategory::Crash);
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
     }
 
     /// Arranges the restart of a process that halted because a sync failed. It restarts as soon as its disk works
     /// again, which may be immediately.
-    pub(super) fn restart_when_disk_recovers(&mut self, seat: Seat) {
+    pub(super) fn restart_when_disk_recovers(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         if node.disk.may_refuse() {
             node.down_by.hold(FaultCause::Disk);
@@ -85,12 +85,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.unplanned_crashes += 1;
             node.down_by.hold(FaultCause::UnscheduledCrash(number));
             node.unplanned = Some(UnscheduledCrash { number, lasting, over: Time::MAX });
-            self.state.counters.fault(Family::Crash);
+            self.state.counters.fault(FaultCategory::Crash);
         }
     }
 
     /// Restarts the liveness deadlines after an unscheduled crash, and schedules the restart of the process.
-    pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: UnscheduledCrash) {
+    pub(super) fn begin_unplanned_crash(&mut self, seat: MachineId, crash: UnscheduledCrash) {
         self.state.deadlines.fault_changed(self.state.now);
         let UnscheduledCrash { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
@@ -100,7 +100,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(never)]
-    pub(super) fn end_unplanned_crash(&mut self, seat: Seat, crash: u32) {
+    pub(super) fn end_unplanned_crash(&mut self, seat: MachineId, crash: u32) {
         self.state.deadlines.fault_changed(self.state.now);
         self.release(seat, FaultCause::UnscheduledCrash(crash));
     }

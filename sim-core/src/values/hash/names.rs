@@ -40,18 +40,21 @@ pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
 ///
 /// ```
 /// use sim_core::NodeId;
-/// use sim_core::hash::{Names, content};
+/// use sim_core::hash::{NodePermutation, content};
 ///
-/// let (swapped, same) = (Names::new(vec![NodeId(1), NodeId(0)]), Names::same(2));
+/// let (swapped, same) = (NodePermutation::new(vec![NodeId(1), NodeId(0)]), NodePermutation::same(2));
 /// assert_eq!(swapped.of(NodeId(0)), NodeId(1));
 /// let vote = |by: u32, number: u32| (NodeId(by), number);
 /// assert_eq!(swapped.hash(&vote(0, 7)), same.hash(&vote(1, 7)));
 /// assert_ne!(swapped.hash(&vote(0, 7)), same.hash(&vote(0, 7)));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Names(Vec<NodeId>);
+pub struct NodePermutation(Vec<NodeId>);
 
-impl Names {
+/// The former name of [`NodePermutation`], kept for backward compatibility.
+pub use self::NodePermutation as Names;
+
+impl NodePermutation {
     /// Creates the permutation that maps node `i` to `names[i]`.
     ///
     /// # Panics
@@ -88,7 +91,7 @@ impl Names {
 
 /// A hasher that applies a permutation to the node IDs that it sees.
 struct PermutingHasher<'a> {
-    names: &'a Names,
+    names: &'a NodePermutation,
     hash: ContentHasher,
     /// For each unordered collection that is open: the hash of everything before it, and the sum of
     /// the hashes of its elements so far.
@@ -138,18 +141,18 @@ impl Hasher for PermutingHasher<'_> {
 }
 
 /// Wraps a collection that is sorted by node IDs, or by values that contain them. Permuting the IDs would change its
-/// order, so its hash under [`Names`] is independent of the order.
+/// order, so its hash under [`NodePermutation`] is independent of the order.
 ///
 /// ```
 /// use std::collections::BTreeMap;
 ///
 /// use sim_core::NodeId;
-/// use sim_core::hash::{Names, Unordered, content};
+/// use sim_core::hash::{NodePermutation, Unordered, content};
 ///
 /// let votes = |a: &str, b: &str| {
 ///     Unordered(BTreeMap::from([(NodeId(0), a.to_owned()), (NodeId(1), b.to_owned())]))
 /// };
-/// let (swapped, same) = (Names::new(vec![NodeId(1), NodeId(0)]), Names::same(2));
+/// let (swapped, same) = (NodePermutation::new(vec![NodeId(1), NodeId(0)]), NodePermutation::same(2));
 /// assert_eq!(swapped.hash(&votes("yes", "no")), same.hash(&votes("no", "yes")));
 /// assert_ne!(same.hash(&votes("yes", "no")), same.hash(&votes("no", "yes")));
 /// assert_eq!(content(&votes("yes", "no")), content(&votes("yes", "no").0));
@@ -195,20 +198,20 @@ mod tests {
 
     #[test]
     fn a_set_is_hashed_with_the_names_of_its_nodes() {
-        let names = Names::new([2, 0, 1].map(NodeId).to_vec());
+        let names = NodePermutation::new([2, 0, 1].map(NodeId).to_vec());
         let set = |nodes: &[u32]| nodes.iter().copied().map(NodeId).collect::<NodeSet>();
-        assert_eq!(names.hash(&set(&[0, 1])), Names::same(3).hash(&set(&[2, 0])));
-        assert_ne!(names.hash(&set(&[0, 1])), Names::same(3).hash(&set(&[0, 1])));
+        assert_eq!(names.hash(&set(&[0, 1])), NodePermutation::same(3).hash(&set(&[2, 0])));
+        assert_ne!(names.hash(&set(&[0, 1])), NodePermutation::same(3).hash(&set(&[0, 1])));
         assert_eq!(
             names.hash(&set(&[70])),
-            Names::same(3).hash(&set(&[70])),
+            NodePermutation::same(3).hash(&set(&[70])),
             "not of this cluster"
         );
     }
 
     #[test]
     fn unordered_collections_have_boundaries() {
-        let same = Names::same(4);
+        let same = NodePermutation::same(4);
         let nested = |sets: &[&[u32]]| {
             let sets = sets.iter().map(|set| Unordered(set.to_vec()));
             same.hash(&Unordered(sets.collect::<Vec<_>>()))
@@ -228,8 +231,8 @@ mod tests {
 
     #[test]
     fn a_number_of_128_bits_is_itself() {
-        let names = Names::new(vec![NodeId(1), NodeId(0)]);
-        assert_eq!(names.hash(&1_u128), Names::same(2).hash(&1_u128));
+        let names = NodePermutation::new(vec![NodeId(1), NodeId(0)]);
+        assert_eq!(names.hash(&1_u128), NodePermutation::same(2).hash(&1_u128));
         assert_ne!(names.hash(&1_u128), names.hash(&(1_u128 << 64 | 1)));
         let set: BTreeSet<u128> = BTreeSet::from([1, 2]);
         assert_eq!(content(&Unordered(set.clone())), content(&set));

@@ -20,15 +20,15 @@ thread_local! {
 /// Formatted text in which node IDs are marked, so that they can be replaced with names.
 ///
 /// ```
-/// use sim_core::id::{MarkedText, NodeId};
+/// use sim_core::id::{TextWithNodeIds, NodeId};
 ///
-/// let text = MarkedText::new(format_args!("{} typed n1", NodeId(1)));
+/// let text = TextWithNodeIds::new(format_args!("{} typed n1", NodeId(1)));
 /// assert_eq!(text.with_names(|_| "Bob".into()), "Bob typed n1");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct MarkedText(String);
+pub struct TextWithNodeIds(String);
 
-impl MarkedText {
+impl TextWithNodeIds {
     /// Formats the arguments, marking each node ID that they contain.
     #[must_use]
     pub fn new(arguments: fmt::Arguments<'_>) -> Self {
@@ -66,7 +66,7 @@ impl MarkedText {
     }
 }
 
-/// Prints a node ID, surrounded by delimiters if a [`MarkedText`] is being formatted.
+/// Prints a node ID, surrounded by delimiters if a [`TextWithNodeIds`] is being formatted.
 pub(super) fn write(node: NodeId, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if IS_MARKING.get() { write!(f, "{OPEN}n{}{CLOSE}", node.0) } else { write!(f, "n{}", node.0) }
 }
@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn only_identities_are_replaced() {
         let value = (NodeId(0), "n0", [NodeId(12)]);
-        let text = MarkedText::new(format_args!("{value:?}{}7", NodeId(1)));
+        let text = TextWithNodeIds::new(format_args!("{value:?}{}7", NodeId(1)));
         assert_eq!(text.with_names(|node| format!("<{}>", node.0)), r#"(<0>, "n0", [<12>])<1>7"#);
     }
 
@@ -92,7 +92,7 @@ mod tests {
                 panic!("while formatting")
             }
         }
-        assert!(catch_unwind(|| MarkedText::new(format_args!("{Panics:?}"))).is_err());
+        assert!(catch_unwind(|| TextWithNodeIds::new(format_args!("{Panics:?}"))).is_err());
         assert_eq!(NodeId(3).to_string(), "n3");
     }
 }

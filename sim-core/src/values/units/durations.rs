@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use super::{Between, NumberError, Shift, UnitError, scaled, split};
+use super::{ClockJump, InclusiveRange, NumberError, UnitError, scaled, split};
 use crate::values::chance::Delay;
 use crate::values::time::Duration;
 
@@ -86,7 +86,7 @@ fn unknown_unit(text: &str, number: &str, unit: &str) -> UnitError {
     )
 }
 
-impl FromStr for Shift {
+impl FromStr for ClockJump {
     type Err = UnitError;
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
@@ -119,7 +119,7 @@ impl FromStr for Delay {
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
         if !text.starts_with("me") {
-            let Between { from, to } = text.parse()?;
+            let InclusiveRange { from, to } = text.parse()?;
             return Ok(if from == to { Self::Fixed(from) } else { Self::Uniform { from, to } });
         }
         let mut shape = DelayParameters::default();

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use sim_core::check::{Step, builtin};
 use sim_core::world::World;
-use sim_core::{Context, NodeId, Seat, Simulation, Time};
+use sim_core::{Context, MachineId, NodeId, Simulation, Time};
 
 use crate::common::*;
 
@@ -148,7 +148,7 @@ fn rule_13_a_violation_names_the_step() {
     setup.invariants.push(("calm", Box::new(never)));
     let (run, log) = simulate(setup);
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), ("calm", Some(Seat(0))));
+    assert_eq!((violation.property, violation.seat), ("calm", Some(MachineId(0))));
     assert_eq!((violation.time, violation.message.as_str()), (at(50), "something happened"));
     assert!(log.has("violated calm: something happened"));
     let last = log.events.borrow().last().map(|event| event.0);
@@ -167,7 +167,7 @@ fn rule_12_after_a_caught_panic_the_buffers_are_thrown_away() {
     let mut run: TestSimulation = Simulation::new(test_setup(1, &slow_disk(), panics));
     run.run();
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(Seat(0))));
+    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(0))));
     assert_eq!(violation.message, "a handler panicked: a message arrived");
     run.restart(test_setup(1, &slow_disk(), votes));
     run.run();

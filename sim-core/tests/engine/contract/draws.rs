@@ -8,13 +8,13 @@ use std::rc::Rc;
 
 use sim_core::adversary::Adversary;
 use sim_core::chance::{Chance, Delay};
-use sim_core::client::Scripted;
+use sim_core::client::ScriptedTask;
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::protocol::Tag;
 use sim_core::rng::Key;
-use sim_core::world::{LinkSettings, Pace, World};
-use sim_core::{Context, NodeId, Seat, Simulation};
+use sim_core::world::{LinkSettings, RequestPacing, World};
+use sim_core::{Context, MachineId, NodeId, Simulation};
 
 use crate::common::*;
 
@@ -129,14 +129,14 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
     let faults = [
         crash(2),
         crash_mid_step(2),
-        FaultKind::Pause { seats: vec![Seat(2)] },
+        FaultKind::Pause { seats: vec![MachineId(2)] },
         disk_fault(2, DiskFault::Fails),
         disk_fault(2, DiskFault::Full),
         disk_fault(2, DiskFault::Slow { fsync: ms(9).into() }),
         disk_fault(2, DiskFault::Rots { place: Chance::ALWAYS }),
         disk_fault(2, DiskFault::Forgets),
-        FaultKind::Jump { seats: vec![Seat(2)], by_nanos: 5 },
-        FaultKind::ClockStops { seats: vec![Seat(2)] },
+        FaultKind::Jump { seats: vec![MachineId(2)], by_nanos: 5 },
+        FaultKind::ClockStops { seats: vec![MachineId(2)] },
         FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2])] },
         FaultKind::Cut { from: seats(&[2]), to: seats(&[0]) },
         FaultKind::Clog { from: seats(&[0]), to: seats(&[2]) },
@@ -157,7 +157,7 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
         |seed, world: &World| log_of(seed, world, random_sender).timed("s2! crashes after");
     for seed in 0..50 {
         let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
-        let jump = FaultKind::Jump { seats: vec![Seat(0)], by_nanos: 7 };
+        let jump = FaultKind::Jump { seats: vec![MachineId(0)], by_nanos: 7 };
         let mut behind_another = with_permanent(unreliable_world(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);
@@ -261,7 +261,7 @@ fn rule_6_an_adversary_draws_from_a_stream_of_its_own() {
     let mut simulation = Simulation::new(test_setup(7, &unreliable_world(), random_sender));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
-    simulation.corrupt(Seat(1), Box::new(PassiveAdversary));
+    simulation.corrupt(MachineId(1), Box::new(PassiveAdversary));
     simulation.run();
     assert_eq!(facts(&without), facts(&log));
 }
@@ -278,10 +278,10 @@ fn rule_6_an_extra_client_does_not_affect_other_clients() {
         world.network.link.latency = Delay::Uniform { from: us(100), to: ms(2) };
         let mut setup = test_setup(5, &world, answers);
         setup.world.clients.count = count;
-        setup.world.clients.pace = Pace::Open { every: ms(5) };
+        setup.world.clients.pace = RequestPacing::Open { every: ms(5) };
         setup.workload =
             Some(Rc::new(|id: RequestId, draw| u64::from(id.number) << 32 | draw.below(1 << 20)));
-        setup.script = vec![Scripted { at: at(50), through: NodeId(0), task: 1, expect: None }];
+        setup.script = vec![ScriptedTask { at: at(50), through: NodeId(0), task: 1, expect: None }];
         let (run, _) = simulate(setup);
         let of_first = |id: RequestId| id.client == ClientId(0);
         let operations = run.history().operations().iter().filter(|one| of_first(one.id));

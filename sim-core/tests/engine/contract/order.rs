@@ -1,6 +1,6 @@
 //! Tests the order in which events are processed (rule 7 in the crate docs).
 
-use sim_core::{Context, NodeId, Seat};
+use sim_core::{Context, MachineId, NodeId};
 
 use crate::common::*;
 
@@ -19,7 +19,7 @@ fn order(seed: u64, seeded: bool) -> Vec<u64> {
     let mut world = world(3, ms(1), 10);
     world.seeded_ties = seeded;
     let (run, _) = simulate(test_setup(seed, &world, all_at_once));
-    run.process(Seat(0)).unwrap().memory.clone()
+    run.process(MachineId(0)).unwrap().memory.clone()
 }
 
 #[test]

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
+use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
 use sim_core::world::World;
-use sim_core::{Context, NodeId, Seat, Status, Time};
+use sim_core::{Context, MachineId, NodeId, Status, Time};
 
 use crate::common::*;
 
@@ -99,7 +99,7 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
         let prefix: Vec<_> =
             (1..=arrived.len()).map(|number| format!("s1 <- s0 {number}")).collect();
         assert_eq!(arrived, prefix, "seed {seed}");
-        assert_eq!(run.status(Seat(0)), Status::Down);
+        assert_eq!(run.status(MachineId(0)), Status::Down);
         assert_eq!(run.counters().cut_steps, 1);
         assert!(log.has(&format!("s0! crashes after {} of 4", arrived.len())), "{log:?}");
         seen[arrived.len()] += 1;
@@ -166,7 +166,11 @@ fn rule_3_if_the_disk_fails_at_a_barrier_the_process_crashes() {
         let crashes = log.when("s0! crashes after 2 of 5");
         assert_eq!(crashes, [fsync * 1_000], "after the message and the write: {log:?}");
         assert!(!log.has("s1 <- s0 2") || log.when("s1 <- s0 2")[0] > 80_000);
-        assert_eq!(run.process(Seat(0)).unwrap().found, [], "the record never reached the disk");
+        assert_eq!(
+            run.process(MachineId(0)).unwrap().found,
+            [],
+            "the record never reached the disk"
+        );
     }
 }
 
@@ -212,7 +216,7 @@ fn rule_3_a_crash_at_a_barrier_drops_the_effects_behind_it() {
     let world = with_fault(slow_disk(), 30, 60, crash(0));
     let (run, log) = simulate(test_setup(1, &world, persists));
     assert_eq!(log.when("s0! crashes after 2 of 5"), [30_000], "{log:?}");
-    assert_eq!(run.process(Seat(0)).unwrap().found, []);
+    assert_eq!(run.process(MachineId(0)).unwrap().found, []);
     // The new process repeats the step, but its flush would only complete at 110 ms, after the run ends.
     assert!(!log.has("s1 <- s0 2"));
     assert!(!log.has("s0 timer 0"));
@@ -221,7 +225,7 @@ fn rule_3_a_crash_at_a_barrier_drops_the_effects_behind_it() {
 
 #[test]
 fn rule_3_the_disk_works_on_while_the_process_is_paused() {
-    let pause = || FaultKind::Pause { seats: vec![Seat(0)] };
+    let pause = || FaultKind::Pause { seats: vec![MachineId(0)] };
     let over_the_end = log_of(1, &with_fault(slow_disk(), 40, 70, pause()), persists);
     assert_eq!(over_the_end.when("s1 <- s0 2"), [71_000], "durable at 50 ms, resumed at 70 ms");
     assert_eq!(over_the_end.when("s0 <- s1 1"), [70_000]);
@@ -240,7 +244,7 @@ fn writes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
             cx.write(3);
             cx.broadcast(4);
         }
-        Input::Disk(DiskDone::Synced(Tag(9))) => cx.broadcast(5),
+        Input::Disk(SyncOutcome::Synced(Tag(9))) => cx.broadcast(5),
         _ => {}
     }
 }
@@ -260,7 +264,7 @@ fn rule_3_a_crash_may_lose_tear_or_keep_unsynced_writes() {
     world.disk.torn_write = Chance::from_percent(50);
     let found = |seed| {
         let (run, _) = simulate(test_setup(seed, &world, writes));
-        format!("{:?}", run.process(Seat(0)).unwrap().found)
+        format!("{:?}", run.process(MachineId(0)).unwrap().found)
     };
     let seen: BTreeSet<String> = (0..200).map(found).collect();
     let possible = [
@@ -292,7 +296,7 @@ fn rule_4_only_what_reached_the_disk_survives_a_crash() {
     for seed in 0..10 {
         let world = with_fault(world(1, ms(1), 100), 5, 10, crash(0));
         let (run, log) = simulate(test_setup(seed, &world, lives_once));
-        let process = run.process(Seat(0)).unwrap();
+        let process = run.process(MachineId(0)).unwrap();
         assert_eq!(process.memory, [], "its memory is gone");
         assert_eq!(process.found, [RecoveredEntry::Record(2)], "and so is what it did not sync");
         assert_eq!(log.when("s0! crashes"), [5_000]);
@@ -304,8 +308,8 @@ fn rule_4_only_what_reached_the_disk_survives_a_crash() {
 fn rule_4_a_crashed_node_has_no_process() {
     let (run, _) =
         simulate(test_setup(1, &with_permanent(world(1, ms(1), 100), 5, crash(0)), lives_once));
-    assert!(run.process(Seat(0)).is_none());
-    assert_eq!(run.status(Seat(0)), Status::Down);
+    assert!(run.process(MachineId(0)).is_none());
+    assert_eq!(run.status(MachineId(0)), Status::Down);
 }
 
 #[test]

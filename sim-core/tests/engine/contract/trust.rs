@@ -12,7 +12,7 @@ use sim_core::context::Effect;
 use sim_core::protocol::{Cluster, Never};
 use sim_core::signed::Signed;
 use sim_core::world::{LinkSettings, World};
-use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation};
 
 use crate::common::{EventLog, ms, seats, with_fault, world};
 
@@ -59,7 +59,7 @@ fn run_broadcasters(world: &World, forges: bool) -> (Simulation<Broadcaster>, Ev
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
     if forges {
-        simulation.corrupt(Seat(1), Box::new(Forger));
+        simulation.corrupt(MachineId(1), Box::new(Forger));
     }
     simulation.run();
     assert_eq!(simulation.violation(), None);
@@ -87,7 +87,7 @@ fn rule_9_the_network_alters_nothing() {
         .collect();
     let mut received = 0;
     for seat in 0..4 {
-        for (from, message) in &run.process(Seat(seat)).unwrap().received {
+        for (from, message) in &run.process(MachineId(seat)).unwrap().received {
             assert!(sent.contains(&format!("s{} sends {message:?}", from.0)), "{from} {message:?}");
             received += 1;
         }
@@ -105,7 +105,7 @@ fn rule_9_a_scheduler_delays_messages_and_does_nothing_else() {
     setup.schedulers.push(("everything_late", |_| true));
     let mut run = Simulation::new(setup);
     run.run();
-    let received = &run.process(Seat(2)).unwrap().received;
+    let received = &run.process(MachineId(2)).unwrap().received;
     let of_n0 = received.iter().filter(|(_, message)| message.by() == NodeId(0));
     // n0 sends every millisecond. Each message takes 1 ms, plus the scheduler's 30 ms delay.
     let numbers: Vec<u64> = of_n0.map(|(_, message)| **message).collect();
@@ -130,7 +130,7 @@ impl Adversary<Broadcaster> for Forger {
 #[test]
 fn rule_9_only_a_byzantine_node_changes_messages_and_only_its_own() {
     let (run, _) = run_broadcasters(&world(4, ms(1), 50), true);
-    let received = &run.process(Seat(0)).unwrap().received;
+    let received = &run.process(MachineId(0)).unwrap().received;
     let (forged, others): (Vec<_>, Vec<_>) =
         received.iter().partition(|(_, message)| **message == 3_666);
     assert!(forged.len() > 40 && others.len() > 40);
@@ -149,7 +149,7 @@ fn rule_9_only_a_byzantine_node_changes_messages_and_only_its_own() {
 fn rule_9_a_signature_names_the_node_whose_context_made_it() {
     let (run, _) = run_broadcasters(&world(4, ms(1), 50), true);
     for seat in 0..4 {
-        for (_, message) in &run.process(Seat(seat)).unwrap().received {
+        for (_, message) in &run.process(MachineId(seat)).unwrap().received {
             let forged = **message == 3_666;
             let by =
                 if forged { NodeId(1) } else { NodeId(u32::try_from(**message / 1_000).unwrap()) };

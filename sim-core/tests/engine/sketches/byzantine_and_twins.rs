@@ -3,7 +3,7 @@
 
 use sim_core::adversary::Adversary;
 use sim_core::context::{Destination, Effect};
-use sim_core::{Context, NodeId, Seat, Simulation};
+use sim_core::{Context, MachineId, NodeId, Simulation};
 
 use crate::common::*;
 
@@ -61,7 +61,7 @@ fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
     let mut run: TestSimulation = Simulation::new(test_setup(1, &world(4, ms(1), 100), votes));
     let log = EventLog::default();
     run.follow(Box::new(log.clone()));
-    run.corrupt(Seat(1), Box::new(Equivocator::default()));
+    run.corrupt(MachineId(1), Box::new(Equivocator::default()));
     run.run();
     assert_eq!(log.when("s0 <- s1 10000"), [1_000]);
     assert_eq!(log.when("s2 <- s1 10002"), [1_000]);
@@ -80,7 +80,7 @@ fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
 #[test]
 fn the_next_run_has_no_byzantine_node() {
     let mut run: TestSimulation = Simulation::new(test_setup(1, &world(4, ms(1), 100), votes));
-    run.corrupt(Seat(1), Box::new(Equivocator::default()));
+    run.corrupt(MachineId(1), Box::new(Equivocator::default()));
     run.run();
     let byzantine = run.fingerprint();
     run.restart(test_setup(1, &world(4, ms(1), 100), votes));
@@ -97,11 +97,11 @@ fn twins_are_two_processes_of_one_name_that_both_receive_and_both_send() {
     let mut world = world(3, ms(1), 15);
     world.twins = vec![NodeId(1)];
     let (run, log) = simulate(test_setup(1, &world, votes));
-    let (one, other) = (run.process(Seat(1)).unwrap(), run.process(Seat(3)).unwrap());
+    let (one, other) = (run.process(MachineId(1)).unwrap(), run.process(MachineId(3)).unwrap());
     assert_eq!((one.me, other.me), (NodeId(1), NodeId(1)));
     assert_eq!(one.memory, other.memory, "both receive the messages to n1");
     assert_eq!(one.memory.len(), 4, "from n0 and n2, and not from each other: {one:?}");
-    let received = &run.process(Seat(0)).unwrap().memory;
+    let received = &run.process(MachineId(0)).unwrap().memory;
     let of_n1: Vec<_> =
         received.chunks(2).filter(|pair| pair[0] == 1).map(|pair| pair[1]).collect();
     assert_eq!(of_n1.len(), 2, "two votes under one name: {received:?}");

@@ -4,7 +4,7 @@
 use rand_chacha::rand_core::Rng;
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
-use sim_core::{Context, NodeId, Protocol, Seat, Setup, Simulation};
+use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
 
 use crate::common::*;
 
@@ -104,7 +104,7 @@ fn a_foreign_state_machine_runs_and_is_reproducible() {
         let mut run = Simulation::<Adapter, NoClient>::new(setup);
         run.run();
         assert_eq!(run.violation(), None);
-        assert!(run.process(Seat(5)).is_some());
+        assert!(run.process(MachineId(5)).is_some());
         (HEARD.get(), run.fingerprint())
     };
     assert_eq!(run(1).0, 6, "each node received it, once");

@@ -2,12 +2,12 @@
 //! failed fsync all writes of its group are lost, and another fsync does not bring them back: the
 //! group is refused.
 
-use sim_core::client::{Expected, OneReply, Scripted};
+use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
-use sim_core::protocol::{Cluster, DiskDone, Never, Recovered, Tag};
-use sim_core::{Context, NodeId, Protocol, Seat, Setup, Simulation};
+use sim_core::protocol::{Cluster, Never, RecoveredRecords, SyncOutcome, Tag};
+use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
 
 use crate::common::*;
 
@@ -33,7 +33,7 @@ impl Protocol for Ledger {
         Self { saved: Vec::new(), syncing: Vec::new(), gathering: Vec::new(), groups: 0 }
     }
 
-    fn restore(&mut self, found: Recovered<u64>) {
+    fn restore(&mut self, found: RecoveredRecords<u64>) {
         self.saved = found.records().collect();
     }
 
@@ -46,14 +46,14 @@ impl Protocol for Ledger {
         self.commit(cx);
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         for (id, amount) in std::mem::take(&mut self.syncing) {
             match done {
-                DiskDone::Synced(_) => {
+                SyncOutcome::Synced(_) => {
                     self.saved.push(amount);
                     cx.reply(id, self.saved.len());
                 }
-                DiskDone::Failed(_) => cx.redirect(id, None),
+                SyncOutcome::Failed(_) => cx.redirect(id, None),
             }
         }
         self.commit(cx);
@@ -75,15 +75,15 @@ fn request(
     millis: u64,
     through: u32,
     amount: u64,
-    expect: Expected<usize>,
-) -> Scripted<u64, usize> {
-    Scripted { at: at(millis), through: NodeId(through), task: amount, expect: Some(expect) }
+    expect: ExpectedOutcome<usize>,
+) -> ScriptedTask<u64, usize> {
+    ScriptedTask { at: at(millis), through: NodeId(through), task: amount, expect: Some(expect) }
 }
 
 fn ledger(
     mut world: sim_core::world::World,
-    script: Vec<Scripted<u64, usize>>,
-) -> (Simulation<Ledger, OneReply<Ledger>>, EventLog) {
+    script: Vec<ScriptedTask<u64, usize>>,
+) -> (Simulation<Ledger, SingleReplyClient<Ledger>>, EventLog) {
     world.disk.fsync = ms(10).into();
     let mut setup = Setup::new(1, world, Cluster::new(vec![()]));
     setup.script = script;
@@ -100,7 +100,8 @@ fn many_requests_share_one_fsync() {
     let mut world = world(1, us(10), 100);
     world.clients.count = 20;
     world.disk.fsync = ms(10).into();
-    let mut setup = Setup::<Ledger, OneReply<Ledger>>::new(1, world, Cluster::new(vec![()]));
+    let mut setup =
+        Setup::<Ledger, SingleReplyClient<Ledger>>::new(1, world, Cluster::new(vec![()]));
     setup.workload = Some(std::rc::Rc::new(|id, _| u64::from(id.number)));
     let mut run = Simulation::new(setup);
     run.run();
@@ -114,14 +115,14 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
     let broken = disk_fault(0, DiskFault::Fails);
     let world = with_fault(world(1, us(10), 5_000), 25, 40, broken);
     let script = vec![
-        request(5, 0, 100, Expected::Value(1)),
+        request(5, 0, 100, ExpectedOutcome::Value(1)),
         // This request's fsync ends at 30 ms, while the disk is failing. The client retries until the disk works again.
-        request(20, 0, 200, Expected::Value(2)),
+        request(20, 0, 200, ExpectedOutcome::Value(2)),
     ];
     let (run, log) = ledger(with_fault(world, 100, 110, crash(0)), script);
     assert!(log.has("s0 disk Failed(Tag(2))"), "{log:?}");
     assert_eq!(
-        run.process(Seat(0)).unwrap().saved,
+        run.process(MachineId(0)).unwrap().saved,
         [100, 200],
         "the restarted process finds exactly these"
     );
@@ -130,6 +131,6 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
 #[test]
 fn a_crash_before_the_fsync_is_done_loses_the_group_without_an_answer() {
     let world = with_permanent(world(1, us(10), 100), 8, crash(0));
-    let (_, log) = ledger(world, vec![request(5, 0, 100, Expected::NotOk)]);
+    let (_, log) = ledger(world, vec![request(5, 0, 100, ExpectedOutcome::NotOk)]);
     assert!(!log.has("c1#1 ends 1"));
 }

@@ -2,7 +2,7 @@
 //! other nodes for the messages that it missed.
 
 use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::{Context, NodeId, Seat, Status};
+use sim_core::{Context, MachineId, NodeId, Status};
 
 use crate::common::*;
 
@@ -28,13 +28,13 @@ fn gossips(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 #[test]
 fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
-    let start = FaultKind::Start { seats: vec![Seat(2)] };
+    let start = FaultKind::Start { seats: vec![MachineId(2)] };
     let mut world = with_permanent(world(3, ms(1), 100), 50, start);
     world.late = vec![NodeId(2)];
     let (run, log) = simulate(test_setup(1, &world, gossips));
     assert_eq!(log.when("s2! starts"), [50_000], "for the first time, so nothing is restored");
     assert_eq!(run.counters().to_the_down, 2 + 3, "two requests and three numbers");
-    let mut known = run.process(Seat(2)).unwrap().memory.clone();
+    let mut known = run.process(MachineId(2)).unwrap().memory.clone();
     known.sort_unstable();
     assert_eq!(known, [1, 2, 3]);
 }
@@ -45,5 +45,5 @@ fn a_node_that_never_joins_is_absent_and_no_crash_starts_it() {
     world = with_fault(world, 30, 40, disk_fault(2, DiskFault::Fails));
     world.late = vec![NodeId(2)];
     let (run, _) = simulate(test_setup(1, &world, gossips));
-    assert_eq!(run.status(Seat(2)), Status::Absent);
+    assert_eq!(run.status(MachineId(2)), Status::Absent);
 }

@@ -3,10 +3,10 @@
 
 use sim_core::chance::Delay;
 use sim_core::client::NoClient;
-use sim_core::context::Lift;
+use sim_core::context::EffectAdapter;
 use sim_core::id::{NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Never, Recovered};
-use sim_core::{Context, NodeId, Protocol, Seat, Setup, Simulation};
+use sim_core::protocol::{Cluster, Never, RecoveredRecords};
+use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
 
 use crate::common::*;
 
@@ -33,7 +33,7 @@ impl Protocol for Detector {
         Self::default()
     }
 
-    fn restore(&mut self, found: Recovered<u32>) {
+    fn restore(&mut self, found: RecoveredRecords<u32>) {
         self.rounds = found.records().last().unwrap_or(0);
     }
 
@@ -85,7 +85,7 @@ impl Protocol for Greeter {
         Self { detector: Detector::new(me, cluster), greeted: Vec::new() }
     }
 
-    fn restore(&mut self, found: Recovered<u32>) {
+    fn restore(&mut self, found: RecoveredRecords<u32>) {
         self.detector.restore(found);
     }
 
@@ -119,7 +119,7 @@ impl Protocol for Greeter {
 
 struct DetectorLift;
 
-impl Lift<Detector> for DetectorLift {
+impl EffectAdapter<Detector> for DetectorLift {
     type Outer = Greeter;
 
     fn message(&mut self, beat: Heartbeat) -> Message {
@@ -148,7 +148,7 @@ fn an_inner_protocol_sends_persists_and_sets_timers_through_the_outer_one() {
     assert_eq!(log.when("s0 <- s1 Hello"), [26_000, 51_000, 76_000]);
     assert_eq!(log.when("s0 <- s2 Hello"), [26_000], "then it is down");
     assert_eq!(log.when("s0: -> {n1} Hello"), [75_000], "and is soon no longer greeted");
-    assert_eq!(run.process(Seat(2)).unwrap().detector.rounds, 5, "four rounds were on disk");
+    assert_eq!(run.process(MachineId(2)).unwrap().detector.rounds, 5, "four rounds were on disk");
 }
 
 #[test]

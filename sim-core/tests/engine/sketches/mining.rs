@@ -6,7 +6,7 @@ use sim_core::chance::Delay;
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
 use sim_core::world::World;
-use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 
 #[derive(Debug)]
 struct Miner {
@@ -66,7 +66,7 @@ fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
         Simulation::<Miner, NoClient>::new(Setup::new(seed, world, Cluster::new(configs)));
     run.run();
     assert_eq!(run.violation(), None);
-    run.process(Seat(0)).unwrap().height
+    run.process(MachineId(0)).unwrap().height
 }
 
 #[test]

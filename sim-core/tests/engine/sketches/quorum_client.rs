@@ -7,7 +7,7 @@ use std::rc::Rc;
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_core::id::{NodeSet, RequestId};
-use sim_core::world::Pace;
+use sim_core::world::RequestPacing;
 use sim_core::{Context, NodeId, Setup, Simulation};
 
 use crate::common::*;
@@ -73,7 +73,7 @@ fn doubles(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 fn outcomes(up: u32) -> Vec<Outcome<u64>> {
     let mut world = world(4, ms(1), 1_000);
     world.clients.count = 2;
-    world.clients.pace = Pace::Closed { think: ms(10).into() };
+    world.clients.pace = RequestPacing::Closed { think: ms(10).into() };
     world.clients.until = at(500);
     world.clients.timeout = ms(50);
     for seat in up..3 {

@@ -131,7 +131,7 @@ impl ReplicaConvergence {
     }
 }
 
-impl Goal<Replica> for ReplicaConvergence {
+impl LivenessChecker<Replica> for ReplicaConvergence {
     fn observe(&mut self, step: &Step<'_, Replica>) {
         if let Some(summary) = self.replicas.after(step) {
             self.set(step.time, step.node, Some(summary));

@@ -77,15 +77,15 @@ impl Invariant<Replica> for UpdateDurability {
 
 /// `within_what_was_asked`: a counter read returns at most the sum of the increments requested so far, and at least the
 /// negated sum of the decrements.
-pub(crate) fn counter_bounds_checker() -> Box<dyn Judge<Command, Reply>> {
+pub(crate) fn counter_bounds_checker() -> Box<dyn HistoryChecker<Command, Reply>> {
     Box::new(CounterBoundsChecker)
 }
 
 /// Checks that every counter read lies within the range that the requested updates allow.
 struct CounterBoundsChecker;
 
-impl Judge<Command, Reply> for CounterBoundsChecker {
-    fn judge(&mut self, history: &History<Command, Reply>) -> Judgement {
+impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
+    fn judge(&mut self, history: &History<Command, Reply>) -> HistoryVerdict {
         // The history is ordered by invocation, but reads must be checked in order of completion.
         let operations = history.operations();
         let mut reads: Vec<_> = operations
@@ -107,13 +107,13 @@ impl Judge<Command, Reply> for CounterBoundsChecker {
                 most += amount.max(0);
             }
             if !(least..=most).contains(&value) {
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} read {value}, but the updates requested by then allow \
                      only values from {least} to {most}"
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -175,10 +175,10 @@ mod tests {
             history.invoke(request(3), Command::Increment(9), at(5));
             counter_bounds_checker().judge(&history)
         };
-        assert_eq!([0, 5].map(judge), [Judgement::Holds, Judgement::Holds]);
+        assert_eq!([0, 5].map(judge), [HistoryVerdict::Holds, HistoryVerdict::Holds]);
         let expected =
             "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
-        assert_eq!(judge(6), Judgement::Violated(expected.into()));
-        assert_ne!(judge(-1), Judgement::Holds);
+        assert_eq!(judge(6), HistoryVerdict::Violated(expected.into()));
+        assert_ne!(judge(-1), HistoryVerdict::Holds);
     }
 }

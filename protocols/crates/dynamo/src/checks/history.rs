@@ -24,8 +24,8 @@ fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &O
     }
 }
 
-impl Judge<Request, OperationResult> for NoStaleQuorumReads {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
+impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
         let mut ended: Vec<_> = history
             .operations()
             .iter()
@@ -52,14 +52,14 @@ impl Judge<Request, OperationResult> for NoStaleQuorumReads {
             both.merge(known);
             if both != result.copy {
                 let id = operation.id;
-                return Judgement::Violated(format!(
+                return HistoryVerdict::Violated(format!(
                     "{id} read `{:?}` from key {key:?}, although an earlier quorum operation had \
                      already observed `{known:?}`",
                     result.copy
                 ));
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }
 
@@ -67,8 +67,8 @@ impl Judge<Request, OperationResult> for NoStaleQuorumReads {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct NoReadsOfRejectedWrites;
 
-impl Judge<Request, OperationResult> for NoReadsOfRejectedWrites {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
+impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
             let ClientOperation::Command { command: Command::Put { key, value }, .. } =
@@ -83,7 +83,7 @@ impl Judge<Request, OperationResult> for NoReadsOfRejectedWrites {
         }
         refused.retain(|write, _| !written.contains(write));
         if refused.is_empty() {
-            return Judgement::Holds;
+            return HistoryVerdict::Holds;
         }
         for operation in history.operations() {
             let (
@@ -96,13 +96,13 @@ impl Judge<Request, OperationResult> for NoReadsOfRejectedWrites {
             for value in result.copy.values().values() {
                 if let Some(write) = refused.get(&(key, *value)) {
                     let id = operation.id;
-                    return Judgement::Violated(format!(
+                    return HistoryVerdict::Violated(format!(
                         "{id} read {key:?} = {value}, although the request that wrote \
                          this value ({write}) was refused"
                     ));
                 }
             }
         }
-        Judgement::Holds
+        HistoryVerdict::Holds
     }
 }

@@ -55,7 +55,7 @@ impl FullReplication {
     }
 }
 
-impl Goal<Dynamo> for FullReplication {
+impl LivenessChecker<Dynamo> for FullReplication {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
         let mut needs_full_check = false;
@@ -141,7 +141,7 @@ impl NoDeadMembers {
     }
 }
 
-impl Goal<Dynamo> for NoDeadMembers {
+impl LivenessChecker<Dynamo> for NoDeadMembers {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
         let epoch = self.placement.as_ref().map_or(0, |latest| latest.epoch());

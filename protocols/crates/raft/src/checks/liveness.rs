@@ -49,7 +49,7 @@ pub(crate) struct NoPendingReconfiguration {
     since: Option<Time>,
 }
 
-impl<M: Machine> Goal<Raft<M>> for NoPendingReconfiguration {
+impl<M: Machine> LivenessChecker<Raft<M>> for NoPendingReconfiguration {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return };
         if self.latest.is_some_and(|(term, _)| term > state.term) {
@@ -83,7 +83,7 @@ impl<M: Machine> Goal<Raft<M>> for NoPendingReconfiguration {
 mod tests {
     use std::rc::Rc;
 
-    use sim_core::check::{Goal, Step};
+    use sim_core::check::{LivenessChecker, Step};
     use sim_core::id::NodeId;
     use sim_core::time::Time;
 
@@ -95,7 +95,7 @@ mod tests {
     use sim_protocol_parts::replica::{LogConvergence, StableLeader};
     use sim_protocol_parts::testing::{TestNode, request, step};
 
-    fn observe<G: Goal<Raft<Kv>> + ?Sized>(
+    fn observe<G: LivenessChecker<Raft<Kv>> + ?Sized>(
         goal: &mut G,
         nanos: u64,
         node_index: u32,
@@ -104,11 +104,11 @@ mod tests {
         goal.observe(&Step { time: Time::from_nanos(nanos), ..step(node_index, state, &[]) });
     }
 
-    fn met<G: Goal<Raft<Kv>>>(goal: &G) -> Option<u64> {
+    fn met<G: LivenessChecker<Raft<Kv>>>(goal: &G) -> Option<u64> {
         goal.met_since().map(Time::as_nanos)
     }
 
-    fn crash<G: Goal<Raft<Kv>>>(goal: &mut G, nanos: u64, node: u32) {
+    fn crash<G: LivenessChecker<Raft<Kv>>>(goal: &mut G, nanos: u64, node: u32) {
         goal.crashed(Time::from_nanos(nanos), NodeId(node));
     }
 
@@ -136,7 +136,7 @@ mod tests {
         let mut alone = committed(1, leader(1, &[1]));
         let members = alone.members.without(NodeId(1)).without(NodeId(2));
         alone.configurations.append(Index(1), Rc::new(members));
-        for goal in [&mut stable as &mut dyn Goal<Raft<Kv>>, &mut same] {
+        for goal in [&mut stable as &mut dyn LivenessChecker<Raft<Kv>>, &mut same] {
             observe(goal, 1, 1, &in_term(3, node(&[])));
             observe(goal, 2, 0, &alone);
             assert_eq!(goal.met_since().map(Time::as_nanos), Some(2), "{}", goal.waiting_for());
@@ -165,7 +165,7 @@ mod tests {
         let mut goal = NoPendingReconfiguration::default();
         let mut is_met = |node: &Raft<Kv>| {
             goal.observe(&step(0, node, &[]));
-            Goal::<Raft<Kv>>::met_since(&goal).is_some()
+            LivenessChecker::<Raft<Kv>>::met_since(&goal).is_some()
         };
         node.fire_timer(Timer::Election);
         assert!(!is_met(&node));

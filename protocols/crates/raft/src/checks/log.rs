@@ -89,7 +89,7 @@ impl<N: RaftNode> Invariant<N> for LogMatching {
 
 impl LogMatching {
     #[inline(never)]
-    fn check<C>(&mut self, seat: Seat, node: NodeId, log: &Log<C>) -> Result<(), String> {
+    fn check<C>(&mut self, seat: MachineId, node: NodeId, log: &Log<C>) -> Result<(), String> {
         let (last, digest) = (log.last(), log.digest());
         self.seen.note(seat.index(), digest);
         if self.recorded(last, digest) == digest {

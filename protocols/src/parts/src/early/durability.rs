@@ -2,8 +2,8 @@
 
 use sim_core::check::UpcomingStep;
 use sim_core::hash::Fingerprint;
-use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
-use sim_core::trace::Cause;
+use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
+use sim_core::trace::HandlerInput;
 
 use crate::prelude::*;
 use crate::rows::grow_to;
@@ -190,16 +190,16 @@ impl<P: DurableProtocol> DiskModel<P> {
         }
     }
 
-    fn on_sync(&mut self, done: DiskDone) {
-        let (DiskDone::Synced(tag) | DiskDone::Failed(tag)) = done;
+    fn on_sync(&mut self, done: SyncOutcome) {
+        let (SyncOutcome::Synced(tag) | SyncOutcome::Failed(tag)) = done;
         let position = self.syncs.iter().position(|(begun, _)| *begun == tag);
         let sync = position.and_then(|position| self.syncs.remove(position));
         match (done, sync) {
-            (DiskDone::Failed(_), _) => self.is_unknown = true,
-            (DiskDone::Synced(_), Some((_, last))) => {
+            (SyncOutcome::Failed(_), _) => self.is_unknown = true,
+            (SyncOutcome::Synced(_), Some((_, last))) => {
                 self.unsynced.retain(|(write, _)| *write > last)
             }
-            (DiskDone::Synced(_), None) => {}
+            (SyncOutcome::Synced(_), None) => {}
         }
     }
 
@@ -248,7 +248,7 @@ impl<P: DurableProtocol> DiskModel<P> {
         let new = || ShadowProcess { process: P::new(node, &self.cluster), records: 0, hash: 0 };
         let shadow = self.shadow.get_or_insert_with(new);
         if is_new || shadow.records < self.records.len() {
-            shadow.process.restore(Recovered::new(self.records[shadow.records..].to_vec()));
+            shadow.process.restore(RecoveredRecords::new(self.records[shadow.records..].to_vec()));
             // Do not count a torn final record as restored, because the next write will replace it.
             let is_torn = matches!(self.records.last(), Some(RecoveredEntry::Torn));
             shadow.records = self.records.len() - usize::from(is_torn);
@@ -315,12 +315,12 @@ impl<P: DurableProtocol> Invariant<P> for StateDurability<P> {
 
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         match step.cause {
-            Cause::Start { found } => {
+            HandlerInput::Start { found } => {
                 let records = found.cloned().into_iter().flatten().collect();
                 let disk = DiskModel::new(step.cluster.clone(), records);
                 *grow_to(&mut self.disks, step.seat.index()) = Some(disk);
             }
-            Cause::Disk { done } => {
+            HandlerInput::Disk { done } => {
                 if let Some(Some(disk)) = self.disks.get_mut(step.seat.index()) {
                     disk.on_sync(done);
                 }

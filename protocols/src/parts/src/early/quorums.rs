@@ -1,7 +1,7 @@
 //! Checks that a stale reply never counts towards the quorum of a later request.
 
 use sim_core::check::UpcomingStep;
-use sim_core::trace::Cause;
+use sim_core::trace::HandlerInput;
 
 use crate::prelude::*;
 use crate::rows::grow_to;
@@ -126,7 +126,7 @@ impl<P: QuorumProtocol> Invariant<P> for NoStaleQuorumReplies<P> {
     }
 
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
-        let Cause::Message { from, message } = step.cause else { return };
+        let HandlerInput::Message { from, message } = step.cause else { return };
         let from = NodeId(from.0);
         let input = match P::exchange(message) {
             Some(RoundMessageKind::Request(round)) => Some(PendingInput::Request { from, round }),

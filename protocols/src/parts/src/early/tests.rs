@@ -2,7 +2,7 @@
 
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;
-use sim_core::protocol::{DiskDone, Tag};
+use sim_core::protocol::{SyncOutcome, Tag};
 use sim_core::world::World;
 use sim_core::{Setup, Simulation};
 
@@ -48,7 +48,7 @@ impl Protocol for PollingNode {
         Self { bug: *cluster.config(me), round: 0, synced: 0, acks: 0 }
     }
 
-    fn restore(&mut self, found: Recovered<u32>) {
+    fn restore(&mut self, found: RecoveredRecords<u32>) {
         if self.bug != Bug::BadRecovery {
             self.round = found.records().last().unwrap_or(self.round);
         }
@@ -73,7 +73,7 @@ impl Protocol for PollingNode {
         }
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, _: DiskDone) {
+    fn on_disk(&mut self, cx: &mut Context<Self>, _: SyncOutcome) {
         self.synced = self.round;
         cx.broadcast(Message::Ask(self.round));
     }

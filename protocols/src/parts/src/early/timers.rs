@@ -1,7 +1,7 @@
 //! Checks that a waiting process has set a timer, so that it cannot wait forever.
 
 use sim_core::check::UpcomingStep;
-use sim_core::trace::Cause;
+use sim_core::trace::HandlerInput;
 
 use crate::prelude::*;
 use crate::rows::grow_to;
@@ -29,8 +29,8 @@ impl<P: RequiredTimers> Invariant<P> for NoMissingTimers<P> {
 
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         match &step.cause {
-            Cause::Start { .. } => grow_to(&mut self.set, step.seat.index()).clear(),
-            Cause::Timer { timer } => {
+            HandlerInput::Start { .. } => grow_to(&mut self.set, step.seat.index()).clear(),
+            HandlerInput::Timer { timer } => {
                 grow_to(&mut self.set, step.seat.index()).remove(timer);
             }
             _ => {}

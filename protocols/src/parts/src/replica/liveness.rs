@@ -20,7 +20,7 @@ impl<R> Default for StableLeader<R> {
     }
 }
 
-impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
+impl<P: Replica> LivenessChecker<P> for StableLeader<P::Reign> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         let known = self.nodes.is_last(step.node.index(), Some((state.reign(), state.is_leader())));
@@ -108,7 +108,7 @@ impl<R> Default for LogConvergence<R> {
     }
 }
 
-impl<P: Replica> Goal<P> for LogConvergence<P::Reign> {
+impl<P: Replica> LivenessChecker<P> for LogConvergence<P::Reign> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         let held = Some(state.held());

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::history::{History, Moment, Operation, Outcome};
+use sim_core::history::{History, HistoryTimestamp, Operation, Outcome};
 
 use super::members::ValueSet;
 use super::{Invocation, ObjectOperation, Response};
@@ -15,7 +15,7 @@ use crate::symbols::Symbol;
 pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize)> {
     let operations = history.operations();
     let mut removed: Vec<(u32, Symbol)> = Vec::new();
-    let mut moments: Vec<(Moment, usize)> = Vec::new();
+    let mut moments: Vec<(HistoryTimestamp, usize)> = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
         match (&operation.asked.function, &operation.outcome, operation.ended) {
             (ObjectOperation::Remove(element), ..) => {

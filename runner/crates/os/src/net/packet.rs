@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use sim_core::protocol::Kind;
+use sim_core::protocol::MessageKindId;
 
 /// A message between two nodes: a TCP segment or a UDP datagram.
 #[derive(Clone)]
@@ -51,8 +51,8 @@ impl Packet {
 
     /// Returns the packet's type as an index into [`KINDS`](Self::KINDS).
     #[must_use]
-    pub const fn kind(&self) -> Kind {
-        Kind(self.packet_type as u8)
+    pub const fn kind(&self) -> MessageKindId {
+        MessageKindId(self.packet_type as u8)
     }
 
     /// Returns the payload.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use sim_core::history::{Moment, Outcome};
+use sim_core::history::{HistoryTimestamp, Outcome};
 use sim_core::id::ClientId;
 use sim_core::{Duration, Time};
 
@@ -21,7 +21,7 @@ struct LockAttempt<'a> {
 
 impl LockAttempt<'_> {
     /// Returns the token and the time of the reply, if the lock was granted.
-    fn grant(&self) -> Option<(u64, Moment)> {
+    fn grant(&self) -> Option<(u64, HistoryTimestamp)> {
         result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
     }
 
@@ -61,7 +61,7 @@ fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<LockAttempt<'_>>> 
 }
 
 /// Returns the successful `acquire` requests with their tokens and reply times, sorted by reply time.
-fn grants(history: &[HistoryEntry]) -> Vec<(LockAttempt<'_>, u64, Moment)> {
+fn grants(history: &[HistoryEntry]) -> Vec<(LockAttempt<'_>, u64, HistoryTimestamp)> {
     let claims = claims(history).into_values().flatten();
     let mut grants: Vec<_> =
         claims.filter_map(|it| it.grant().map(|(token, arrived)| (it, token, arrived))).collect();

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use sim_core::check::Judgement;
+use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
 
@@ -26,7 +26,7 @@ fn check_final_state(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
     rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), String>,
-) -> Judgement {
+) -> HistoryVerdict {
     let is_relevant =
         |entry: &&HistoryEntry| matches!(entry.asked, Operation::Get(..) | Operation::Put(..));
     let operations: Vec<&HistoryEntry> = history.iter().filter(is_relevant).collect();
@@ -66,7 +66,10 @@ impl<'a> PutIndex<'a> {
 
 /// Checks that a get returns each acknowledged put of its own client, or a value that supersedes it. A final get must
 /// do so for the puts of all clients.
-pub(super) fn no_lost_write(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn no_lost_write(
+    history: &[HistoryEntry],
+    faults_ended: LastFaultEnd,
+) -> HistoryVerdict {
     if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
         check_final_state(history, faults_ended, returns_puts)
     } else {
@@ -132,7 +135,10 @@ pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
 }
 
 /// Checks that all final gets of a key return the same values.
-pub(super) fn same_siblings(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn same_siblings(
+    history: &[HistoryEntry],
+    faults_ended: LastFaultEnd,
+) -> HistoryVerdict {
     check_final_state(history, faults_ended, gets_agree)
 }
 
@@ -159,11 +165,11 @@ mod tests {
     use super::super::tests::{NO_FAULTS, history, verdict};
     use super::*;
 
-    fn outcome(judgement: Judgement) -> String {
+    fn outcome(judgement: HistoryVerdict) -> String {
         match judgement {
-            Judgement::Holds => verdict(Ok(())),
-            Judgement::Violated(why) => verdict(Err(why)),
-            Judgement::Unknown(_) => "unknown".into(),
+            HistoryVerdict::Holds => verdict(Ok(())),
+            HistoryVerdict::Violated(why) => verdict(Err(why)),
+            HistoryVerdict::Unknown(_) => "unknown".into(),
         }
     }
 

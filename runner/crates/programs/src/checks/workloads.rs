@@ -1,7 +1,7 @@
 //! The properties of Maelstrom's workloads, which use the checkers of `sim check`.
 
 use serde_json::Value;
-use sim_core::check::Judgement;
+use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
 use sim_histories::{
     CheckRequest, Consistency, Explanation, Format, HistoryError, Model, Settings, Verdict,
@@ -17,7 +17,7 @@ use crate::operation::{Access, Operation};
 const FINAL_STATE_ANOMALIES: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
-pub(super) fn echoes(history: &[HistoryEntry]) -> Judgement {
+pub(super) fn echoes(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Echo(_) | Operation::EchoText(_));
     check_requiring_success(history, is_relevant, |operations| {
@@ -25,14 +25,17 @@ pub(super) fn echoes(history: &[HistoryEntry]) -> Judgement {
     })
 }
 
-pub(super) fn unique_ids(history: &[HistoryEntry]) -> Judgement {
+pub(super) fn unique_ids(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_relevant = |operation: &Operation| matches!(operation, Operation::Generate);
     check_requiring_success(history, is_relevant, |operations| {
         check_safety(operations, workload("unique-ids"))
     })
 }
 
-pub(super) fn all_delivered(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn all_delivered(
+    history: &[HistoryEntry],
+    faults_ended: LastFaultEnd,
+) -> HistoryVerdict {
     let is_relevant = |operation: &Operation| {
         matches!(operation, Operation::Broadcast(_) | Operation::Messages(_))
     };
@@ -41,7 +44,7 @@ pub(super) fn all_delivered(history: &[HistoryEntry], faults_ended: LastFaultEnd
     })
 }
 
-pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
     check_requiring_success(history, is_relevant, |operations| {
@@ -49,7 +52,7 @@ pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd)
     })
 }
 
-pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Add(_) | Operation::Count(_));
     check_requiring_success(history, is_relevant, |operations| {
@@ -57,7 +60,10 @@ pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) ->
     })
 }
 
-pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> Judgement {
+pub(super) fn logs_keep_order(
+    history: &[HistoryEntry],
+    faults_ended: LastFaultEnd,
+) -> HistoryVerdict {
     let is_relevant = |operation: &Operation| {
         matches!(
             operation,
@@ -90,7 +96,7 @@ pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: LastFaultE
 /// A run without `cas` is assumed to be a `sim learn` exercise, and gets two concessions: its registers may start at 0,
 /// and not every request type has to succeed, because the exercises send writes that are never meant to be
 /// acknowledged.
-pub(super) fn linearizable(history: &[HistoryEntry]) -> Judgement {
+pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
     };
@@ -118,7 +124,7 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> Judgement {
     }
 }
 
-pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Judgement {
+pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> HistoryVerdict {
     // Choose the model from the requests, because an incorrect reply could contain any kind of access.
     let has = |predicate: fn(&Access) -> bool| {
         history
@@ -143,8 +149,10 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Ju
         |operations| check_safety(operations, spec),
     ) {
         // Add a hint for reads of 0. This is a common mistake, because a Go map returns 0 for a missing key.
-        Judgement::Violated(why) if why.starts_with("garbage read") && was_read(&|it| *it == 0) => {
-            Judgement::Violated(format!(
+        HistoryVerdict::Violated(why)
+            if why.starts_with("garbage read") && was_read(&|it| *it == 0) =>
+        {
+            HistoryVerdict::Violated(format!(
                 "{why}\nA read of a key that has no value must return null, not 0."
             ))
         }
@@ -171,11 +179,11 @@ fn workload(name: &str) -> CheckOptions {
 fn check_requiring_success(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
-    check: impl Fn(&[&HistoryEntry]) -> Judgement,
-) -> Judgement {
+    check: impl Fn(&[&HistoryEntry]) -> HistoryVerdict,
+) -> HistoryVerdict {
     check_relevant(history, is_relevant, |operations| match check(operations) {
-        violated @ Judgement::Violated(_) => violated,
-        other => successes::missing(operations).map_or(other, Judgement::Unknown),
+        violated @ HistoryVerdict::Violated(_) => violated,
+        other => successes::missing(operations).map_or(other, HistoryVerdict::Unknown),
     })
 }
 
@@ -183,30 +191,34 @@ fn check_requiring_success(
 fn check_relevant(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
-    check: impl Fn(&[&HistoryEntry]) -> Judgement,
-) -> Judgement {
+    check: impl Fn(&[&HistoryEntry]) -> HistoryVerdict,
+) -> HistoryVerdict {
     let operations: Vec<&HistoryEntry> =
         history.iter().filter(|entry| is_relevant(&entry.asked)).collect();
     if history.is_empty() {
-        return Judgement::Holds;
+        return HistoryVerdict::Holds;
     }
     if operations.is_empty() {
-        return Judgement::Unknown("no client sent a request that belongs to this workload".into());
+        return HistoryVerdict::Unknown(
+            "no client sent a request that belongs to this workload".into(),
+        );
     }
     let malformed = operations
         .iter()
         .find(|entry| matches!(entry.outcome, Outcome::Ok(OperationResult::Malformed(_))));
     match (check(&operations), malformed) {
-        (Judgement::Holds | Judgement::Unknown(_), Some(entry)) => Judgement::Unknown(format!(
-            "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
-            entry.id
-        )),
+        (HistoryVerdict::Holds | HistoryVerdict::Unknown(_), Some(entry)) => {
+            HistoryVerdict::Unknown(format!(
+                "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
+                entry.id
+            ))
+        }
         (judgement, _) => judgement,
     }
 }
 
 /// Checks a guarantee that applies throughout the run, rather than only to the final state.
-fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> Judgement {
+fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> HistoryVerdict {
     run(operations, spec, &|_| false, &|_| true)
 }
 
@@ -217,7 +229,7 @@ fn check_final_state(
     faults_ended: LastFaultEnd,
     name: &str,
     example: &str,
-) -> Judgement {
+) -> HistoryVerdict {
     finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|entry| is_final(entry));
         let is_proven =
@@ -232,9 +244,9 @@ fn run(
     spec: CheckOptions,
     is_final: FinalReadFilter<'_>,
     is_proven: &dyn Fn(&Explanation) -> bool,
-) -> Judgement {
+) -> HistoryVerdict {
     if operations.is_empty() {
-        return Judgement::Unknown("no request could be checked".into());
+        return HistoryVerdict::Unknown("no request could be checked".into());
     }
     let events = JepsenHistory::of(operations, is_final);
     let check = || -> Result<_, HistoryError> {
@@ -250,22 +262,24 @@ fn run(
         Ok(checked) => checked,
         Err(HistoryError::Text { what, .. } | HistoryError::Whole { what, .. }) => {
             let what = events.with_request_ids(&what);
-            return Judgement::Violated(format!("the replies do not fit the workload: {what}"));
+            return HistoryVerdict::Violated(format!(
+                "the replies do not fit the workload: {what}"
+            ));
         }
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
-        Verdict::Holds => Judgement::Holds,
+        Verdict::Holds => HistoryVerdict::Holds,
         Verdict::Violated(first) => {
             match [&first].into_iter().chain(&checked.anomalies).find(|why| is_proven(why)) {
-                Some(why) => Judgement::Violated(events.format_violation(why)),
-                None => Judgement::Unknown("no final read succeeded".into()),
+                Some(why) => HistoryVerdict::Violated(events.format_violation(why)),
+                None => HistoryVerdict::Unknown("no final read succeeded".into()),
             }
         }
-        Verdict::Exhausted => {
-            Judgement::Unknown("the search for a valid order of operations took too long".into())
-        }
-        Verdict::Unknown(why) => Judgement::Unknown(events.with_request_ids(&why)),
+        Verdict::Exhausted => HistoryVerdict::Unknown(
+            "the search for a valid order of operations took too long".into(),
+        ),
+        Verdict::Unknown(why) => HistoryVerdict::Unknown(events.with_request_ids(&why)),
     }
 }
 
@@ -275,12 +289,12 @@ mod tests {
     use super::*;
 
     /// Asserts that the verdict for each history starts with the expected text.
-    fn assert_all(property: fn(&[HistoryEntry]) -> Judgement, cases: &[(&str, &str)]) {
+    fn assert_all(property: fn(&[HistoryEntry]) -> HistoryVerdict, cases: &[(&str, &str)]) {
         for (lines, expected) in cases {
             let found = match property(&history(lines)) {
-                Judgement::Holds => "holds".to_owned(),
-                Judgement::Violated(why) => format!("violated: {why}"),
-                Judgement::Unknown(why) => format!("unknown: {why}"),
+                HistoryVerdict::Holds => "holds".to_owned(),
+                HistoryVerdict::Violated(why) => format!("violated: {why}"),
+                HistoryVerdict::Unknown(why) => format!("unknown: {why}"),
             };
             assert!(found.starts_with(expected), "{lines}\n{found}");
         }
@@ -290,12 +304,12 @@ mod tests {
     fn a_read_is_final_only_after_the_faults_and_a_pause() {
         let stale = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 0");
         let ended = |millis| Some(sim_core::Time::ZERO + sim_core::Duration::from_millis(millis));
-        assert!(matches!(right_sum(&stale, ended(4_000)), Judgement::Violated(_)));
+        assert!(matches!(right_sum(&stale, ended(4_000)), HistoryVerdict::Violated(_)));
         for faults_ended in [ended(4_001), None] {
-            assert!(matches!(right_sum(&stale, faults_ended), Judgement::Unknown(_)));
+            assert!(matches!(right_sum(&stale, faults_ended), HistoryVerdict::Unknown(_)));
         }
         let current = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 2");
-        assert!(matches!(right_sum(&current, None), Judgement::Holds));
+        assert!(matches!(right_sum(&current, None), HistoryVerdict::Holds));
     }
 
     #[test]
@@ -433,10 +447,12 @@ mod tests {
     #[test]
     fn a_malformed_reply_is_neither_a_result_nor_a_pass() {
         let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
-        assert_eq!(unique_ids(&history), Judgement::Holds);
+        assert_eq!(unique_ids(&history), HistoryVerdict::Holds);
         for entry in &mut history[1..] {
             entry.outcome = Outcome::Ok(OperationResult::Malformed(String::new()));
         }
-        assert!(matches!(unique_ids(&history), Judgement::Unknown(why) if why.contains("c2#2")));
+        assert!(
+            matches!(unique_ids(&history), HistoryVerdict::Unknown(why) if why.contains("c2#2"))
+        );
     }
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use sim_core::check::fail_node;
 use sim_core::files::Call;
 use sim_core::hash;
-use sim_core::protocol::{DiskDone, Kind, Medium, Recovered, Tag};
+use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::subject::{Finding, Review};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::SyncTicket;
@@ -85,7 +85,7 @@ impl Protocol for Server {
     type Request = Request;
     type Reply = Request;
     type Record = Call;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         Self {
@@ -103,7 +103,7 @@ impl Protocol for Server {
         Installation::of(cluster).and_then(|it| it.disk(me)).unwrap_or_else(|it| it.end_run())
     }
 
-    fn restore(&mut self, found: Recovered<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<Call>) {
         self.disk = found.records().collect();
     }
 
@@ -130,14 +130,14 @@ impl Protocol for Server {
         }
     }
 
-    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
-        let (DiskDone::Synced(Tag(ticket)) | DiskDone::Failed(Tag(ticket))) = done;
-        let is_durable = matches!(done, DiskDone::Synced(_));
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
+        let (SyncOutcome::Synced(Tag(ticket)) | SyncOutcome::Failed(Tag(ticket))) = done;
+        let is_durable = matches!(done, SyncOutcome::Synced(_));
         self.has_disk_error |= !is_durable;
         self.step(cx, HostInput::Synced { ticket: SyncTicket(ticket), is_durable });
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 

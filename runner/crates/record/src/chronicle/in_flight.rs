@@ -123,7 +123,7 @@ impl DeliveryTracker {
     /// A message that a `clog` fault once held back may still be on the link rather than at the receiver. It could then
     /// survive the crash, so it continues to be tracked.
     pub(super) fn take_queued_at(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
-        let to_it = (to, Endpoint::Seat(sim_core::Seat(0)))..;
+        let to_it = (to, Endpoint::Seat(sim_core::MachineId(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);
         let mut forgotten = Vec::new();
         for (_, LinkQueue { in_flight, held, .. }) in links {

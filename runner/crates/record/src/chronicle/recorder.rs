@@ -14,12 +14,12 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use sim_core::check::Violation;
-use sim_core::engine::Facts;
+use sim_core::engine::ProtocolMetadata;
 use sim_core::events::{Event as EngineEvent, Input, Observer};
 use sim_core::id::ClientId;
 use sim_core::protocol::Tag;
 use sim_core::world::Endpoint;
-use sim_core::{RequestId, Seat, Time};
+use sim_core::{MachineId, RequestId, Time};
 use tracing::Level;
 
 use self::clients::OpenOperation;
@@ -93,7 +93,7 @@ impl RunRecorder {
     /// Creates a recorder for a structured trace.
     pub(crate) fn for_causal_trace(
         environment: NamedEnvironment,
-        facts: &Facts,
+        facts: &ProtocolMetadata,
         excerpt: &Excerpt,
     ) -> Self {
         let highlight = excerpt.has_highlights.then_some(facts.highlight);
@@ -168,7 +168,7 @@ impl RunRecorder {
                 self.violated(violation.time, violation);
             }
         }
-        let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
+        let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
         let chronicle = RunTrace {
             places: seats.chain(clients).collect(),

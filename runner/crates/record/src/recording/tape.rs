@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{Decider, Left, Sent, TrafficKind};
-use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::decide::{Decider, Left, TrafficHeader, TrafficKind};
+use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::rng::Key;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::world::Endpoint;
-use sim_core::{Duration, Fate};
+use sim_core::{DeliveryOutcome, Duration};
 
 use super::token::{self, TokenCodec};
 use crate::variation::chosen_fate;
@@ -59,14 +59,14 @@ struct DecisionOutcome<T> {
 /// Identifies one independent sequence of decisions, such as the delays of one message type on one link.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum DecisionStreamId {
-    Message(Sent),
-    Timer(Seat, String),
-    Sync(Seat),
-    Choice(Seat),
-    Entropy(Seat),
-    CrashPoint(Seat),
+    Message(TrafficHeader),
+    Timer(MachineId, String),
+    Sync(MachineId),
+    Choice(MachineId),
+    Entropy(MachineId),
+    CrashPoint(MachineId),
     Trap(usize),
-    Left(Seat),
+    Left(MachineId),
     Gap(ClientId),
     Stream(ClientId),
 }
@@ -188,13 +188,13 @@ impl DecisionLog {
 
     /// Returns the category and the name under which a sequence of decisions is stored.
     fn name(&self, lane: &DecisionStreamId) -> (&'static str, String) {
-        let node = |seat: &Seat| self.names.node(NodeId(seat.0));
+        let node = |seat: &MachineId| self.names.node(NodeId(seat.0));
         let end = |end: Endpoint| match end {
             Endpoint::Seat(seat) => node(&seat),
             Endpoint::Client(client) => client.to_string(),
         };
         match lane {
-            DecisionStreamId::Message(Sent { from, to, what }) => {
+            DecisionStreamId::Message(TrafficHeader { from, to, what }) => {
                 let what = match what {
                     TrafficKind::Message(kind) => names::message(self.messages, *kind),
                     TrafficKind::Request => "request",
@@ -216,19 +216,22 @@ impl DecisionLog {
 }
 
 impl Decider for DecisionLog {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let is =
             self.decide_as(&DecisionStreamId::Message(*sent), drawn, |nth, is| match (is, drawn) {
                 // No schedule entry can deliver a message over a cut link, or suppress a duplicate.
-                (_, Fate::Cut)
-                | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
+                (_, DeliveryOutcome::Cut)
+                | (
+                    DeliveryOutcome::Arrives { copy: None, .. },
+                    DeliveryOutcome::Arrives { copy: Some(_), .. },
+                ) => None,
                 _ => chosen_fate(sent, nth, is),
             });
         // Whether a link is cut depends on the faults rather than on chance, so never override that with the recording.
-        if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
+        if is == DeliveryOutcome::Cut || drawn == DeliveryOutcome::Cut { drawn } else { is }
     }
 
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
         let chosen = |nth, is| Some(ScheduledDecision::Timer { seat, timer: timer(), nth, is });
         let lane = DecisionStreamId::Timer(seat, timer());
@@ -241,19 +244,19 @@ impl Decider for DecisionLog {
         is
     }
 
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
         self.decide_as(&DecisionStreamId::Sync(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Sync { seat, nth, is })
         })
     }
 
-    fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
+    fn choice(&mut self, seat: MachineId, _: u64, drawn: u64) -> u64 {
         self.decide_as(&DecisionStreamId::Choice(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Choice { seat, nth, is })
         })
     }
 
-    fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
+    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
         self.decide(&DecisionStreamId::Entropy(seat), drawn).is
     }
 
@@ -261,11 +264,11 @@ impl Decider for DecisionLog {
         self.decide(&DecisionStreamId::Trap(trap), drawn).is
     }
 
-    fn crash_point(&mut self, seat: Seat, _: usize, drawn: usize) -> usize {
+    fn crash_point(&mut self, seat: MachineId, _: usize, drawn: usize) -> usize {
         self.decide(&DecisionStreamId::CrashPoint(seat), drawn).is
     }
 
-    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+    fn left(&mut self, seat: MachineId, drawn: Left) -> Left {
         self.decide_as(&DecisionStreamId::Left(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Left { seat, nth, is })
         })

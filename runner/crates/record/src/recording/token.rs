@@ -2,7 +2,7 @@
 
 use sim_core::decide::Left;
 use sim_core::rng::Key;
-use sim_core::{Duration, Fate};
+use sim_core::{DeliveryOutcome, Duration};
 
 /// A decision that can be encoded as a single token.
 pub(super) trait TokenCodec: Sized {
@@ -42,7 +42,7 @@ impl TokenCodec for Duration {
 }
 
 /// Encoded as `cut`, `lost`, a delay (`2341234`), or two delays for a duplicated message (`2341234+4545454`).
-impl TokenCodec for Fate {
+impl TokenCodec for DeliveryOutcome {
     fn print(&self) -> String {
         match self {
             Self::Cut => "cut".into(),
@@ -136,12 +136,16 @@ mod tests {
     #[test]
     fn decisions_are_read_as_they_are_written() {
         let (after, copy) = (Duration::from_nanos(5), Some(Duration::from_nanos(7)));
-        for fate in [Fate::Cut, Fate::Lost, Fate::Arrives { after, copy: None }] {
-            assert_eq!(Fate::parse(&fate.print()), Some(fate));
+        for fate in [
+            DeliveryOutcome::Cut,
+            DeliveryOutcome::Lost,
+            DeliveryOutcome::Arrives { after, copy: None },
+        ] {
+            assert_eq!(DeliveryOutcome::parse(&fate.print()), Some(fate));
         }
-        assert_eq!(Fate::Arrives { after, copy }.print(), "5+7");
-        assert_eq!(Fate::parse("5+7"), Some(Fate::Arrives { after, copy }));
-        assert_eq!(Fate::parse("soon"), None);
+        assert_eq!(DeliveryOutcome::Arrives { after, copy }.print(), "5+7");
+        assert_eq!(DeliveryOutcome::parse("5+7"), Some(DeliveryOutcome::Arrives { after, copy }));
+        assert_eq!(DeliveryOutcome::parse("soon"), None);
         for left in [Left { kept: 0, torn: true }, Left { kept: 12, torn: false }] {
             assert_eq!(Left::parse(&left.print()), Some(left));
         }

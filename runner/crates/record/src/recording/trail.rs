@@ -11,10 +11,10 @@ use std::rc::Rc;
 use serde::{Deserialize, Serialize};
 use sim_core::client::Answer;
 use sim_core::context::Destination;
-use sim_core::events::{Effect, Event as EngineEvent, Input, Message, Observer, Undelivered};
+use sim_core::events::{Effect, Event as EngineEvent, Input, Message, NonDeliveryReason, Observer};
 use sim_core::history::Outcome as OperationOutcome;
-use sim_core::id::{NodeId, Seat};
-use sim_core::protocol::DiskDone;
+use sim_core::id::{MachineId, NodeId};
+use sim_core::protocol::SyncOutcome;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
@@ -135,7 +135,7 @@ impl EventLogRecorder {
         self.label.push_str(text);
     }
 
-    fn node(&self, seat: Seat) -> String {
+    fn node(&self, seat: MachineId) -> String {
         self.names.node(NodeId(seat.0))
     }
 
@@ -159,8 +159,8 @@ impl EventLogRecorder {
             }
             Input::Timer { timer } => format!("timer {timer:?}"),
             Input::Request { id, .. } => format!("<= {} request", id.client),
-            Input::Disk { done: DiskDone::Synced(_) } => "synced".into(),
-            Input::Disk { done: DiskDone::Failed(_) } => "sync failed".into(),
+            Input::Disk { done: SyncOutcome::Synced(_) } => "synced".into(),
+            Input::Disk { done: SyncOutcome::Failed(_) } => "sync failed".into(),
             _ => unreachable!("a handler has no other input"),
         }
     }
@@ -208,10 +208,10 @@ impl Observer for EventLogRecorder {
             EngineEvent::Durable { seat } => self.cause(&format!("{} durable", self.node(*seat))),
             EngineEvent::Undelivered { to, from, why } => {
                 let why = match why {
-                    Undelivered::Cut => "cut",
-                    Undelivered::Down => "down",
-                    Undelivered::Held => "held",
-                    Undelivered::PutOff { .. } => "put off",
+                    NonDeliveryReason::Cut => "cut",
+                    NonDeliveryReason::Down => "down",
+                    NonDeliveryReason::Held => "held",
+                    NonDeliveryReason::PutOff { .. } => "put off",
                 };
                 self.cause(&format!("{} -> {} {why}", self.end(*from), self.end(*to)));
             }

@@ -1,6 +1,6 @@
 //! Checks `answered_within`: every request must be answered in time, regardless of faults.
 
-use sim_core::check::Judgement;
+use sim_core::check::HistoryVerdict;
 use sim_core::engine::{Operation, Simulator};
 use sim_core::history::Outcome;
 use sim_core::time::{Duration, Time};
@@ -14,7 +14,7 @@ pub(super) fn check(
     runs: &RunnableScenario,
     simulation: &dyn Simulator,
     within: Duration,
-) -> Option<Judgement> {
+) -> Option<HistoryVerdict> {
     let end = simulation.now();
     let (mut overdue, mut has_checked) = (None, false);
     simulation.operations(&mut |operation| {
@@ -33,7 +33,7 @@ pub(super) fn check(
             length(longest)
         ))
     });
-    overdue.map(Judgement::Violated).or_else(|| has_checked.then_some(Judgement::Holds))
+    overdue.map(HistoryVerdict::Violated).or_else(|| has_checked.then_some(HistoryVerdict::Holds))
 }
 
 fn deadline_violation(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {

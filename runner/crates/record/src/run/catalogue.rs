@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use serde_json::Value;
-use sim_core::engine::{self, Engine, Facts, PropertyKind, Runnable, Tracer};
+use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, Tracer};
 use sim_core::subject::{Flaw, Point};
 use sim_histories::{Model, Specification};
 
@@ -27,7 +27,7 @@ impl Catalogue {
 
     /// Adds a protocol. The engine is instantiated for it in the calling crate.
     #[must_use]
-    pub fn with<S: Runnable>(self) -> Self {
+    pub fn with<S: RunnableSubject>(self) -> Self {
         self.with_engine(engine::of::<S>())
     }
 
@@ -162,7 +162,7 @@ pub trait Entry: Send + Sync {
 /// A protocol's simulation engine, together with its metadata.
 struct RegisteredProtocol {
     engine: Box<dyn Engine>,
-    facts: Facts,
+    facts: ProtocolMetadata,
 }
 
 impl RegisteredProtocol {

@@ -1,6 +1,6 @@
 //! Prepares the exhaustive search of a small scenario.
 
-use sim_core::engine::{Facts, ValueStore};
+use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::explore::Exploration;
 
 use sim_scenario::CompiledScenario;
@@ -8,7 +8,7 @@ use sim_scenario::CompiledScenario;
 /// Sets up an exhaustive search for violations of `properties`, and returns it with its depth limit.
 pub(crate) fn exploration(
     scenario: &CompiledScenario,
-    facts: &Facts,
+    facts: &ProtocolMetadata,
     terms: &dyn ValueStore,
     properties: &[&'static str],
 ) -> Result<(Exploration, u32), String> {

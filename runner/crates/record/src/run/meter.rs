@@ -1,6 +1,6 @@
 //! Reads measured quantities from a finished run.
 
-use sim_core::engine::{Facts, QuantityFacts, QuantityValue, Simulator};
+use sim_core::engine::{ProtocolMetadata, QuantityMetadata, QuantityValue, Simulator};
 
 use crate::measure::Reading;
 use crate::outcome::OperationStats;
@@ -23,12 +23,12 @@ pub(crate) enum QuantityReader {
     RoundTrips,
     Answered,
     Staleness,
-    Own(QuantityFacts),
+    Own(QuantityMetadata),
 }
 
 impl QuantityReader {
     /// Determines how to measure the coverage point or quantity with this name.
-    pub(crate) fn of(name: &'static str, facts: &Facts) -> Self {
+    pub(crate) fn of(name: &'static str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(quantity), _) => Self::Own(*quantity),
             (None, LATENCY) => Self::Latency,

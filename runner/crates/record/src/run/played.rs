@@ -2,7 +2,7 @@
 
 use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_yaml::{Node, in_brackets, scalar};
 
 use crate::chronicle::RunTrace;
@@ -162,8 +162,9 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
 /// Adds an end time to a permanent fault. Returns `None` for any other change.
 fn ending(change: &AddedEntry) -> Option<AddedEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
-    let is_instant = |family: &Family| !family.has_an_end() && entry.get(family.name()).is_some();
-    if entry.get("until").is_some() || Family::ALL.iter().any(is_instant) {
+    let is_instant =
+        |family: &FaultCategory| !family.has_an_end() && entry.get(family.name()).is_some();
+    if entry.get("until").is_some() || FaultCategory::ALL.iter().any(is_instant) {
         return None;
     }
     let until = time_of(&entry, "at")?.saturating_add(FAULT_DURATION);

@@ -11,13 +11,14 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin;
 use sim_core::engine::{
-    Facts, Load, Plan, PropertyKind, RequiredProperty, Simulator, TaskId, ValueStore,
+    Plan, PropertyKind, ProtocolMetadata, RequiredProperty, Simulator, TaskId, TaskSource,
+    ValueStore,
 };
 use sim_core::events::Observer;
 use sim_core::id::{NodeId, RequestId};
 use sim_core::process::host::Caveat;
 use sim_core::schedule::{Schedule, ScheduledDecision};
-use sim_core::world::{Pace, World};
+use sim_core::world::{RequestPacing, World};
 use tracing::Level;
 
 use super::caveats::{WarningsBySeed, warning_topic};
@@ -37,7 +38,7 @@ use sim_text::names::Names;
 pub(crate) struct RunnableScenario {
     pub(crate) scenario: CompiledScenario,
     pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
-    pub(crate) facts: Facts,
+    pub(crate) facts: ProtocolMetadata,
     /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
     pub(super) warnings: WarningsBySeed,
@@ -47,7 +48,7 @@ impl RunnableScenario {
     pub(crate) fn new(
         scenario: CompiledScenario,
         terms: Box<dyn ValueStore + Send + Sync>,
-        facts: Facts,
+        facts: ProtocolMetadata,
     ) -> Self {
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
@@ -133,7 +134,7 @@ impl RunnableScenario {
         plan.upgrades = configs.upgrades().to_vec();
         plan.script.clone_from(&self.scenario.script);
         if !self.listed.is_empty() {
-            plan.load = Load::Listed(self.listed.clone().into());
+            plan.load = TaskSource::Listed(self.listed.clone().into());
         }
         for property in &self.facts.properties {
             let within = expect.within(property.name);
@@ -294,7 +295,7 @@ impl RunnableScenario {
 
     /// The maximum number of clients in a run. An open-loop workload adds clients whenever all are busy.
     pub(crate) fn most_clients(&self) -> u32 {
-        let is_open = matches!(self.outline().world.clients.pace, Pace::Open { .. });
+        let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
         if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
     }
 

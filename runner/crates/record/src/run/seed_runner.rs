@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
-use sim_core::check::{Judgement, Violation, builtin};
+use sim_core::check::{HistoryVerdict, Violation, builtin};
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{Plan, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
-use sim_core::id::Seat;
+use sim_core::id::MachineId;
 use sim_core::process::host::Caveat;
 use sim_core::schedule::Schedule;
 
@@ -275,7 +275,7 @@ impl<'a> SeedRunner<'a> {
         }
         if violation.seat.is_none() {
             let simulation = &*self.simulation;
-            let seats = (0..simulation.world().seats()).map(Seat);
+            let seats = (0..simulation.world().seats()).map(MachineId);
             let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
             return Signature::of_the_end(seats);
         }
@@ -321,13 +321,13 @@ fn check_history(
         };
         match judgement {
             // A history without replies satisfies any checker trivially, so do not count the property as checked.
-            Judgement::Holds if !has_reply => {}
-            Judgement::Holds => judged.push(property),
-            Judgement::Violated(message) => {
+            HistoryVerdict::Holds if !has_reply => {}
+            HistoryVerdict::Holds => judged.push(property),
+            HistoryVerdict::Violated(message) => {
                 let violation = simulation.violation_at_end(property, message);
                 return Verdict::Violated(violation);
             }
-            Judgement::Unknown(why) => verdict = Verdict::Inconclusive { property, why },
+            HistoryVerdict::Unknown(why) => verdict = Verdict::Inconclusive { property, why },
         }
     }
     verdict
@@ -371,8 +371,8 @@ mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use super::*;
-    use sim_core::check::Judge;
-    use sim_core::engine::{self, Runnable};
+    use sim_core::check::HistoryChecker;
+    use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftKv;
@@ -383,7 +383,7 @@ mod tests {
         clients: { count: 1, rate: 20/s, timeout: 1s, mix: { put: 1, get: 1 } }, \
         expect: { always: [linearizable] } }";
 
-    fn runs<S: Runnable>(scenario: &str) -> RunnableScenario {
+    fn runs<S: RunnableSubject>(scenario: &str) -> RunnableScenario {
         let engine = engine::of::<S>();
         let (facts, mut terms) = (engine.facts(), engine.terms());
         let source = Source::new("x.yaml", scenario);
@@ -409,11 +409,11 @@ mod tests {
 
     struct PanickingChecker;
 
-    impl<O, R> Judge<O, R> for PanickingChecker {
-        fn judge(&mut self, _: &History<O, R>) -> Judgement {
+    impl<O, R> HistoryChecker<O, R> for PanickingChecker {
+        fn judge(&mut self, _: &History<O, R>) -> HistoryVerdict {
             static HAS_PANICKED: AtomicBool = AtomicBool::new(false);
             assert!(HAS_PANICKED.swap(true, Ordering::Relaxed), "I give up");
-            Judgement::Holds
+            HistoryVerdict::Holds
         }
     }
 

@@ -1,11 +1,11 @@
 //! Exempts nodes from random faults, for example the built-in services that programs rely on.
 
 use sim_core::fault::{Fault, FaultKind, Targets};
-use sim_core::id::Seat;
+use sim_core::id::MachineId;
 use sim_core::world::World;
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
-pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
+pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[MachineId]) {
     let mut planned = planned.iter().peekable();
     world.faults.retain_mut(|fault| {
         planned.next_if(|planned| *planned == fault).is_some()
@@ -14,7 +14,7 @@ pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
 }
 
 /// Removes the spared nodes from a fault, and returns whether it still has an effect.
-fn remove_exempt_targets(kind: &mut FaultKind, spared: &[Seat]) -> bool {
+fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
     // Generated link settings apply to the whole network, including spared nodes.
     if matches!(kind, FaultKind::Link { .. }) {
         return true;
@@ -40,11 +40,11 @@ mod tests {
     #[test]
     fn generated_faults_skip_spared_nodes() {
         let crash = |seats: &[u32]| {
-            let seats = seats.iter().copied().map(Seat).collect();
+            let seats = seats.iter().copied().map(MachineId).collect();
             Fault { at: Time::ZERO, until: None, kind: FaultKind::Crash { seats, mid_step: false } }
         };
         let halves =
-            [[0, 1], [2, 3]].map(|side| side.map(|seat| Endpoint::Seat(Seat(seat))).to_vec());
+            [[0, 1], [2, 3]].map(|side| side.map(|seat| Endpoint::Seat(MachineId(seat))).to_vec());
         let partition = |groups: Vec<Vec<Endpoint>>| Fault {
             at: Time::ZERO,
             until: None,
@@ -52,7 +52,7 @@ mod tests {
         };
         let mut world = World::calm(4, Time::ZERO);
         world.faults = vec![crash(&[3]), crash(&[0, 3]), crash(&[3]), partition(halves.to_vec())];
-        spare(&mut world, &[crash(&[3])], &[Seat(3)]);
+        spare(&mut world, &[crash(&[3])], &[MachineId(3)]);
         let [one, mut other] = halves;
         other.pop();
         assert_eq!(world.faults, [crash(&[3]), crash(&[0]), partition(vec![one, other])]);

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use sim_core::engine::Simulator;
-use sim_core::fault::{Family, Fault, FaultKind, Targets};
+use sim_core::fault::{Fault, FaultCategory, FaultKind, Targets};
 use sim_core::history::Outcome;
 use sim_core::{Duration, Time};
 
@@ -31,7 +31,7 @@ pub struct RunTimeSeries {
     /// The arrival time and outcome of each request. A successful outcome holds the latency.
     requests: Vec<(Time, Outcome<Duration>)>,
     /// The periods during which each kind of fault was active. Periods of the same kind do not overlap.
-    faults: Vec<(Family, Range<Time>)>,
+    faults: Vec<(FaultCategory, Range<Time>)>,
 }
 
 /// The requests and faults of many runs, totalled per interval of simulated time.
@@ -94,7 +94,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
 }
 
 /// Returns the periods during which faults were active, merging overlapping faults of the same kind.
-fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
+fn periods(faults: &[Fault], ended: Time) -> Vec<(FaultCategory, Range<Time>)> {
     let is_repair = |fault: &&Fault| !fault.kind.has_an_end();
     let repairs: Vec<&Fault> = faults.iter().filter(is_repair).collect();
     let mut periods = Vec::new();
@@ -102,7 +102,7 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
         let ends = repairs
             .iter()
             .filter(|repair| repair.at >= fault.at && is_ended_by(&fault.kind, &repair.kind));
-        let is_instant = fault.kind.family() == Family::Upgrade;
+        let is_instant = fault.kind.family() == FaultCategory::Upgrade;
         let until = fault.until.unwrap_or(if is_instant { fault.at } else { ended });
         let until = ends.map(|repair| repair.at).fold(until.min(ended), Time::min);
         periods.push((fault.kind.family(), fault.at..until));
@@ -236,7 +236,7 @@ impl Interval {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Seat;
+    use sim_core::MachineId;
     use sim_core::rng::Key;
 
     use super::*;
@@ -262,7 +262,7 @@ mod tests {
         RunTimeSeries {
             ended: at(end),
             requests,
-            faults: vec![(Family::Crash, at(end / 3)..at(end))],
+            faults: vec![(FaultCategory::Crash, at(end / 3)..at(end))],
         }
     }
 
@@ -293,7 +293,7 @@ mod tests {
     fn requests_count_where_they_arrive_and_faults_where_they_last() {
         let answered = |millis| (at(5_010), Outcome::Ok(Duration::from_millis(millis)));
         let requests = (1..=100).map(answered).chain([(at(20_000), Outcome::Refused)]).collect();
-        let faults = vec![(Family::Crash, at(5_100)..at(8_000))];
+        let faults = vec![(FaultCategory::Crash, at(5_100)..at(8_000))];
         let mut sum = TimeSeries::default();
         sum.add(&RunTimeSeries { ended: at(20_000), requests, faults });
         assert_eq!((sum.width(), sum.intervals.len()), (Duration::from_millis(125), 160));
@@ -307,13 +307,14 @@ mod tests {
     #[test]
     fn overlapping_faults_count_once_and_a_restart_ends_a_crash() {
         let crash = |seat, from, until: Option<u64>| {
-            let kind = FaultKind::Crash { seats: vec![Seat(seat)], mid_step: false };
+            let kind = FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
             Fault { at: at(from), until: until.map(at), kind }
         };
-        let kind = FaultKind::Restart { seats: vec![Seat(1)] };
+        let kind = FaultKind::Restart { seats: vec![MachineId(1)] };
         let restart = Fault { at: at(40), until: None, kind };
         let faults = [crash(0, 10, Some(30)), crash(1, 20, None), restart, crash(2, 70, None)];
-        let expected = [(Family::Crash, at(10)..at(40)), (Family::Crash, at(70)..at(100))];
+        let expected =
+            [(FaultCategory::Crash, at(10)..at(40)), (FaultCategory::Crash, at(70)..at(100))];
         assert_eq!(periods(&faults, at(100)), expected);
     }
 }

@@ -10,7 +10,7 @@ use anyhow::Context as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sim_core::check;
 use sim_core::counters::Counters;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
@@ -75,7 +75,7 @@ struct SerdeCounters {
     timers: u64,
     syncs: u64,
     sprung: Vec<u64>,
-    faults: [u64; Family::ALL.len()],
+    faults: [u64; FaultCategory::ALL.len()],
     cut_steps: u64,
     kinds: Vec<u64>,
     #[serde(with = "points")]
@@ -353,7 +353,7 @@ mod points {
 #[cfg(test)]
 mod tests {
     use sim_core::Duration;
-    use sim_core::rng::{Draw, Key};
+    use sim_core::rng::{Key, KeyedRng};
 
     use super::*;
     use crate::measure::{Measure, QuantityKind, Reading};
@@ -362,7 +362,7 @@ mod tests {
 
     const POINTS: [&str; 3] = ["elected", "cut_off", "compacted"];
 
-    fn some(draw: &mut Draw) -> Vec<Duration> {
+    fn some(draw: &mut KeyedRng) -> Vec<Duration> {
         (0..draw.below(4)).map(|_| Duration::from_nanos(draw.below(1 << 40))).collect()
     }
 

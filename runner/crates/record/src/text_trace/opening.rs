@@ -3,8 +3,8 @@
 use sim_core::chance::Chance;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::trap::{TrapAction, Trigger};
-use sim_core::world::{Pace, World};
-use sim_core::{Duration, Seat, Time};
+use sim_core::world::{RequestPacing, World};
+use sim_core::{Duration, MachineId, Time};
 
 use crate::named_environment::NamedEnvironment;
 use crate::trace_buffer::TraceBuffer;
@@ -131,7 +131,7 @@ fn faults(environment: &NamedEnvironment) -> Vec<(Time, String)> {
 }
 
 fn clients(world: &World, asked: Option<&str>) -> Option<String> {
-    let Pace::Closed { think } = world.clients.pace else { return None };
+    let RequestPacing::Closed { think } = world.clients.pace else { return None };
     let keys = world.clients.keys;
     (world.clients.count > 0).then(|| {
         let asked = asked.map_or_else(String::new, |asked| format!(", {asked}"));
@@ -168,7 +168,7 @@ fn describe_liveness_scope(environment: &NamedEnvironment) -> Option<String> {
     if world.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());
     }
-    let seats: Vec<Seat> = world.core.iter().map(|node| Seat(node.0)).collect();
+    let seats: Vec<MachineId> = world.core.iter().map(|node| MachineId(node.0)).collect();
     (!seats.is_empty()).then(|| {
         format!(
             "  checks  {} must make progress without the other nodes",

@@ -5,7 +5,7 @@ use std::io;
 
 use anstyle::{AnsiColor, Style};
 use sim_core::world::Endpoint;
-use sim_core::{Seat, Time};
+use sim_core::{MachineId, Time};
 
 use super::labels::NameAbbreviations;
 use crate::line::{LineKind, LineStyle, NetworkFault, TraceLine};
@@ -48,7 +48,7 @@ impl ColumnLayout {
         });
         let actors: Vec<(String, usize)> = actors.collect();
         let (widest_who, widest_op) = (width / 4, width / 6);
-        let seats = (0..environment.world.seats()).map(|seat| environment.seat(Seat(seat)));
+        let seats = (0..environment.world.seats()).map(|seat| environment.seat(MachineId(seat)));
         let names: BTreeSet<String> =
             seats.chain(actors.iter().map(|(name, _)| name.clone())).collect();
         let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);

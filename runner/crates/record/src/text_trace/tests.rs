@@ -12,7 +12,7 @@ fn everything() -> StoryOptions {
 /// An environment with a temporary partition, followed by a crash and restart of node B.
 fn with_faults() -> World {
     let groups = vec![seats(&[0, 1]), seats(&[2])];
-    let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
+    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
     let faults =
         vec![fault(20, Some(60), FaultKind::Partition { groups }), fault(71, Some(90), crash)];
     World { faults, ..world() }
@@ -66,8 +66,8 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
 
 #[test]
 fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
-    let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: true };
-    let refuses = FaultKind::Disk { seats: vec![Seat(0)], ails: Ailment::Fails };
+    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: true };
+    let refuses = FaultKind::Disk { seats: vec![MachineId(0)], ails: Ailment::Fails };
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
@@ -89,7 +89,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 
 #[test]
 fn an_operation_without_an_answer_is_unknown() {
-    let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![Seat(0)] })];
+    let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![MachineId(0)] })];
     let mut world = World { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
@@ -170,7 +170,7 @@ fn a_long_failing_run_shows_its_last_events_and_faults() {
 
 #[test]
 fn early_lost_writes_are_shown() {
-    let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
+    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
     let mut world = World { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = Delay::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use sim_core::engine::{ConfigId, Plan, ValueStore};
-use sim_core::id::{NodeId, Seat};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::Time;
 use sim_core::world::World;
@@ -107,7 +107,7 @@ fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> 
     let mut start = terms.simulator();
     start.begin(Plan::new(0, World::calm(nodes, Time::from_nanos(1)), cluster.clone()));
     start.run();
-    let mut holders = (0..nodes).filter(|node| start.role(Seat(*node)) == Some(role));
+    let mut holders = (0..nodes).filter(|node| start.role(MachineId(*node)) == Some(role));
     let first = holders.next();
     first.filter(|_| holders.next().is_none()).map(NodeId)
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::fault::{Fault, FaultKind};
-use sim_core::id::Seat;
+use sim_core::id::MachineId;
 use sim_core::swarm::ByzantineNodes;
 use sim_core::time::Duration;
 
@@ -146,7 +146,7 @@ pub(super) fn check_tolerance(
     faults: &[Fault],
     (expect, tolerated): (&Expect, usize),
 ) {
-    let mut byzantine: BTreeSet<Seat> = BTreeSet::new();
+    let mut byzantine: BTreeSet<MachineId> = BTreeSet::new();
     for fault in faults {
         if let FaultKind::Corrupt { seats, lie } = &fault.kind
             && !lie.how.is_omission()

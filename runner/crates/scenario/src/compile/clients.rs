@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use sim_core::client::{Expected, Scripted};
+use sim_core::client::{ExpectedOutcome, ScriptedTask};
 use sim_core::engine::{ResultId, TaskId, ValueStore};
 use sim_core::id::{ClientId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
-use sim_core::world::{ClientSettings, Pace};
+use sim_core::world::{ClientSettings, RequestPacing};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::{MAX_CLIENTS, Topology};
@@ -129,7 +129,7 @@ pub(super) fn queue(document: &ScenarioDocument) -> bool {
 
 /// Returns the pacing for clients that follow the script, and rejects the keys that only apply to a random workload.
 /// These clients send each request at its scheduled time, without waiting for earlier replies.
-fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<Pace> {
+fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<RequestPacing> {
     let others = [
         ("rate", span(&spec.rate)),
         ("think", span(&spec.think)),
@@ -145,7 +145,7 @@ fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Optio
             diagnostics.error(&span, what, help);
         }
     }
-    Some(Pace::Open { every: Duration::from_secs(1) })
+    Some(RequestPacing::Open { every: Duration::from_secs(1) })
 }
 
 fn pace(
@@ -153,7 +153,7 @@ fn pace(
     at: &Spanned<ClientsSpec>,
     spec: &ClientsSpec,
     count: u32,
-) -> Option<Pace> {
+) -> Option<RequestPacing> {
     match (&spec.rate, &spec.think) {
         (Some(_), Some(think)) => {
             let help = remove("think").or(remove("rate")).because(
@@ -168,7 +168,7 @@ fn pace(
                 help.because("clients either send at a fixed total rate or pause after each reply");
             diagnostics.reject(&at.span, "`clients` must specify either `rate` or `think`", help)
         }
-        (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
+        (None, Some(think)) => think.value.map(|think| RequestPacing::Closed { think }),
         (Some(rate), None) => {
             let gap = |rate: Rate| rate.gap(count.max(1));
             let every = rate.value.and_then(gap);
@@ -178,7 +178,7 @@ fn pace(
                     write("1_000/s").because("a client sends at most one request per nanosecond");
                 diagnostics.error(&rate.span, what, help);
             }
-            every.map(|every| Pace::Open { every })
+            every.map(|every| RequestPacing::Open { every })
         }
     }
 }
@@ -264,7 +264,7 @@ fn as_weights(
 }
 
 /// The requests submitted directly to nodes, in chronological order.
-pub(super) type Script = Vec<Scripted<TaskId, ResultId>>;
+pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
 /// The scripted requests of each workload client, in chronological order.
 pub(super) type ClientScripts = Vec<Vec<Ask<TaskId>>>;
 
@@ -291,7 +291,7 @@ pub(super) fn script(
         match sender {
             RequestSender::AtNode(through) => {
                 let expect = expect.and_then(|at| expected(diagnostics, vocabulary, at, terms));
-                script.push(Scripted { at, through, task, expect });
+                script.push(ScriptedTask { at, through, task, expect });
             }
             RequestSender::Client(client) => {
                 if let Some(expect) = expect {
@@ -409,12 +409,12 @@ fn expected(
     vocabulary: &Vocabulary,
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
-) -> Option<Expected<ResultId>> {
+) -> Option<ExpectedOutcome<ResultId>> {
     let text = at.value.as_deref()?;
     match text {
-        "ok" => return Some(Expected::Ok),
-        "refused" => return Some(Expected::Refused),
-        "not_ok" => return Some(Expected::NotOk),
+        "ok" => return Some(ExpectedOutcome::Ok),
+        "refused" => return Some(ExpectedOutcome::Refused),
+        "not_ok" => return Some(ExpectedOutcome::NotOk),
         _ => {}
     }
     let Some(value) = text.strip_prefix("value ") else {
@@ -425,7 +425,7 @@ fn expected(
     let what =
         format!("`{}` is not a valid result for protocol `{}`", value.trim(), vocabulary.protocol);
     match terms.result(value.trim()) {
-        Ok(result) => Some(Expected::Value(result)),
+        Ok(result) => Some(ExpectedOutcome::Value(result)),
         Err(help) => diagnostics.reject(&at.span, what, SuggestedFix::from_text(&help)),
     }
 }

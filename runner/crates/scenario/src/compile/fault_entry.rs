@@ -3,7 +3,7 @@
 use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Delay;
 use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap::{self, TrapAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
@@ -80,9 +80,9 @@ impl FaultEntryCompiler<'_, '_> {
         }
     }
 
-    pub(super) fn seats(&mut self) -> Option<Vec<Seat>> {
+    pub(super) fn seats(&mut self) -> Option<Vec<MachineId>> {
         let OperandValue::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
-        Some(self.nodes(list)?.into_iter().map(|node| Seat(node.0)).collect())
+        Some(self.nodes(list)?.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
     fn nodes(&mut self, list: &OptionalField<NodeList>) -> Option<Vec<NodeId>> {
@@ -312,7 +312,7 @@ impl FaultEntryCompiler<'_, '_> {
 
 /// Every node, and every client that has its own network endpoint.
 fn all_endpoints(topology: &Topology) -> Vec<Endpoint> {
-    let nodes = (0..topology.count).map(|node| Endpoint::Seat(Seat(node)));
+    let nodes = (0..topology.count).map(|node| Endpoint::Seat(MachineId(node)));
     let clients = (0..topology.workload).map(|client| Endpoint::Client(ClientId(client)));
     nodes.chain(clients).collect()
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::chance::Delay;
-use sim_core::fault::{Family, Fault, FaultKind};
+use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::Trap;
@@ -77,7 +77,7 @@ pub(super) fn faults(
         let Some(named) = only_kind(diagnostics, topology, (at, kinds), &extent) else { continue };
         let FaultClause { kind, span, .. } = named;
         check_extra_keys(diagnostics, kind, written);
-        if keys.when.is_some() && kind.family == Family::Corrupt {
+        if keys.when.is_some() && kind.family == FaultCategory::Corrupt {
             diagnostics.error(span, "`corrupt` does not support `when`", suggest_fixed_time("0ms"));
             continue;
         }

@@ -1,11 +1,11 @@
 //! The table of fault types that a scenario can use.
 //!
 //! The parser, JSON schema, error messages, triggers, traces and `shrink` all read this table. Each row builds one or
-//! more engine faults. Their [`Family`] determines whether the fault has a duration, can be triggered, and counts as an
+//! more engine faults. Their [`FaultCategory`] determines whether the fault has a duration, can be triggered, and counts as an
 //! outage.
 
-use sim_core::fault::{DiskFault, Family, FaultKind};
-use sim_core::id::{Endpoint, Seat};
+use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
+use sim_core::id::{Endpoint, MachineId};
 use sim_core::trap::{IT, REST, Tampering};
 
 use self::FaultBuilder::{Many, One, Tamper};
@@ -15,94 +15,94 @@ use crate::remedy::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[FaultDefinition] = &[
-    FaultDefinition::new(Family::Partition, Sides, One(|entry| entry.partition()))
+    FaultDefinition::new(FaultCategory::Partition, Sides, One(|entry| entry.partition()))
         .ends("heal {targets}"),
     FaultDefinition {
         key: "isolate",
-        ..FaultDefinition::new(Family::Partition, Nodes, One(isolate))
+        ..FaultDefinition::new(FaultCategory::Partition, Nodes, One(isolate))
     },
     FaultDefinition::new(
-        Family::Cut,
+        FaultCategory::Cut,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Cut { from, to })),
     )
     .ends("heal {targets}"),
     FaultDefinition::new(
-        Family::Clog,
+        FaultCategory::Clog,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Clog { from, to })),
     )
     .begins("clog {targets}: messages are held")
     .ends("{targets}: no longer clogged, held messages arrive"),
-    FaultDefinition::new(Family::Link, Link, Many(|entry| entry.changed_links()))
+    FaultDefinition::new(FaultCategory::Link, Link, Many(|entry| entry.changed_links()))
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
-    FaultDefinition::new(Family::Crash, Nodes, One(|entry| entry.crash()))
+    FaultDefinition::new(FaultCategory::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
     FaultDefinition {
         key: "kill",
-        ..FaultDefinition::new(Family::Crash, Nodes, Many(|entry| entry.kills()))
+        ..FaultDefinition::new(FaultCategory::Crash, Nodes, Many(|entry| entry.kills()))
     }
     .ends("restart {targets}"),
     FaultDefinition::new(
-        Family::Restart,
+        FaultCategory::Restart,
         Nodes,
         One(|entry| Some(FaultKind::Restart { seats: entry.seats()? })),
     ),
-    FaultDefinition::new(Family::Upgrade, Nodes, Many(|entry| entry.upgrades()))
+    FaultDefinition::new(FaultCategory::Upgrade, Nodes, Many(|entry| entry.upgrades()))
         .with(&["config"])
         .ends("restart {targets}, upgraded"),
     FaultDefinition::new(
-        Family::Pause,
+        FaultCategory::Pause,
         Nodes,
         One(|entry| Some(FaultKind::Pause { seats: entry.seats()? })),
     )
     .ends("resume {targets}"),
     FaultDefinition::new(
-        Family::Resume,
+        FaultCategory::Resume,
         Nodes,
         One(|entry| Some(FaultKind::Resume { seats: entry.seats()? })),
     ),
     FaultDefinition::new(
-        Family::Start,
+        FaultCategory::Start,
         Nodes,
         One(|entry| Some(FaultKind::Start { seats: entry.seats()? })),
     ),
     FaultDefinition::new(
-        Family::Leave,
+        FaultCategory::Leave,
         Nodes,
         One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })),
     )
     .begins("{targets} leaves permanently"),
-    FaultDefinition::new(Family::Jump, Nodes, One(|entry| entry.jump()))
+    FaultDefinition::new(FaultCategory::Jump, Nodes, One(|entry| entry.jump()))
         .with(&["by"])
         .begins("the wall clock of {targets} jumps {settings}"),
     FaultDefinition::new(
-        Family::ClockStops,
+        FaultCategory::ClockStops,
         Nodes,
         One(|entry| Some(FaultKind::ClockStops { seats: entry.seats()? })),
     )
     .begins("the clock of {targets} stops")
     .ends("the clock of {targets} runs again"),
     FaultDefinition::new(
-        Family::DiskFails,
+        FaultCategory::DiskFails,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Fails))),
     )
     .begins("the disk of {targets} fails")
     .ends("the disk of {targets} works again"),
     FaultDefinition::new(
-        Family::DiskFull,
+        FaultCategory::DiskFull,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Full))),
     )
     .begins("the disk of {targets} is full")
     .ends("the disk of {targets} has free space again"),
     FaultDefinition::new(
-        Family::DiskSlow,
+        FaultCategory::DiskSlow,
         Nodes,
         One(|entry| entry.disks(FaultEntryCompiler::slow_disk)),
     )
@@ -110,37 +110,41 @@ pub(crate) static KINDS: &[FaultDefinition] = &[
     .begins("the disk of {targets} is slow: an fsync takes {settings}")
     .ends("the disk of {targets} is back to normal speed"),
     FaultDefinition::new(
-        Family::DiskRots,
+        FaultCategory::DiskRots,
         Nodes,
         One(|entry| entry.disks(FaultEntryCompiler::disk_corruption)),
     )
     .with(&["place"])
     .begins("{settings} record on the disk of {targets} is corrupted"),
     FaultDefinition::new(
-        Family::DiskForgets,
+        FaultCategory::DiskForgets,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Forgets))),
     )
     .begins("the disk of {targets} loses all its data"),
-    FaultDefinition::new(Family::Buggify, Sites, Many(|entry| entry.sites()))
+    FaultDefinition::new(FaultCategory::Buggify, Sites, Many(|entry| entry.sites()))
         .begins("buggify {targets}: at random")
         .ends("buggify {targets} ends"),
-    FaultDefinition::new(Family::Corrupt, Nodes, One(|entry| entry.corruption()))
+    FaultDefinition::new(FaultCategory::Corrupt, Nodes, One(|entry| entry.corruption()))
         .with(&["how", "towards", "late"])
         .begins("corrupt {targets}: {settings}")
         .ends("{targets} follows its protocol again"),
-    FaultDefinition::new(Family::Heal, All, One(|_| Some(FaultKind::Heal))),
+    FaultDefinition::new(FaultCategory::Heal, All, One(|_| Some(FaultKind::Heal))),
     FaultDefinition::new(
-        Family::Drop,
+        FaultCategory::Drop,
         Truth,
         Tamper(|entry| entry.is_true().then_some(Tampering::Drop)),
     ),
     FaultDefinition::new(
-        Family::Delay,
+        FaultCategory::Delay,
         Length,
         Tamper(|entry| entry.length().map(Tampering::Delay)),
     ),
-    FaultDefinition::new(Family::Copy, Length, Tamper(|entry| entry.length().map(Tampering::Copy))),
+    FaultDefinition::new(
+        FaultCategory::Copy,
+        Length,
+        Tamper(|entry| entry.length().map(Tampering::Copy)),
+    ),
 ];
 
 /// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
@@ -156,7 +160,7 @@ fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
             "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
         )),
-        [size] => Ok((0..size).map(Seat).collect()),
+        [size] => Ok((0..size).map(MachineId).collect()),
         _ => Err((
             "cannot isolate a node by name when `node_count` randomises the cluster size",
             "specify a role, or use `isolate: it` together with `when`".into(),
@@ -178,7 +182,7 @@ pub struct FaultDefinition {
     /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
-    pub(crate) family: Family,
+    pub(crate) family: FaultCategory,
     /// The type of the value under `key`.
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
@@ -218,7 +222,7 @@ pub(super) enum FaultBuilder {
 }
 
 impl FaultDefinition {
-    const fn new(family: Family, operand: FaultOperandKind, build: FaultBuilder) -> Self {
+    const fn new(family: FaultCategory, operand: FaultOperandKind, build: FaultBuilder) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
         Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
     }
@@ -263,7 +267,7 @@ mod tests {
 
     #[test]
     fn each_family_has_a_row_and_each_key_one() {
-        for family in Family::ALL {
+        for family in FaultCategory::ALL {
             assert_eq!(
                 FaultDefinition::called(family.name()).map(|kind| kind.family),
                 Some(family)

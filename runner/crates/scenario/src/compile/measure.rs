@@ -1,6 +1,6 @@
 //! Compiles `measure`, `expect.measured` and `run.until`.
 
-use sim_core::engine::Facts;
+use sim_core::engine::ProtocolMetadata;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
@@ -27,7 +27,7 @@ pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
     vocabulary: &Vocabulary,
-    facts: &Facts,
+    facts: &ProtocolMetadata,
 ) -> Vec<ExpectedRange> {
     let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
     let mut expected = Vec::new();

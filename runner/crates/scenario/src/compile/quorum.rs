@@ -7,8 +7,8 @@
 use std::ops::Range;
 
 use sim_core::check::builtin;
-use sim_core::fault::{Family, Fault, Outage, Targets};
-use sim_core::id::{NodeId, Seat};
+use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, Targets};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::time::Time;
 use sim_core::world::{Endpoint, World};
 
@@ -93,7 +93,7 @@ fn may_change_members(vocabulary: &Vocabulary, document: &ScenarioDocument, worl
         lines.iter().filter_map(|line| line.value.as_ref()?.task.as_ref()?.value.as_deref());
     let mix = section(&document.clients).and_then(|clients| section(&clients.mix));
     let mix = mix.into_iter().flat_map(|mix| &mix.0).filter_map(|(name, _)| name.value.as_deref());
-    let leaves = |fault: &Fault| fault.kind.family() == Family::Leave;
+    let leaves = |fault: &Fault| fault.kind.family() == FaultCategory::Leave;
     !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
@@ -160,19 +160,19 @@ impl<'a> Connectivity<'a> {
     fn apply(&mut self, change: &FaultEvent<'a>) {
         let FaultEvent { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
         match (kind.family(), kind.targets()) {
-            (Family::Heal, _) => self.apart.clear(),
+            (FaultCategory::Heal, _) => self.apart.clear(),
             // A degraded link still counts as connected.
-            (Family::Link, _) => {}
+            (FaultCategory::Link, _) => {}
             (_, links @ (Targets::Sides(_) | Targets::Link { .. })) => {
                 self.apart.retain(|(known, _)| *known != number);
                 self.apart.extend(begins.then_some((number, links)));
             }
             (family, _) => {
                 let Some(outage) = family.outage() else { return };
-                let is_over_at_once = family == Family::Upgrade && until.is_none();
+                let is_over_at_once = family == FaultCategory::Upgrade && until.is_none();
                 for seat in kind.seats() {
                     if let Some(up) = self.up.get_mut(seat.index()) {
-                        *up = outage == Outage::Ends || !begins || is_over_at_once;
+                        *up = outage == AvailabilityChange::Ends || !begins || is_over_at_once;
                     }
                 }
             }
@@ -181,7 +181,7 @@ impl<'a> Connectivity<'a> {
 
     /// The groups of nodes that are up and reach one another, directly or through others.
     fn groups(&self) -> Vec<Vec<NodeId>> {
-        let mut left: Vec<Seat> = (0..).map(Seat).take(self.up.len()).collect();
+        let mut left: Vec<MachineId> = (0..).map(MachineId).take(self.up.len()).collect();
         left.retain(|seat| self.up[seat.index()]);
         if self.apart.is_empty() {
             return vec![left.into_iter().map(|seat| NodeId(seat.0)).collect()];
@@ -190,7 +190,7 @@ impl<'a> Connectivity<'a> {
         while let Some(&first) = left.first() {
             let there = self.reached(first, &left, |from, to| self.passes(from, to));
             let back = self.reached(first, &left, |from, to| self.passes(to, from));
-            let both = |seat: &Seat| there.contains(seat) && back.contains(seat);
+            let both = |seat: &MachineId| there.contains(seat) && back.contains(seat);
             groups.push(left.iter().filter(|seat| both(seat)).map(|seat| NodeId(seat.0)).collect());
             left.retain(|seat| !both(seat));
         }
@@ -200,16 +200,17 @@ impl<'a> Connectivity<'a> {
     /// The nodes that can be reached from `first`, directly or through others.
     fn reached(
         &self,
-        first: Seat,
-        among: &[Seat],
-        passes: impl Fn(Seat, Seat) -> bool,
-    ) -> Vec<Seat> {
+        first: MachineId,
+        among: &[MachineId],
+        passes: impl Fn(MachineId, MachineId) -> bool,
+    ) -> Vec<MachineId> {
         let mut reached = vec![first];
-        let mut left: Vec<Seat> = among.iter().copied().filter(|seat| *seat != first).collect();
+        let mut left: Vec<MachineId> =
+            among.iter().copied().filter(|seat| *seat != first).collect();
         let mut next = 0;
         while let Some(&from) = reached.get(next) {
             let (new, rest) = left.into_iter().partition(|to| passes(from, *to));
-            let new: Vec<Seat> = new;
+            let new: Vec<MachineId> = new;
             reached.extend(new);
             left = rest;
             next += 1;
@@ -217,7 +218,7 @@ impl<'a> Connectivity<'a> {
         reached
     }
 
-    fn passes(&self, from: Seat, to: Seat) -> bool {
+    fn passes(&self, from: MachineId, to: MachineId) -> bool {
         let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
         !self.apart.iter().any(|(_, links)| match links {
             Targets::Sides(sides) => {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::engine::{ConfigId, ValueStore};
 use sim_core::id::NodeId;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{Finding, Remark};
+use sim_core::subject::{ConfigDiagnostic, Finding};
 use sim_text::words::many;
 use sim_yaml::Node;
 
@@ -83,12 +83,12 @@ impl<'a> ConfigFindingReporter<'a, '_> {
     /// does not set a key itself, highest precedence first.
     fn report(
         &mut self,
-        remark: &Remark,
-        all: &[Remark],
+        remark: &ConfigDiagnostic,
+        all: &[ConfigDiagnostic],
         size: u32,
         inherited: [Option<&'a Node>; 2],
     ) {
-        let Remark { node, finding, reason, .. } = remark;
+        let ConfigDiagnostic { node, finding, reason, .. } = remark;
         let entry = list(self.tree, "nodes").get(node.index());
         let own = |key| entry?.get("config")?.get(key);
         let inherited = |key| inherited.into_iter().find_map(|config| config?.get(key));
@@ -167,7 +167,12 @@ impl<'a> ConfigFindingReporter<'a, '_> {
 
     /// Reports an error if an upgrade changes a setting that only takes effect before a node's first start. `original`
     /// holds the findings for the cluster without the upgrade.
-    fn check_set_once(&mut self, config: &Node, remark: &Remark, original: &[Remark]) {
+    fn check_set_once(
+        &mut self,
+        config: &Node,
+        remark: &ConfigDiagnostic,
+        original: &[ConfigDiagnostic],
+    ) {
         let Finding::SetOnce { key, hash } = remark.finding else { return };
         let is_changed = original.iter().filter(|old| old.node == remark.node).any(|old| {
             matches!(old.finding, Finding::SetOnce { key: k, hash: h } if k == key && h != hash)

@@ -2,7 +2,7 @@
 //! A node that specifies a `role` is moved to a matching position.
 
 use sim_core::engine::{ConfigId, Plan, ValueStore};
-use sim_core::id::{NodeId, Seat};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::{Duration, Time};
 use sim_core::world::World;
@@ -26,7 +26,7 @@ impl InitialRoles {
         let mut start = terms.simulator();
         start.begin(Plan::new(0, world, cluster.clone()));
         start.run();
-        Self((0..cluster.size()).map(|node| start.role(Seat(node))).collect())
+        Self((0..cluster.size()).map(|node| start.role(MachineId(node))).collect())
     }
 
     fn holders(&self, role: &str) -> Vec<NodeId> {

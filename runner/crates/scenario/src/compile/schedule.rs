@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use sim_core::decide::{Left, MidStepCrash, Sent, TrafficKind};
-use sim_core::id::Seat;
-use sim_core::protocol::Kind;
-use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
+use sim_core::decide::{Left, MidStepCrash, TrafficHeader, TrafficKind};
+use sim_core::id::MachineId;
+use sim_core::protocol::MessageKindId;
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
 use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
@@ -180,14 +180,14 @@ fn message(
             help.because("clients use connections, which never duplicate messages"),
         );
     }
-    Some(ScheduledDecision::Message { sent: Sent { from, to, what }, nth, fate: fate? })
+    Some(ScheduledDecision::Message { sent: TrafficHeader { from, to, what }, nth, fate: fate? })
 }
 
 fn fate(
     diagnostics: &mut Diagnostics<'_>,
     at: &Range<usize>,
     spec: &DecisionSpec,
-) -> Option<ScheduledFate> {
+) -> Option<ScheduledDelivery> {
     let (after, copy) = (diagnostics.length(&spec.delay), diagnostics.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => diagnostics.reject(
@@ -203,12 +203,12 @@ fn fate(
             let rest = given.map(|(key, _)| remove(key)).reduce(SuggestedFix::and);
             diagnostics.reject(&drop.span, what, remove("drop").or(rest.unwrap_or_default()))
         }
-        Some(drop) => drop.value.map(|_| ScheduledFate::Lost),
+        Some(drop) => drop.value.map(|_| ScheduledDelivery::Lost),
         None if spec.delay.is_none() && spec.copy.is_none() => {
             let help = set("delay", "120ms").or(set("copy", "5ms")).or(set("drop", "true"));
             diagnostics.reject(at, "this entry does not specify what happens to the message", help)
         }
-        None => Some(ScheduledFate::Arrives { after, copy }),
+        None => Some(ScheduledDelivery::Arrives { after, copy }),
     }
 }
 
@@ -349,7 +349,7 @@ pub(super) fn step_name(
     let message = message.and_then(|kind| u8::try_from(kind).ok());
     let timer = name.text.strip_prefix("timer ").unwrap_or(name.text);
     match (name.text, message) {
-        (_, Some(kind)) => Some(StepName::Message(Kind(kind))),
+        (_, Some(kind)) => Some(StepName::Message(MessageKindId(kind))),
         ("start", _) => Some(StepName::Start),
         ("request", _) => Some(StepName::Request),
         ("disk", _) => Some(StepName::Disk),
@@ -415,15 +415,19 @@ fn one_end(
     }
 }
 
-fn seat(diagnostics: &mut Diagnostics<'_>, topology: &Topology, word: &Token<'_>) -> Option<Seat> {
-    topology.node(diagnostics, word).map(|node| Seat(node.0))
+fn seat(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    word: &Token<'_>,
+) -> Option<MachineId> {
+    topology.node(diagnostics, word).map(|node| MachineId(node.0))
 }
 
 pub(super) fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     word: &Token<'_>,
-) -> Option<Kind> {
+) -> Option<MessageKindId> {
     let Some(kind) = vocabulary.messages.iter().position(|known| *known == word.text) else {
         let help =
             did_you_mean(word.text, vocabulary.messages.iter().copied(), "The message types are");
@@ -433,7 +437,7 @@ pub(super) fn message_kind(
             help,
         );
     };
-    u8::try_from(kind).ok().map(Kind)
+    u8::try_from(kind).ok().map(MessageKindId)
 }
 
 /// Rejects an unknown timer. If the protocol does not list its timers, any name is accepted here and checked during the

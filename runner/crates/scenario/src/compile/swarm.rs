@@ -2,11 +2,11 @@
 
 use sim_core::chance::Chance;
 use sim_core::swarm::{
-    AtMost, ByzantineNodes, Clogs, DataLoss, Disks, OutageTarget, Outages, Partitions, Priorities,
-    Shape, Span, Swarm,
+    ByzantineNodes, DataLoss, DiskFaultSettings, LinkStallSettings, NodeLimit, OutageSettings,
+    OutageTarget, PartitionSettings, PartitionShape, PrioritySettings, Span, Swarm,
 };
 use sim_core::time::{Duration, Time};
-use sim_core::units::Between;
+use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};
@@ -126,7 +126,7 @@ fn partitions(
     diagnostics: &mut Diagnostics<'_>,
     faults: &RandomFaultsSpec,
     chaos: Time,
-) -> Option<Partitions> {
+) -> Option<PartitionSettings> {
     let at = faults.partition.as_ref()?;
     let spec = at.value.as_ref()?;
     let timing = timing(diagnostics, "partition", at, (&spec.every, &spec.lasting), chaos);
@@ -134,14 +134,19 @@ fn partitions(
         diagnostics.error(
             &at.span,
             "`partition` is missing the required key `shape`",
-            set("shape", listed(&Shape::ALL)),
+            set("shape", listed(&PartitionShape::ALL)),
         );
     }
     let unknown = |text: &str| format!("unknown partition shape `{text}`");
-    let shapes =
-        choices(diagnostics, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
+    let shapes = choices(
+        diagnostics,
+        ("shape", &spec.shape),
+        &PartitionShape::ALL,
+        "The shapes are",
+        unknown,
+    );
     let (every, lasting) = timing?;
-    Some(Partitions { every, lasting, shapes })
+    Some(PartitionSettings { every, lasting, shapes })
 }
 
 /// Resolves a list of names, which must not be empty.
@@ -185,7 +190,7 @@ fn crashes(
     diagnostics: &mut Diagnostics<'_>,
     faults: &RandomFaultsSpec,
     chaos: Time,
-) -> Option<Outages> {
+) -> Option<OutageSettings> {
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
     let outages =
@@ -195,7 +200,7 @@ fn crashes(
         choices(diagnostics, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
-    Some(Outages { mid_step, aims, for_ever, ..outages? })
+    Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
 }
 
 fn disks(
@@ -203,15 +208,15 @@ fn disks(
     disk: Option<&RandomDiskSpec>,
     faults: &RandomFaultsSpec,
     chaos: Time,
-) -> Disks {
-    let mut disks = Disks {
+) -> DiskFaultSettings {
+    let mut disks = DiskFaultSettings {
         torn_write: disk.and_then(|disk| span(&disk.torn_write)),
         lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
         fails: pauses(diagnostics, "disk_fails", &faults.disk_fails, chaos),
         full: pauses(diagnostics, "disk_full", &faults.disk_full, chaos),
         rots: data_loss(diagnostics, "disk_rots", &faults.disk_rots, chaos),
         forgets: data_loss(diagnostics, "disk_forgets", &faults.disk_forgets, chaos),
-        ..Disks::healthy()
+        ..DiskFaultSettings::healthy()
     };
     if let Some(at @ Spanned { value: Some(spec), .. }) = &faults.disk_slow {
         let timing = (&spec.every, &spec.lasting);
@@ -244,19 +249,19 @@ fn clogs(
     diagnostics: &mut Diagnostics<'_>,
     faults: &RandomFaultsSpec,
     chaos: Time,
-) -> Option<Clogs> {
+) -> Option<LinkStallSettings> {
     let at = faults.clog.as_ref()?;
     let spec = at.value.as_ref()?;
     let (every, lasting) = timing(diagnostics, "clog", at, (&spec.every, &spec.lasting), chaos)?;
     let swizzle = given(&spec.swizzle).unwrap_or(Chance::NEVER);
-    Some(Clogs { every, lasting, swizzle })
+    Some(LinkStallSettings { every, lasting, swizzle })
 }
 
 fn priorities(
     diagnostics: &mut Diagnostics<'_>,
     spec: &SwarmSpec,
     priorities: &MessagePrioritiesSpec,
-) -> Option<Priorities> {
+) -> Option<PrioritySettings> {
     let at = spec.priorities.as_ref()?;
     let MessagePrioritiesSpec { latency, changes } = priorities;
     if latency.is_none() {
@@ -276,7 +281,7 @@ fn priorities(
         diagnostics.error(&changes.span, "`changes` is too large", help);
         return None;
     }
-    Some(Priorities { latency: span(latency)?, changes: changes.value? })
+    Some(PrioritySettings { latency: span(latency)?, changes: changes.value? })
 }
 
 const MAX_CHANGES: u32 = 1_000;
@@ -318,7 +323,7 @@ fn pauses(
     what: &str,
     field: &OptionalField<RandomOutageSpec>,
     chaos: Time,
-) -> Option<Outages> {
+) -> Option<OutageSettings> {
     let RandomOutageSpec { every, lasting, at_most } = section(field)?;
     outages(diagnostics, what, field.as_ref()?, (every, lasting), at_most, chaos)
 }
@@ -330,19 +335,19 @@ fn outages<T>(
     times: FaultTiming<'_>,
     most: &OptionalField<String>,
     chaos: Time,
-) -> Option<Outages> {
+) -> Option<OutageSettings> {
     let (timing, at_most) =
         (timing(diagnostics, what, at, times, chaos), at_most(diagnostics, at, most));
     let (every, lasting) = timing?;
     let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
-    Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
+    Some(OutageSettings { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
 }
 
 fn at_most<T>(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<T>,
     field: &OptionalField<String>,
-) -> Option<AtMost> {
+) -> Option<NodeLimit> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
         diagnostics.error(
@@ -353,10 +358,11 @@ fn at_most<T>(
         return None;
     };
     let unknown = |text: &str| format!("`{text}` is not a valid value here");
-    named(diagnostics, given, &AtMost::ALL, "The choices are", unknown)
+    named(diagnostics, given, &NodeLimit::ALL, "The choices are", unknown)
 }
 
-type FaultTiming<'a> = (&'a OptionalField<Between<Duration>>, &'a OptionalField<Between<Duration>>);
+type FaultTiming<'a> =
+    (&'a OptionalField<InclusiveRange<Duration>>, &'a OptionalField<InclusiveRange<Duration>>);
 
 /// Compiles the interval between faults and the duration of each.
 fn timing<T>(
@@ -383,7 +389,7 @@ fn interval<T>(
     diagnostics: &mut Diagnostics<'_>,
     what: &str,
     at: &Spanned<T>,
-    every: &OptionalField<Between<Duration>>,
+    every: &OptionalField<InclusiveRange<Duration>>,
     chaos: Time,
 ) -> Option<Span<Duration>> {
     let Some(field) = every else {
@@ -409,7 +415,7 @@ fn interval<T>(
     Some((range.from, range.to))
 }
 
-pub(super) fn span<T: Copy>(field: &OptionalField<Between<T>>) -> Option<Span<T>> {
+pub(super) fn span<T: Copy>(field: &OptionalField<InclusiveRange<T>>) -> Option<Span<T>> {
     given(field).map(|range| (range.from, range.to))
 }
 

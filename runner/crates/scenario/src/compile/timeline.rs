@@ -1,8 +1,8 @@
 //! Checks that each fault is valid for the state of its node: only a running node can crash, and only a crashed node
 //! can restart.
 
-use sim_core::fault::{Family, Fault, FaultKind};
-use sim_core::id::{NodeId, Seat};
+use sim_core::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::id::{MachineId, NodeId};
 use sim_core::time::Time;
 
 use super::diagnostics::Diagnostics;
@@ -78,8 +78,9 @@ pub(super) fn timeline(
         }
     }
     let started = |node: NodeId| {
-        let mut starts = faults.iter().filter(|start| start.fault.kind.family() == Family::Start);
-        starts.any(|start| start.fault.kind.seats().contains(&Seat(node.0)))
+        let mut starts =
+            faults.iter().filter(|start| start.fault.kind.family() == FaultCategory::Start);
+        starts.any(|start| start.fault.kind.seats().contains(&MachineId(node.0)))
     };
     for &late in topology.late.iter().filter(|late| !started(**late)) {
         let name = topology.names.node(late);
@@ -92,14 +93,14 @@ pub(super) fn timeline(
 }
 
 /// The verb for a fault in the message "cannot ... `A`".
-const fn verb(family: Family) -> &'static str {
+const fn verb(family: FaultCategory) -> &'static str {
     match family {
-        Family::Start => "start",
-        Family::Crash => "crash",
-        Family::Restart => "restart",
-        Family::Upgrade => "upgrade",
-        Family::Pause => "pause",
-        Family::Resume => "resume",
+        FaultCategory::Start => "start",
+        FaultCategory::Crash => "crash",
+        FaultCategory::Restart => "restart",
+        FaultCategory::Upgrade => "upgrade",
+        FaultCategory::Pause => "pause",
+        FaultCategory::Resume => "resume",
         _ => "apply this fault to",
     }
 }
@@ -118,49 +119,50 @@ fn begin(
             format!("left the cluster at {when:?}"),
             cut_entry().because("a node that has left the cluster cannot rejoin it"),
         )),
-        (NodeState::NotStarted, Family::Start) => Ok(NodeState::Up),
+        (NodeState::NotStarted, FaultCategory::Start) => Ok(NodeState::Up),
         (NodeState::NotStarted, _) => {
             wrong("has not started yet", "alternatively, start the node earlier")
         }
-        (_, Family::Start) => {
+        (_, FaultCategory::Start) => {
             wrong("is already up", "only a node with `start: later` in `nodes` can be started")
         }
         // A node that is down picks up its new config when it restarts.
-        (NodeState::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
-        (_, Family::Upgrade) if fault.until.is_none() => Ok(NodeState::Up),
-        (NodeState::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {
-            Err((format!("is already down{}", until_when(until)), overlap()))
-        }
-        (NodeState::Paused(until), Family::Pause) => {
+        (NodeState::Down(_), FaultCategory::Upgrade) if fault.until.is_none() => Ok(state),
+        (_, FaultCategory::Upgrade) if fault.until.is_none() => Ok(NodeState::Up),
+        (
+            NodeState::Down(until),
+            FaultCategory::Crash | FaultCategory::Upgrade | FaultCategory::Pause,
+        ) => Err((format!("is already down{}", until_when(until)), overlap())),
+        (NodeState::Paused(until), FaultCategory::Pause) => {
             Err((format!("is already paused{}", until_when(until)), overlap()))
         }
-        (_, Family::Crash | Family::Upgrade) => Ok(NodeState::Down(fault.until)),
-        (_, Family::Pause) => Ok(NodeState::Paused(fault.until)),
-        (NodeState::Down(Some(until)), Family::Restart) => Err((
+        (_, FaultCategory::Crash | FaultCategory::Upgrade) => Ok(NodeState::Down(fault.until)),
+        (_, FaultCategory::Pause) => Ok(NodeState::Paused(fault.until)),
+        (NodeState::Down(Some(until)), FaultCategory::Restart) => Err((
             format!("is already scheduled to restart at {until:?}"),
             cut_entry().or("remove `until` from the earlier fault"),
         )),
-        (NodeState::Down(None), Family::Restart) => Ok(NodeState::Up),
-        (_, Family::Restart) if !unplanned => {
+        (NodeState::Down(None), FaultCategory::Restart) => Ok(NodeState::Up),
+        (_, FaultCategory::Restart) if !unplanned => {
             wrong("is not down", "alternatively, add an earlier `crash` without `until`")
         }
-        (NodeState::Paused(Some(until)), Family::Resume) => Err((
+        (NodeState::Paused(Some(until)), FaultCategory::Resume) => Err((
             format!("is already scheduled to resume at {until:?}"),
             cut_entry().or("remove `until` from the earlier fault"),
         )),
-        (NodeState::Paused(None), Family::Resume) => Ok(NodeState::Up),
-        (_, Family::Resume) if !unplanned => {
+        (NodeState::Paused(None), FaultCategory::Resume) => Ok(NodeState::Up),
+        (_, FaultCategory::Resume) if !unplanned => {
             wrong("is not paused", "alternatively, add an earlier `pause` without `until`")
         }
-        (_, Family::Leave) => Ok(NodeState::Gone(fault.at)),
+        (_, FaultCategory::Leave) => Ok(NodeState::Gone(fault.at)),
         (state, _) => Ok(state),
     }
 }
 
 fn end(state: NodeState, change: &FaultEvent<'_>) -> NodeState {
     match (state, change.fault.kind.family()) {
-        (NodeState::Down(until), Family::Crash | Family::Upgrade)
-        | (NodeState::Paused(until), Family::Pause)
+        (NodeState::Down(until), FaultCategory::Crash | FaultCategory::Upgrade)
+        | (NodeState::Paused(until), FaultCategory::Pause)
             if until == Some(change.time) =>
         {
             NodeState::Up

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap;
 use sim_core::world::{ClockError, Endpoint};
 
@@ -35,10 +35,10 @@ pub(super) struct Topology {
     pub(super) workload: u32,
     pub(super) late: Vec<NodeId>,
     /// The nodes that are exempt from random faults.
-    pub(super) spared: Vec<Seat>,
+    pub(super) spared: Vec<MachineId>,
     /// The region of each node that has one.
     pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
-    pub(super) clocks: BTreeMap<Seat, ClockError>,
+    pub(super) clocks: BTreeMap<MachineId, ClockError>,
     /// The placeholders, such as `it` and `rest`, that may replace node names in the fault being compiled.
     placeholders: Option<NodePlaceholders>,
     /// The roles that the protocol defines.
@@ -182,14 +182,14 @@ impl Topology {
             self.regions.push((node, region.clone(), span.clone()));
         }
         if given(&full.spared) == Some(true) {
-            self.spared.push(Seat(node.0));
+            self.spared.push(MachineId(node.0));
         }
         if let Some(clock) = section(&full.clock) {
             let error = ClockError {
                 offset_nanos: given(&clock.skew).map_or(0, |skew| skew.0),
                 drift_ppm: given(&clock.drift).map_or(0, |drift| drift.0),
             };
-            self.clocks.insert(Seat(node.0), error);
+            self.clocks.insert(MachineId(node.0), error);
         }
     }
 
@@ -233,7 +233,7 @@ impl Topology {
     }
 
     /// Resolves a placeholder. A node with the same name takes precedence.
-    fn placeholder(&self, word: &str) -> Option<Seat> {
+    fn placeholder(&self, word: &str) -> Option<MachineId> {
         let placeholders =
             self.placeholders.as_ref().filter(|_| self.names.find(word).is_none())?;
         match word {
@@ -388,12 +388,12 @@ impl Topology {
         }
         if let Some(group) = self.groups.get(word.text) {
             let exists = group.iter().all(|&node| self.check_exists(diagnostics, word, node));
-            let seats = group.iter().map(|node| Endpoint::Seat(Seat(node.0)));
+            let seats = group.iter().map(|node| Endpoint::Seat(MachineId(node.0)));
             return exists.then(|| seats.collect());
         }
         if let Some(node) = self.names.find(word.text) {
             let exists = self.check_exists(diagnostics, word, node);
-            return exists.then(|| vec![Endpoint::Seat(Seat(node.0))]);
+            return exists.then(|| vec![Endpoint::Seat(MachineId(node.0))]);
         }
         if let Some(number) = client_number(word.text) {
             if (1..=self.clients).contains(&number) {

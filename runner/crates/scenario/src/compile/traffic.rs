@@ -2,7 +2,7 @@
 
 use sim_core::chance::Chance;
 use sim_core::fault::FaultKind;
-use sim_core::world::{Traffic, World};
+use sim_core::world::{TrafficLimits, World};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::remedy::{remove, set, write};
@@ -12,8 +12,8 @@ pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
     world: &World,
-) -> Traffic {
-    let mut traffic = Traffic::default();
+) -> TrafficLimits {
+    let mut traffic = TrafficLimits::default();
     let Some(spec) = section(&document.network) else { return traffic };
     traffic.bandwidth = given(&spec.bandwidth);
     traffic.ordered = given(&spec.ordered).unwrap_or(traffic.ordered);

@@ -2,9 +2,9 @@
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::FaultKind;
-use sim_core::protocol::Kind;
+use sim_core::protocol::MessageKindId;
 use sim_core::schedule::StepName;
-use sim_core::swarm::Traps;
+use sim_core::swarm::TriggeredFaultSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{MOST_TIMES, Trap, TrapAction, Trigger};
 
@@ -79,7 +79,7 @@ pub(super) fn random_traps(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     faults: &RandomFaultsSpec,
-) -> Option<Traps> {
+) -> Option<TriggeredFaultSettings> {
     let at = faults.traps.as_ref()?;
     let TriggeredFaultsSpec { at: moments, count, after, lasting } = at.value.as_ref()?;
     let missing = [
@@ -126,7 +126,7 @@ pub(super) fn random_traps(
         moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
     let count = given(count).filter(|count| (1..=MAX_TRAPS).contains(count))?;
     let (after, lasting) = (swarm::span(after)?, swarm::span(lasting)?);
-    (!at.is_empty()).then_some(Traps { at, count, after, lasting })
+    (!at.is_empty()).then_some(TriggeredFaultSettings { at, count, after, lasting })
 }
 
 /// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
@@ -138,7 +138,7 @@ fn triggers_for(
     let Some(text) = name.value.as_deref() else { return Vec::new() };
     if text == MESSAGES {
         return (0..)
-            .map(Kind)
+            .map(MessageKindId)
             .zip(vocabulary.messages)
             .map(|(kind, _)| Trigger::Message(kind))
             .collect();
@@ -249,7 +249,7 @@ fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &Vocabulary,
     word: &Token<'_>,
-) -> Option<Kind> {
+) -> Option<MessageKindId> {
     let embedded = diagnostics.embedded_messages.iter().map(String::as_str);
     let names = vocabulary.messages.iter().copied().chain(embedded);
     let Some(kind) = names.clone().position(|known| known == word.text) else {
@@ -260,7 +260,7 @@ fn message_kind(
             help,
         );
     };
-    u8::try_from(kind).ok().map(Kind)
+    u8::try_from(kind).ok().map(MessageKindId)
 }
 
 /// Finds `text` in `known`, and reports an error if it is not there.

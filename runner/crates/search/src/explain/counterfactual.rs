@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::decide::{Sent, TrafficKind};
+use sim_core::decide::{TrafficHeader, TrafficKind};
 use sim_core::rng::Key;
-use sim_core::schedule::{ScheduledDecision, ScheduledFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
@@ -193,10 +193,10 @@ fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool 
 const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
     matches!(
         chosen,
-        ScheduledDecision::Message { sent: Sent { what: TrafficKind::Reply, .. }, .. }
+        ScheduledDecision::Message { sent: TrafficHeader { what: TrafficKind::Reply, .. }, .. }
             | ScheduledDecision::Message {
-                sent: Sent { what: TrafficKind::Request, .. },
-                fate: ScheduledFate::Lost,
+                sent: TrafficHeader { what: TrafficKind::Request, .. },
+                fate: ScheduledDelivery::Lost,
                 ..
             }
     )
@@ -249,7 +249,7 @@ const ROUND_NS: u64 = 10_000;
 const fn length(chosen: &ScheduledDecision) -> Option<u64> {
     match chosen {
         ScheduledDecision::Message {
-            fate: ScheduledFate::Arrives { after: Some(after), .. },
+            fate: ScheduledDelivery::Arrives { after: Some(after), .. },
             ..
         } => Some(after.as_nanos()),
         ScheduledDecision::Timer { is, .. } | ScheduledDecision::Sync { is, .. } => {
@@ -263,7 +263,7 @@ fn with_length(chosen: &ScheduledDecision, nanos: u64) -> ScheduledDecision {
     let mut other = chosen.clone();
     let length = Duration::from_nanos(nanos);
     match &mut other {
-        ScheduledDecision::Message { fate: ScheduledFate::Arrives { after, .. }, .. } => {
+        ScheduledDecision::Message { fate: ScheduledDelivery::Arrives { after, .. }, .. } => {
             *after = Some(length)
         }
         ScheduledDecision::Timer { is, .. } | ScheduledDecision::Sync { is, .. } => *is = length,

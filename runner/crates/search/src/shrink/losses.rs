@@ -1,9 +1,9 @@
 //! Replaces individually dropped messages with an equivalent partition or cut link. A fault is easier to read, and
 //! still applies when the protocol's messages change.
 
-use sim_core::decide::Sent;
+use sim_core::decide::TrafficHeader;
 use sim_core::id::Endpoint;
-use sim_core::schedule::{ScheduledDecision, ScheduledFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::{Duration, Time};
 
 use sim_record::variation::Variation;
@@ -67,8 +67,8 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
     let decisions = scenario.decisions(draft.seed, &Variation::default());
     let losses = decisions.iter().filter_map(|decision| {
         let ScheduledDecision::Message {
-            sent: Sent { from, to, .. },
-            fate: ScheduledFate::Lost,
+            sent: TrafficHeader { from, to, .. },
+            fate: ScheduledDelivery::Lost,
             ..
         } = decision.chosen
         else {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use sim_core::Duration;
-use sim_core::schedule::{ScheduledDecision, ScheduledFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
 use sim_record::variation::Decision;
@@ -28,8 +28,8 @@ pub(super) fn parse(decision: &Decision, typed: &str) -> Result<ScheduledDecisio
     Ok(match &decision.chosen {
         ScheduledDecision::Message { sent, nth, .. } => {
             let fate = match typed {
-                "drop" => ScheduledFate::Lost,
-                _ => ScheduledFate::Arrives { after: Some(length()?), copy: None },
+                "drop" => ScheduledDelivery::Lost,
+                _ => ScheduledDelivery::Arrives { after: Some(length()?), copy: None },
             };
             ScheduledDecision::Message { sent: *sent, nth: *nth, fate }
         }

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use sim_core::Time;
-use sim_core::history::{Moment, Reading, Value};
+use sim_core::history::{GenericOperation, HistoryTimestamp, Value};
 
 use super::edn::{EdnValue, is_keyword};
 use super::elle;
@@ -40,7 +40,7 @@ pub(super) fn mixes_kinds(history: &[Operation]) -> bool {
     readings().any(is_transaction) && !readings().all(is_transaction)
 }
 
-pub(super) const fn is_transaction(reading: &Reading) -> bool {
+pub(super) const fn is_transaction(reading: &GenericOperation) -> bool {
     reading.object.is_none() && reading.accesses.is_some()
 }
 
@@ -136,7 +136,7 @@ fn declined(operation: &Operation) -> bool {
 }
 
 /// Whether this is one of the register operations that Knossos supports.
-fn is_of_a_register(reading: &Reading) -> bool {
+fn is_of_a_register(reading: &GenericOperation) -> bool {
     matches!(reading.function, "read" | "write" | "cas" | "delete")
 }
 
@@ -186,7 +186,7 @@ fn events(history: &[Operation]) -> Vec<HistoryEvent<'_>> {
     let mut open = Vec::new();
     for operation in history {
         let process = &mut processes[operation.client().index()];
-        let event = |moment: Moment, is_return| {
+        let event = |moment: HistoryTimestamp, is_return| {
             (
                 moment.order,
                 HistoryEvent { time: moment.time, is_return, process: *process, operation },

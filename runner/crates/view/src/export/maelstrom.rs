@@ -123,7 +123,7 @@ fn edn(value: &Json) -> EdnValue {
 #[cfg(test)]
 mod tests {
     use sim_core::Time;
-    use sim_core::history::{Moment, Reading};
+    use sim_core::history::{GenericOperation, HistoryTimestamp};
     use sim_core::id::{ClientId, RequestId};
 
     use super::*;
@@ -137,13 +137,19 @@ mod tests {
     ) -> String {
         let json = |text: &str| Value::Name(text.to_owned());
         let (given, found) = (json(given), found.map(json));
-        let reading =
-            Reading { function, object: None, given, found, declined: false, accesses: None };
+        let reading = GenericOperation {
+            function,
+            object: None,
+            given,
+            found,
+            declined: false,
+            accesses: None,
+        };
         let text = text(vec![Operation {
             id: RequestId { client: ClientId(0), number: 1 },
             asked: String::new(),
-            invoked: Moment { time: Time::ZERO, order: 1 },
-            ended: Some(Moment { time: Time::ZERO, order: 2 }),
+            invoked: HistoryTimestamp { time: Time::ZERO, order: 1 },
+            ended: Some(HistoryTimestamp { time: Time::ZERO, order: 2 }),
             how,
             told: None,
             reading: Some(reading),

@@ -1,15 +1,15 @@
 //! Describes how many faults of each kind a sweep injected.
 
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 
 use sim_text::words::{grouped, many};
 
 /// Formats one item for each kind of fault that occurred, with the total in front of the first. For example:
 /// `3 injected: 2 crashes (1 while handling an event)` and `1 pause`.
-pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
-    let fault = |family: Family| match (family, numbers[family as usize]) {
+pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -> Vec<String> {
+    let fault = |family: FaultCategory| match (family, numbers[family as usize]) {
         (_, 0) => None,
-        (Family::Crash, crashes) => {
+        (FaultCategory::Crash, crashes) => {
             let noun = if crashes == 1 { "crash" } else { "crashes" };
             Some(match cut_steps {
                 0 => format!("{} {noun}", grouped(crashes)),
@@ -22,7 +22,7 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
         }
         (family, count) => Some(many(count, noun(family))),
     };
-    let mut faults: Vec<String> = Family::ALL.into_iter().filter_map(fault).collect();
+    let mut faults: Vec<String> = FaultCategory::ALL.into_iter().filter_map(fault).collect();
     match faults.first_mut() {
         Some(first) => *first = format!("{} injected: {first}", grouped(numbers.iter().sum())),
         None => faults.push(String::from("none")),
@@ -31,27 +31,27 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
 }
 
 /// Returns the singular noun that reports use for a kind of fault.
-pub(super) const fn noun(family: Family) -> &'static str {
+pub(super) const fn noun(family: FaultCategory) -> &'static str {
     match family {
-        Family::Cut => "cut link",
-        Family::Clog => "stalled link",
-        Family::Link => "slow or lossy link",
-        Family::Resume => "resumed node",
-        Family::Start => "late start",
-        Family::Leave => "departure",
-        Family::Jump => "clock jump",
-        Family::ClockStops => "stopped clock",
-        Family::DiskFails => "disk failure",
-        Family::DiskFull => "full disk",
-        Family::DiskSlow => "slow disk",
-        Family::DiskRots => "corrupted record",
-        Family::DiskForgets => "wiped disk",
-        Family::Buggify => "forced rare code path",
-        Family::Corrupt => "Byzantine node",
-        Family::Heal => "network repair",
-        Family::Drop => "dropped message",
-        Family::Delay => "delayed message",
-        Family::Copy => "duplicated message",
+        FaultCategory::Cut => "cut link",
+        FaultCategory::Clog => "stalled link",
+        FaultCategory::Link => "slow or lossy link",
+        FaultCategory::Resume => "resumed node",
+        FaultCategory::Start => "late start",
+        FaultCategory::Leave => "departure",
+        FaultCategory::Jump => "clock jump",
+        FaultCategory::ClockStops => "stopped clock",
+        FaultCategory::DiskFails => "disk failure",
+        FaultCategory::DiskFull => "full disk",
+        FaultCategory::DiskSlow => "slow disk",
+        FaultCategory::DiskRots => "corrupted record",
+        FaultCategory::DiskForgets => "wiped disk",
+        FaultCategory::Buggify => "forced rare code path",
+        FaultCategory::Corrupt => "Byzantine node",
+        FaultCategory::Heal => "network repair",
+        FaultCategory::Drop => "dropped message",
+        FaultCategory::Delay => "delayed message",
+        FaultCategory::Copy => "duplicated message",
         other => other.name(),
     }
 }
@@ -62,10 +62,10 @@ mod tests {
 
     #[test]
     fn mid_step_crashes_are_not_counted_twice() {
-        let mut numbers = [0; Family::ALL.len()];
+        let mut numbers = [0; FaultCategory::ALL.len()];
         assert_eq!(faults(numbers, 0), ["none"]);
-        numbers[Family::Crash as usize] = 10_000;
-        numbers[Family::Jump as usize] = 1;
+        numbers[FaultCategory::Crash as usize] = 10_000;
+        numbers[FaultCategory::Jump as usize] = 1;
         assert_eq!(faults(numbers, 0), ["10,001 injected: 10,000 crashes", "1 clock jump"]);
         let some =
             ["10,001 injected: 10,000 crashes (997 while handling an event)", "1 clock jump"];

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim_core::Duration;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 
 use crate::report::figures::EstimateReport;
 use crate::report::{Report, Session};
@@ -297,8 +297,9 @@ impl From<PropertyResult> for PropertyReport {
 impl ActivityTotals {
     fn new(summary: &Summary) -> Self {
         let totals = &summary.totals;
-        let faults =
-            Family::ALL.into_iter().map(|family| (family.name(), totals.faults[family as usize]));
+        let faults = FaultCategory::ALL
+            .into_iter()
+            .map(|family| (family.name(), totals.faults[family as usize]));
         let kinds =
             summary.expectations.words.messages.iter().copied().zip(totals.kinds.iter().copied());
         let points = summary.reached.iter().map(|(point, reached)| {

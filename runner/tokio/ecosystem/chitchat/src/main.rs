@@ -11,11 +11,11 @@ use chitchat::{ChitchatConfig, ChitchatId, FailureDetectorConfig, spawn_chitchat
 use serde::Deserialize;
 use sim_core::NodeId;
 use sim_core::Time;
-use sim_core::check::{Goal, Step};
-use sim_core::client::OneReply;
+use sim_core::check::{LivenessChecker, Step};
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{Operations, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_runner::Catalogue;
@@ -91,7 +91,7 @@ struct Convergence {
     since: Option<Time>,
 }
 
-impl Goal<Process<SimulatedCluster>> for Convergence {
+impl LivenessChecker<Process<SimulatedCluster>> for Convergence {
     fn observe(&mut self, step: &Step<'_, Process<SimulatedCluster>>) {
         let Some(view) = step.state.map(Process::state) else { return };
         if self.views.get(&step.node) != Some(&view) {
@@ -122,20 +122,20 @@ impl Program for SimulatedCluster {
     type Reply = Output;
     type Record = Call;
     type State = View;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         sim_tokio::run(node.clone(), &[], serve(node)).await;
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
 
 impl Subject for SimulatedCluster {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "chitchat";
     const PROMISE: &'static str = "all nodes end up with the owner's keys";

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use sim_core::NodeId;
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{Operations, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
@@ -79,20 +79,20 @@ impl Program for SimulatedStore {
     type Reply = Output;
     type Record = Call;
     type State = ();
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         sim_tokio::run(node.clone(), &["writer"], serve(node)).await;
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
 
 impl Subject for SimulatedStore {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "slatedb";
     const PROMISE: &'static str = "a durable write is never lost";

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::protocol::Never;
 use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use sim_core::{Cluster, Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 use spec::Message;
 use spec::register::{self, LENGTH, MAX_LATENCY, MIN_LATENCY, NODES, Outbox, PERIOD, Replica};
 
@@ -53,14 +53,15 @@ fn simulate(seed: u64) {
     let mut world = World::calm(NODES as u32, Time::from_nanos(LENGTH));
     world.network.link.latency =
         (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
-    let endpoint = |node: usize| Endpoint::Seat(Seat(node as u32));
+    let endpoint = |node: usize| Endpoint::Seat(MachineId(node as u32));
     for outage in register::outages(seed) {
         let (at, until) = (Time::from_nanos(outage.from), Some(Time::from_nanos(outage.until)));
         let groups = vec![
             vec![endpoint(outage.isolated)],
             register::others(outage.isolated).map(endpoint).collect(),
         ];
-        let crash = FaultKind::Crash { seats: vec![Seat(outage.crashed as u32)], mid_step: false };
+        let crash =
+            FaultKind::Crash { seats: vec![MachineId(outage.crashed as u32)], mid_step: false };
         world.faults.extend([crash, FaultKind::Partition { groups }].map(|kind| Fault {
             at,
             until,

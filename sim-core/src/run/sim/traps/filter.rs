@@ -4,7 +4,7 @@
 
 use super::TriggerEvent;
 use crate::contract::decide::StepCause;
-use crate::contract::protocol::Kind;
+use crate::contract::protocol::MessageKindId;
 use crate::environment::schedule::StepName;
 use crate::environment::trap::Trigger;
 
@@ -21,12 +21,12 @@ const REQUEST_STEP: u64 = 1 << 5;
 const DISK_STEP: u64 = 1 << 6;
 
 /// Bits 16 to 31 are for steps that handle a message.
-const fn message_step(kind: Kind) -> u64 {
+const fn message_step(kind: MessageKindId) -> u64 {
     1 << (16 + kind.0 % 16)
 }
 
 /// Bits 32 to 63 are for messages that are sent.
-const fn message(kind: Kind) -> u64 {
+const fn message(kind: MessageKindId) -> u64 {
     1 << (32 + kind.0 % 32)
 }
 

@@ -6,7 +6,7 @@ use sim_core::client::Answer;
 use sim_core::history::Outcome;
 use sim_core::id::{ClientId, NodeId};
 use sim_core::world::Endpoint;
-use sim_core::{RequestId, Seat, Time};
+use sim_core::{MachineId, RequestId, Time};
 
 use super::RunRecorder;
 use crate::chronicle::in_flight::OutgoingMessage;
@@ -106,7 +106,7 @@ impl RunRecorder {
             Answer::Redirect(_) => "redirect",
         };
         // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
-        let seats = (0..self.environment.world.seats()).map(Seat);
+        let seats = (0..self.environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| self.environment.world.identity(*seat) == from);
         let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
         let sent = OutgoingMessage::of(seats[0], kind, &line);

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use sim_core::events::Effect as EngineEffect;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::world::Endpoint;
-use sim_core::{Seat, Time};
+use sim_core::{MachineId, Time};
 
 use super::{ProcessTraceState, RunRecorder};
 use crate::chronicle::forged::HonestMessages;
@@ -39,14 +39,14 @@ impl RunRecorder {
 
     /// Notes in the text trace that a protocol event has triggered a fault. The structured trace records the fault
     /// later, when it takes effect.
-    pub(super) fn fault_triggered(&mut self, time: Time, seat: Seat, fault: &Fault) {
+    pub(super) fn fault_triggered(&mut self, time: Time, seat: MachineId, fault: &Fault) {
         let text = words::triggered_fault(&self.environment, fault);
         self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
     }
 
     pub(super) fn deviated(
         &mut self,
-        seat: Seat,
+        seat: MachineId,
         honest: &[EngineEffect<'_>],
         forged: &[EngineEffect<'_>],
     ) {
@@ -68,7 +68,7 @@ impl RunRecorder {
         self.seats[seat.index()].honest = Some(would);
     }
 
-    pub(super) fn disk_lost(&mut self, time: Time, seat: Seat, writes: &[String]) {
+    pub(super) fn disk_lost(&mut self, time: Time, seat: MachineId, writes: &[String]) {
         let (me, text) = (Some(Endpoint::Seat(seat)), words::lost(&self.environment, writes));
         self.write(time, me, line("disk", &text));
         if self.now.is_some() {
@@ -78,7 +78,7 @@ impl RunRecorder {
         }
     }
 
-    pub(super) fn crashed(&mut self, time: Time, seat: Seat, cut: Option<(usize, usize)>) {
+    pub(super) fn crashed(&mut self, time: Time, seat: MachineId, cut: Option<(usize, usize)>) {
         let me = Some(Endpoint::Seat(seat));
         let ProcessTraceState { since, refuses, .. } = self.seats[seat.index()];
         let in_step = self.trace_buffer.open().is_some_and(|block| block.actor == me);
@@ -102,7 +102,7 @@ impl RunRecorder {
     }
 
     /// Discards everything that a process loses when it stops: queued messages, timers, pending syncs and state.
-    pub(super) fn forget(&mut self, seat: Seat, before: Time, at: Option<Time>) {
+    pub(super) fn forget(&mut self, seat: MachineId, before: Time, at: Option<Time>) {
         for (due, id) in self.in_flight.take_queued_at(Endpoint::Seat(seat), before) {
             self.update_delivery(id, |_| DeliveryStatus::Forgotten(at.unwrap_or(due)));
         }

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use sim_core::events::Undelivered;
+use sim_core::events::NonDeliveryReason;
 use sim_core::world::Endpoint;
-use sim_core::{Fate, Time};
+use sim_core::{DeliveryOutcome, Time};
 
 use super::RunRecorder;
 use crate::chronicle::in_flight::{OutgoingMessage, PendingDelivery};
@@ -14,14 +14,16 @@ use crate::words;
 
 impl RunRecorder {
     /// Records the network's decision about the message that was just sent.
-    pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: Fate) {
+    pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: DeliveryOutcome) {
         self.trace_buffer.fate(to, fate);
         let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
         let lie = self.honest_text(&sent, to);
         let (latency, copy, end) = match fate {
-            Fate::Cut => (None, None, DeliveryStatus::Cut(None)),
-            Fate::Lost => (None, None, DeliveryStatus::Lost),
-            Fate::Arrives { after, copy } => (Some(after), copy, DeliveryStatus::UnderWay),
+            DeliveryOutcome::Cut => (None, None, DeliveryStatus::Cut(None)),
+            DeliveryOutcome::Lost => (None, None, DeliveryStatus::Lost),
+            DeliveryOutcome::Arrives { after, copy } => {
+                (Some(after), copy, DeliveryStatus::UnderWay)
+            }
         };
         for (latency, is_copy) in [(latency, false)].into_iter().chain(copy.map(|_| (copy, true))) {
             let id = MessageId(self.messages.next());
@@ -70,12 +72,12 @@ impl RunRecorder {
         time: Time,
         from: Endpoint,
         to: Endpoint,
-        why: Undelivered,
+        why: NonDeliveryReason,
     ) {
         let flight = self.in_flight.take_undeliverable(from, to, time);
         // Only show a postponed message if an adversarial scheduler delayed it. Otherwise it is just ordinary queueing.
         if self.environment.world.network.scheduler.is_some()
-            || !matches!(why, Undelivered::PutOff { .. })
+            || !matches!(why, NonDeliveryReason::PutOff { .. })
         {
             let line =
                 self.not_delivered((from, to), flight.as_ref().map(|flight| &flight.sent), why);
@@ -84,16 +86,16 @@ impl RunRecorder {
         }
         let Some(flight) = flight else { return };
         self.update_delivery(flight.id, |so_far| match (why, so_far) {
-            (Undelivered::Cut, _) => DeliveryStatus::Cut(Some(time)),
-            (Undelivered::Down, _) => DeliveryStatus::Down(time),
-            (Undelivered::Held, DeliveryStatus::Held(since)) => DeliveryStatus::Held(since),
-            (Undelivered::Held, _) => DeliveryStatus::Held(time),
-            (Undelivered::PutOff { .. }, _) => DeliveryStatus::UnderWay,
+            (NonDeliveryReason::Cut, _) => DeliveryStatus::Cut(Some(time)),
+            (NonDeliveryReason::Down, _) => DeliveryStatus::Down(time),
+            (NonDeliveryReason::Held, DeliveryStatus::Held(since)) => DeliveryStatus::Held(since),
+            (NonDeliveryReason::Held, _) => DeliveryStatus::Held(time),
+            (NonDeliveryReason::PutOff { .. }, _) => DeliveryStatus::UnderWay,
         });
         match why {
-            Undelivered::Held => self.in_flight.hold(to, flight),
-            Undelivered::PutOff { until } => self.in_flight.insert(to, until, flight),
-            Undelivered::Cut | Undelivered::Down => {}
+            NonDeliveryReason::Held => self.in_flight.hold(to, flight),
+            NonDeliveryReason::PutOff { until } => self.in_flight.insert(to, until, flight),
+            NonDeliveryReason::Cut | NonDeliveryReason::Down => {}
         }
     }
 
@@ -102,7 +104,7 @@ impl RunRecorder {
         &self,
         (from, to): (Endpoint, Endpoint),
         sent: Option<&OutgoingMessage>,
-        why: Undelivered,
+        why: NonDeliveryReason,
     ) -> TraceLine {
         let what = match sent {
             Some(OutgoingMessage { request: Some(id), is_retry: true, .. }) => {

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use sim_core::events::{Effect as EngineEffect, Input, Process};
-use sim_core::protocol::DiskDone;
+use sim_core::protocol::SyncOutcome;
 use sim_core::world::Endpoint;
-use sim_core::{Seat, Time};
+use sim_core::{MachineId, Time};
 
 use super::{RunRecorder, displayed_role};
 use crate::chronicle::in_flight::OutgoingMessage;
@@ -24,7 +24,7 @@ impl RunRecorder {
     pub(super) fn input(
         &mut self,
         time: Time,
-        seat: Seat,
+        seat: MachineId,
         input: &Input<'_>,
         process: &Process<'_>,
     ) {
@@ -54,7 +54,7 @@ impl RunRecorder {
                 self.record_event(time, Some(me), EventKind::Timer(name), set);
                 None
             }
-            Input::Disk { done: DiskDone::Synced(tag) | DiskDone::Failed(tag) } => {
+            Input::Disk { done: SyncOutcome::Synced(tag) | SyncOutcome::Failed(tag) } => {
                 let began = now.syncs.remove(tag);
                 self.record_event(
                     time,
@@ -73,7 +73,7 @@ impl RunRecorder {
         }
     }
 
-    pub(super) fn effect(&mut self, seat: Seat, effect: &EngineEffect<'_>) {
+    pub(super) fn effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>) {
         self.trace_buffer.replace_flush_line(seat, "synced with no delay");
         let line = words::effect(&self.environment, effect);
         let kind = match effect {
@@ -92,7 +92,7 @@ impl RunRecorder {
     }
 
     /// Converts an engine effect that stays within the node, such as a timer or disk write, into its trace form.
-    fn local_effect(&mut self, seat: Seat, effect: &EngineEffect<'_>, text: &str) -> Effect {
+    fn local_effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>, text: &str) -> Effect {
         let (now, state) = (self.now, &mut self.seats[seat.index()]);
         match effect {
             EngineEffect::SetTimer { timer, delay } => {
@@ -122,7 +122,7 @@ impl RunRecorder {
         }
     }
 
-    pub(super) fn durable(&mut self, time: Time, seat: Seat) {
+    pub(super) fn durable(&mut self, time: Time, seat: MachineId) {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
         let text = format!("synced; the node was waiting since {}", state.since);
         let step = state.waiting.take();
@@ -130,7 +130,7 @@ impl RunRecorder {
         self.write_cause(time, me, TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
-    pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
+    pub(super) fn stepped(&mut self, seat: MachineId, process: &Process<'_>) {
         self.trace_buffer.replace_flush_line(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.environment.state(process));

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_core::id::ClientId;
 use sim_core::schedule::{Schedule, ScheduledDecision};
 use sim_core::swarm::Swarm;
@@ -53,7 +53,7 @@ pub(super) fn expectations(
     }
 }
 
-fn families(outline: &Outline) -> Vec<Family> {
+fn families(outline: &Outline) -> Vec<FaultCategory> {
     let planned = outline.world.faults.iter().map(|fault| fault.kind.family());
     let drawn = outline.swarm.iter().flat_map(Swarm::families);
     let traps = outline.world.traps.iter().map(|trap| trap.blow.family());

@@ -5,13 +5,13 @@ pub(super) use std::rc::Rc;
 
 pub(super) use sim_core::chance::{Chance, Delay};
 pub(super) use sim_core::check::{Invariant, Step};
-pub(super) use sim_core::client::{OneReply, Scripted};
-pub(super) use sim_core::events::{Event, Follower, Untyped};
+pub(super) use sim_core::client::{ScriptedTask, SingleReplyClient};
+pub(super) use sim_core::events::{Event, Follower, ObserverAdapter};
 pub(super) use sim_core::fault::{Ailment, Fault, FaultKind};
 pub(super) use sim_core::id::NodeId;
-pub(super) use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
 pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
-pub(super) use sim_core::{Context, Duration, RequestId, Seat, Setup, Simulation, Time};
+pub(super) use sim_core::{Context, Duration, MachineId, RequestId, Setup, Simulation, Time};
 
 use super::super::{TextTrace, build_header};
 use crate::chronicle::RunRecorder;
@@ -64,7 +64,7 @@ impl Protocol for PrimaryBackupRegister {
         Self { me, value: 0, copies: 0, asked: None }
     }
 
-    fn restore(&mut self, found: Recovered<Value>) {
+    fn restore(&mut self, found: RecoveredRecords<Value>) {
         tracing::warn!("was down");
         self.value = found.records().last().map_or(0, |Value(value)| value);
     }
@@ -108,8 +108,8 @@ impl Protocol for PrimaryBackupRegister {
         }
     }
 
-    fn kind(message: &Message) -> Kind {
-        Kind(u8::from(matches!(message, Message::Copied { .. })))
+    fn kind(message: &Message) -> MessageKindId {
+        MessageKindId(u8::from(matches!(message, Message::Copied { .. })))
     }
 
     fn role(&self) -> &'static str {
@@ -137,7 +137,7 @@ impl Invariant<PrimaryBackupRegister> for ForbiddenValueInvariant {
     }
 }
 
-pub(super) type RegisterClient = OneReply<PrimaryBackupRegister>;
+pub(super) type RegisterClient = SingleReplyClient<PrimaryBackupRegister>;
 
 pub(super) fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
@@ -156,17 +156,17 @@ pub(super) fn fault(at: u64, until: Option<u64>, kind: FaultKind) -> Fault {
 }
 
 pub(super) fn seats(numbers: &[u32]) -> Vec<Endpoint> {
-    numbers.iter().map(|&number| Endpoint::Seat(Seat(number))).collect()
+    numbers.iter().map(|&number| Endpoint::Seat(MachineId(number))).collect()
 }
 
-pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted<Request, u64> {
-    Scripted { at: ms(at), through: NodeId(through), task, expect: None }
+pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> ScriptedTask<Request, u64> {
+    ScriptedTask { at: ms(at), through: NodeId(through), task, expect: None }
 }
 
 /// Runs the script and returns the text trace.
 pub(super) fn run(
     world: World,
-    script: Vec<Scripted<Request, u64>>,
+    script: Vec<ScriptedTask<Request, u64>>,
     options: StoryOptions,
 ) -> String {
     run_as(&Names::letters(3), world, script, options)
@@ -175,7 +175,7 @@ pub(super) fn run(
 pub(super) fn run_as(
     names: &Names,
     world: World,
-    script: Vec<Scripted<Request, u64>>,
+    script: Vec<ScriptedTask<Request, u64>>,
     options: StoryOptions,
 ) -> String {
     render(names, world.clone(), &world, script, options, None)
@@ -186,7 +186,7 @@ pub(super) fn render(
     names: &Names,
     world: World,
     base: &World,
-    script: Vec<Scripted<Request, u64>>,
+    script: Vec<ScriptedTask<Request, u64>>,
     options: StoryOptions,
     judge: Option<&str>,
 ) -> String {
@@ -200,7 +200,7 @@ pub(super) fn render(
     setup.script = script;
     setup.invariants = vec![("no_thirteen", Box::new(ForbiddenValueInvariant))];
     let mut simulation = Simulation::new(setup);
-    simulation.follow(Box::new(Untyped(Rc::clone(&recorder))));
+    simulation.follow(Box::new(ObserverAdapter(Rc::clone(&recorder))));
     simulation.run();
     let judged = judge.map(|says| simulation.violation_at_end("linearizable", says.into()));
     let violation = simulation.violation().cloned().or(judged);
@@ -236,7 +236,7 @@ pub(super) fn render(
 }
 
 /// Runs the script and returns one line per event.
-pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Vec<String> {
+pub(super) fn headlines(world: World, script: Vec<ScriptedTask<Request, u64>>) -> Vec<String> {
     #[derive(Default)]
     struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 
@@ -252,7 +252,7 @@ pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Ve
     let mut setup = Setup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     let mut simulation = Simulation::new(setup);
-    simulation.follow(Box::new(Untyped(lines)));
+    simulation.follow(Box::new(ObserverAdapter(lines)));
     simulation.run();
     kept.take()
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim_core::Duration;
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 
 use crate::report::fault_counts::noun;
 use crate::report::{Report, Session, human};
@@ -96,7 +96,8 @@ impl SweepStatistics {
             runs: failures.count,
             causes: causes(report, session, property, failures),
         };
-        let faults = Family::ALL.map(|family| (noun(family), totals.faults[family as usize]));
+        let faults =
+            FaultCategory::ALL.map(|family| (noun(family), totals.faults[family as usize]));
         let reached = |point| summary.reached.get(point).map_or(0, |reached| reached.seeds);
         let sent = totals.kinds.iter().copied().chain(std::iter::repeat(0));
         let messages: Vec<_> = words.messages.iter().copied().zip(sent).collect();
@@ -186,8 +187,10 @@ fn never(
     let missing = |counts: &[(&'static str, u64)]| {
         counts.iter().filter(|(_, count)| *count == 0).map(|(name, _)| *name).collect()
     };
-    let is_repair = |it: &Family| matches!(it, Family::Restart | Family::Resume | Family::Heal);
-    let families = Family::ALL.into_iter().filter(|family| !is_repair(family));
+    let is_repair = |it: &FaultCategory| {
+        matches!(it, FaultCategory::Restart | FaultCategory::Resume | FaultCategory::Heal)
+    };
+    let families = FaultCategory::ALL.into_iter().filter(|family| !is_repair(family));
     let faults: Vec<_> =
         families.map(|family| (family.name(), summary.totals.faults[family as usize])).collect();
     let mut never: Vec<(&str, Vec<&str>)> = vec![

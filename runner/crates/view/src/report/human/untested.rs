@@ -1,21 +1,21 @@
 //! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
-use sim_core::fault::Family;
+use sim_core::fault::FaultCategory;
 use sim_record::summary::Summary;
 
 /// The categories of faults that most protocols should survive, with the fault kinds in each.
-const FAULTS: [(&str, &[Family]); 4] = [
-    ("partitions", &[Family::Partition, Family::Cut]),
-    ("crashes", &[Family::Crash]),
-    ("pauses", &[Family::Pause]),
+const FAULTS: [(&str, &[FaultCategory]); 4] = [
+    ("partitions", &[FaultCategory::Partition, FaultCategory::Cut]),
+    ("crashes", &[FaultCategory::Crash]),
+    ("pauses", &[FaultCategory::Pause]),
     (
         "disk faults",
         &[
-            Family::DiskFails,
-            Family::DiskFull,
-            Family::DiskSlow,
-            Family::DiskRots,
-            Family::DiskForgets,
+            FaultCategory::DiskFails,
+            FaultCategory::DiskFull,
+            FaultCategory::DiskSlow,
+            FaultCategory::DiskRots,
+            FaultCategory::DiskForgets,
         ],
     ),
 ];
@@ -23,12 +23,12 @@ const FAULTS: [(&str, &[Family]); 4] = [
 /// The faults, messages and coverage points that never occurred, by category. Empty categories are omitted.
 pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
     let (totals, words) = (&summary.totals, &summary.expectations.words);
-    let injected = |families: &[Family]| {
+    let injected = |families: &[FaultCategory]| {
         families.iter().map(|family| totals.faults[*family as usize]).sum::<u64>()
     };
     let faults = [
-        ("message loss", totals.lost + injected(&[Family::Drop])),
-        ("duplicated messages", totals.duplicated + injected(&[Family::Copy])),
+        ("message loss", totals.lost + injected(&[FaultCategory::Drop])),
+        ("duplicated messages", totals.duplicated + injected(&[FaultCategory::Copy])),
     ];
     let faults =
         faults.into_iter().chain(FAULTS.map(|(name, families)| (name, injected(families))));

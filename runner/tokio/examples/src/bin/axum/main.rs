@@ -21,11 +21,11 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use serde::Deserialize;
 use service::{Bank, Flaw, Ledger};
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::client::OneReply;
+use sim_core::check::{Invariant, LivenessChecker, Step};
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
 use sim_core::{NodeId, RequestId, Time};
 use sim_runner::Catalogue;
@@ -61,7 +61,7 @@ impl Program for SimulatedPaymentService {
     type Record = Call;
     /// The payments that the bank has credited, or that a teller has confirmed.
     type State = Ledger;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -70,7 +70,7 @@ impl Program for SimulatedPaymentService {
         sim_tokio::run(node.clone(), &["bank", "teller1", "teller2"], program).await;
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
@@ -184,7 +184,7 @@ struct NoLostPayments {
     since: Option<Time>,
 }
 
-impl Goal<Process<SimulatedPaymentService>> for NoLostPayments {
+impl LivenessChecker<Process<SimulatedPaymentService>> for NoLostPayments {
     fn observe(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) {
         let (new, has_restarted) = self.entries.next(step);
         if has_restarted {
@@ -225,7 +225,7 @@ impl Goal<Process<SimulatedPaymentService>> for NoLostPayments {
 
 impl Subject for SimulatedPaymentService {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "http_payments";
     const PROMISE: &'static str = "each confirmed payment is credited exactly once";

@@ -11,10 +11,10 @@ use std::process::ExitCode;
 
 use serde::Deserialize;
 use sim_core::NodeId;
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
@@ -42,7 +42,7 @@ impl Program for SimulatedStore {
     type Reply = Output;
     type Record = Call;
     type State = ();
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -58,14 +58,14 @@ impl Program for SimulatedStore {
         sim_tokio::run(node.clone(), &["store"], program).await;
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
 
 impl Subject for SimulatedStore {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "pitfalls";
     const PROMISE: &'static str =

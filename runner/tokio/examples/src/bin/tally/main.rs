@@ -14,10 +14,10 @@ use serde::Deserialize;
 use service::{AddRequest, AuditLog, Entry};
 use sim_core::NodeId;
 use sim_core::check::linearizable::{self, Model};
-use sim_core::client::OneReply;
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{self, Flaws, Operations, OperationsOf, Point, Property, Subject};
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
@@ -64,7 +64,7 @@ impl Program for SimulatedCounterService {
     type Reply = u64;
     type Record = Call;
     type State = AuditLog;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -85,7 +85,7 @@ impl Program for SimulatedCounterService {
             .expect("the program runs until the node crashes");
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
@@ -154,7 +154,7 @@ impl Model for CounterModel {
 
 impl Subject for SimulatedCounterService {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "tally";
     const PROMISE: &'static str = "the counters never lose an addition";

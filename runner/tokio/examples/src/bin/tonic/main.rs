@@ -15,11 +15,11 @@ use std::process::ExitCode;
 
 use serde::Deserialize;
 use service::{Flaw, Log, Replica, Store, proto};
-use sim_core::check::{Goal, Step};
-use sim_core::client::OneReply;
+use sim_core::check::{LivenessChecker, Step};
+use sim_core::client::SingleReplyClient;
 use sim_core::files::Call;
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Kind, Medium};
+use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
 use sim_core::{NodeId, RequestId, Time};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
@@ -49,7 +49,7 @@ impl Program for ReplicatedStore {
     type Reply = Output;
     type Record = Call;
     type State = SharedLog;
-    const DISK: Medium<Call> = Medium::FILES;
+    const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -58,7 +58,7 @@ impl Program for ReplicatedStore {
         sim_tokio::run(node.clone(), &["store", "replica1", "replica2"], program).await;
     }
 
-    fn kind(packet: &Packet) -> Kind {
+    fn kind(packet: &Packet) -> MessageKindId {
         packet.kind()
     }
 }
@@ -121,7 +121,7 @@ struct LogConvergence {
     since: Option<Time>,
 }
 
-impl Goal<Process<ReplicatedStore>> for LogConvergence {
+impl LivenessChecker<Process<ReplicatedStore>> for LogConvergence {
     fn observe(&mut self, step: &Step<'_, Process<ReplicatedStore>>) {
         let Some(process) = step.state else { return };
         let place = step.node.index();
@@ -146,7 +146,7 @@ impl Goal<Process<ReplicatedStore>> for LogConvergence {
 
 impl Subject for ReplicatedStore {
     type Protocol = Process<Self>;
-    type Client = OneReply<Process<Self>>;
+    type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "grpc_store";
     const PROMISE: &'static str = "linearizable reads and writes through any replica";
