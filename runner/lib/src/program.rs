@@ -8,7 +8,7 @@ use std::process::ExitCode;
 
 use clap::Parser as _;
 use sim_record::run::{panics, signals};
-use sim_view::terminal::{Color, DOUBTFUL, complain};
+use sim_view::terminal::{ColorMode, DOUBTFUL, print_error};
 
 use crate::assets::Assets;
 use crate::commands::args::Cli;
@@ -31,7 +31,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
             ExitCode::from(commands::execute(catalogue, &released::global_assets_or(assets), &cli))
         }
         Err(_) if std::env::args_os().len() <= 1 => {
-            complain(Color::Auto, &commands::usage::first_steps(catalogue.scenarios()));
+            print_error(ColorMode::Auto, &commands::usage::first_steps(catalogue.scenarios()));
             ExitCode::from(2)
         }
         Err(error) => {
@@ -50,7 +50,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
 ///
 /// A library cannot enable the checks, since Cargo takes that setting from the root manifest. Stable Rust has no `cfg`
 /// for it either, so this function causes an overflow and checks whether it panics.
-fn warn_without_overflow_checks(color: Color) {
+fn warn_without_overflow_checks(color: ColorMode) {
     // Skip the check with `panic = "abort"`, where the deliberate overflow would kill the process.
     if cfg!(panic = "unwind") && !overflow_panics() {
         let warning = format!(
@@ -59,7 +59,7 @@ fn warn_without_overflow_checks(color: Color) {
              `overflow-checks = true` to `[profile.release]` in the root Cargo.toml, or set\n\
              CARGO_PROFILE_RELEASE_OVERFLOW_CHECKS=true, and build it again."
         );
-        complain(color, &warning);
+        print_error(color, &warning);
     }
 }
 

@@ -17,7 +17,7 @@ mod options;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use sim_os::{FileSystem, Ino};
+use sim_os::{FileSystem, InodeId};
 
 pub use self::blocking::BlockingFile;
 pub use self::directory::{
@@ -47,7 +47,7 @@ pub fn set_sync_covers_names(covers: bool) {
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
     at(path.as_ref(), |machine, path| {
-        let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
+        let ino = machine.fs().resolve(InodeId::ROOT, path, true)?;
         machine.fs().read(ino, 0, usize::MAX)
     })
 }
@@ -87,7 +87,7 @@ pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u6
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
     let (from, to) = (text(from.as_ref())?, text(to.as_ref())?);
-    let rename = |fs: &mut FileSystem| fs.rename((Ino::ROOT, from), (Ino::ROOT, to), true);
+    let rename = |fs: &mut FileSystem| fs.rename((InodeId::ROOT, from), (InodeId::ROOT, to), true);
     on_disk(format_args!("renaming {from:?} to {to:?}"), |machine| rename(machine.fs()))
 }
 
@@ -97,7 +97,7 @@ pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<
 /// Returns `NotFound` if the path does not exist, or `IsADirectory` if it is a directory.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
-    at(path.as_ref(), |machine, path| machine.fs().remove_file(Ino::ROOT, path))
+    at(path.as_ref(), |machine, path| machine.fs().remove_file(InodeId::ROOT, path))
 }
 
 /// Returns the absolute form of a path, with `.` and `..` resolved.
@@ -124,8 +124,9 @@ pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
 /// Returns `NotFound` if `original` does not exist, `PermissionDenied` if it is a directory, or `AlreadyExists` if
 /// `link` exists.
 pub async fn hard_link(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
-    let ino = at(original.as_ref(), |machine, path| machine.fs().resolve(Ino::ROOT, path, false))?;
-    at(link.as_ref(), |machine, path| machine.fs().link(ino, Ino::ROOT, path))
+    let ino =
+        at(original.as_ref(), |machine, path| machine.fs().resolve(InodeId::ROOT, path, false))?;
+    at(link.as_ref(), |machine, path| machine.fs().link(ino, InodeId::ROOT, path))
 }
 
 /// Unsupported: the simulated disk has no symbolic links.
@@ -145,7 +146,7 @@ pub async fn symlink(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::
 /// Always returns `NotFound` or `InvalidInput`, because a simulated disk has no symbolic links.
 pub async fn read_link(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     at(path.as_ref(), |machine, path| {
-        let ino = machine.fs().resolve(Ino::ROOT, path, false)?;
+        let ino = machine.fs().resolve(InodeId::ROOT, path, false)?;
         machine.fs().link_target(ino).map(PathBuf::from)
     })
 }

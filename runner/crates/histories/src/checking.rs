@@ -95,7 +95,7 @@ pub fn inapplicable(consistency: &str, model: Model) -> HistoryError {
 /// values.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub struct Settings {
+pub struct CheckSettings {
     /// The data type or workload.
     pub model: Model,
     /// The consistency model to check. A workload, such as `bank`, is checked against its own fixed guarantee instead.
@@ -112,7 +112,7 @@ pub struct Settings {
     pub lists_anomalies: bool,
 }
 
-impl From<CheckRequest> for Settings {
+impl From<CheckRequest> for CheckSettings {
     fn from(CheckRequest { model, consistency, initial, budget }: CheckRequest) -> Self {
         Self {
             model,
@@ -136,7 +136,7 @@ pub struct CheckReport {
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, such as stale reads of an eventually consistent set.
     pub notes: Vec<Explanation>,
-    /// All anomalies in a violating history, if [`Settings::lists_anomalies`] is set.
+    /// All anomalies in a violating history, if [`CheckSettings::lists_anomalies`] is set.
     pub anomalies: Vec<Explanation>,
     /// Whether the verdict is unknown because the file omits results. Another file from the same test may have them.
     pub lacks_results: bool,
@@ -180,13 +180,13 @@ impl RecordedHistory {
     /// after `should_continue` returns `false`.
     ///
     /// ```
-    /// use sim_histories::{CheckRequest, Settings, Verdict};
+    /// use sim_histories::{CheckRequest, CheckSettings, Verdict};
     ///
     /// // Nothing wrote the 3, so the verdict depends on the initial value.
     /// let file = "{:process 0, :type :invoke, :f :read, :value nil}
     ///             {:process 0, :type :ok, :f :read, :value 3}";
     /// let mut history = sim_histories::read(file.as_bytes(), None).expect("a Jepsen history");
-    /// let mut settings = Settings::from(CheckRequest::about(&history).expect("a register"));
+    /// let mut settings = CheckSettings::from(CheckRequest::about(&history).expect("a register"));
     /// let checked = history.check(&settings, &|| true).expect("the settings apply");
     /// assert!(matches!(checked.verdict, Verdict::Unknown(_)));
     /// settings.initial = Some("3".into());
@@ -198,7 +198,7 @@ impl RecordedHistory {
     /// If the operations do not belong to the model, or the settings do not apply to it.
     pub fn check(
         &mut self,
-        settings: &Settings,
+        settings: &CheckSettings,
         should_continue: ShouldContinue<'_>,
     ) -> Result<CheckReport, HistoryError> {
         let model = settings.model;
@@ -244,7 +244,7 @@ impl RecordedHistory {
     /// Dispatches to the checker for the selected model.
     fn check_model(
         &mut self,
-        settings: &Settings,
+        settings: &CheckSettings,
         should_continue: ShouldContinue<'_>,
     ) -> Result<CheckReport, HistoryError> {
         match (settings.model, settings.model.workload_info()) {

@@ -3,7 +3,7 @@
 use sim_core::check::consistency::{Anomaly, Dependency, DependencyKind, Finding, RequiredOrder};
 
 use super::symbols::Symbol;
-use super::verdict::{Edge, Explanation};
+use super::verdict::{DependencyEdge, Explanation};
 use super::{Access, AccessKind, RecordedHistory};
 
 /// Lists the transactions involved in an anomaly, and explains the role of each.
@@ -78,7 +78,7 @@ pub(crate) fn explanation(
             DependencyKind::Session => "process",
             _ => "realtime",
         };
-        Edge { from: index(it.from), to: index(it.to), kind }
+        DependencyEdge { from: index(it.from), to: index(it.to), kind }
     };
     let cycle = found.cycle.iter().map(edge).collect();
     Explanation { anomaly, object, operations, because, stuck: None, cycle }

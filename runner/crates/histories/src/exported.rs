@@ -5,7 +5,7 @@
 //! such an export names the check to use, or states that none applies.
 
 use crate::{
-    CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings, inapplicable,
+    CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory, inapplicable,
 };
 
 /// The check name that an export uses when no check can reproduce its run's verdict.
@@ -21,14 +21,14 @@ pub(crate) struct ExportMetadata {
 }
 
 impl RecordedHistory {
-    /// Returns the check that the file requests, which can be passed to [`Settings::named`].
+    /// Returns the check that the file requests, which can be passed to [`CheckSettings::named`].
     #[must_use]
     pub fn requested_check(&self) -> Option<&str> {
         self.metadata.check.as_deref()
     }
 }
 
-impl Settings {
+impl CheckSettings {
     /// Returns settings for checking a history against the named workload or consistency model.
     ///
     /// # Errors

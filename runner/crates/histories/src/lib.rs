@@ -69,7 +69,7 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
-pub use self::checking::{Assumption, CheckReport, Guarantee, Settings, inapplicable};
+pub use self::checking::{Assumption, CheckReport, CheckSettings, Guarantee, inapplicable};
 use self::exported::ExportMetadata;
 pub use self::exported::NO_CHECK;
 use self::jepsen::JepsenParser;
@@ -80,12 +80,16 @@ use self::stream::InputStream;
 use self::symbols::{Symbol, SymbolTable};
 pub use self::unsupported::unreadable;
 pub use self::verdict::{
-    CheckRequest, Consistency, Edge, Explanation, FormattedOperation, ShouldContinue, Verdict,
+    CheckRequest, Consistency, DependencyEdge, Explanation, FormattedOperation, ShouldContinue,
+    Verdict,
 };
 
 /// The former name of [`CheckRequest`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use CheckRequest as Question;
+/// The former name of [`DependencyEdge`], kept for backward compatibility.
+#[doc(no_inline)]
+pub use DependencyEdge as Edge;
 /// The former name of [`FormattedOperation`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use FormattedOperation as Shown;

@@ -229,12 +229,12 @@ pub struct Explanation {
     /// The index of the operation that cannot be ordered with the others.
     pub stuck: Option<usize>,
     /// The dependency cycle, if there is one. `because` describes its edges in the same order.
-    pub cycle: Vec<Edge>,
+    pub cycle: Vec<DependencyEdge>,
 }
 
 /// A dependency between two transactions, given as indexes into [`Explanation::operations`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Edge {
+pub struct DependencyEdge {
     /// The earlier transaction.
     pub from: usize,
     /// The later transaction.

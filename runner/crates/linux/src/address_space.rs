@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim_os::Ino;
+use sim_os::InodeId;
 
 use crate::thread::Tid;
 use crate::tracee::GUEST_END;
@@ -32,7 +32,7 @@ pub(crate) enum MemoryBacking {
     Anonymous(u64),
     /// A System V segment.
     Segment(i32),
-    File(Ino),
+    File(InodeId),
 }
 
 /// Identifies a byte of memory independently of the address at which each process maps it.

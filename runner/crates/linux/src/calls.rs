@@ -25,7 +25,7 @@ use libc::{
     AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, O_CREAT, O_TRUNC, O_WRONLY,
 };
 use nix::errno::Errno;
-use sim_os::{FileSystem, Handle};
+use sim_os::{FileHandle, FileSystem};
 use syscalls::Sysno;
 
 use self::io::IoBuffers;
@@ -310,7 +310,7 @@ impl Guest {
     }
 
     /// Looks up the open file for a descriptor argument.
-    fn handle(&self, descriptor: u64) -> SyscallResult<Handle> {
+    fn handle(&self, descriptor: u64) -> SyscallResult<FileHandle> {
         Ok(self.process.descriptors.get(descriptor as u32)?)
     }
 }

@@ -10,7 +10,7 @@ use rand_chacha::rand_core::Rng as _;
 use sim_core::files::Call;
 use sim_core::{NodeId, Time};
 use sim_os::net::{Network, Packet};
-use sim_os::{DescriptorTable, FileSystem, Handle, Ino, Machine, Settings};
+use sim_os::{DescriptorTable, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
 
 use crate::calls::event_files::EventFile;
 use crate::calls::time::GuestClock;
@@ -88,7 +88,7 @@ pub struct Guest {
     pub(crate) scheduler: Scheduler,
     pub(crate) sockets: SocketTable,
     pub(crate) shared_memory: SharedMemory,
-    pub(crate) event_files: BTreeMap<Handle, EventFile>,
+    pub(crate) event_files: BTreeMap<FileHandle, EventFile>,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -110,7 +110,7 @@ impl Guest {
         mut random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
         let image = Arc::new(image);
-        let settings = Settings {
+        let settings = FileSystemSettings {
             sync_covers_names: !options.strict_fsync,
             stores_directories: true,
             is_limited: true,
@@ -211,9 +211,9 @@ impl Guest {
 }
 
 /// Fills a new file system, and returns the home directory.
-fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &[Call]) -> sim_os::Result<Ino> {
+fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &[Call]) -> sim_os::Result<InodeId> {
     image::install_builtins(fs, options)?;
-    let home = fs.resolve(Ino::ROOT, image::HOME, true)?;
+    let home = fs.resolve(InodeId::ROOT, image::HOME, true)?;
     if options.is_server {
         fs.equip_for_server();
         fs.set_permissions(home, 0o700)?;

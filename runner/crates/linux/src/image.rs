@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use sim_core::NodeId;
 use sim_os::net::address;
-use sim_os::{Builtin, Device, Errno, FileSystem, ImageEntry, ReadOnlyImage, START_DATE};
+use sim_os::{BuiltinEntry, Device, Errno, FileSystem, ImageEntry, ReadOnlyImage, START_DATE};
 use sim_text::inputs;
 
 use crate::abi::SECOND;
@@ -159,7 +159,7 @@ impl ReadOnlyImage for HostImage {
 
 /// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
 pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Result<()> {
-    let file = |text: String| Builtin::File(text.into_bytes());
+    let file = |text: String| BuiltinEntry::File(text.into_bytes());
     let processors = file(format!("0-{}\n", PROCESSORS - 1));
     let memory =
         ["MemTotal", "MemFree", "MemAvailable"].map(|it| format!("{it}: {} kB\n", MEMORY >> 10));
@@ -168,13 +168,13 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> s
         .map(|(node, name)| format!("{} {name}\n", address(NodeId(node))))
         .collect();
     let builtins = [
-        (HOME, Builtin::Directory),
-        ("tmp", Builtin::Directory),
-        ("dev/null", Builtin::Device(Device::Null)),
-        ("dev/zero", Builtin::Device(Device::Zero)),
-        ("dev/random", Builtin::Device(Device::Random)),
-        ("dev/urandom", Builtin::Device(Device::Random)),
-        ("dev/shm", Builtin::Directory),
+        (HOME, BuiltinEntry::Directory),
+        ("tmp", BuiltinEntry::Directory),
+        ("dev/null", BuiltinEntry::Device(Device::Null)),
+        ("dev/zero", BuiltinEntry::Device(Device::Zero)),
+        ("dev/random", BuiltinEntry::Device(Device::Random)),
+        ("dev/urandom", BuiltinEntry::Device(Device::Random)),
+        ("dev/shm", BuiltinEntry::Directory),
         ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n"))),
         ("etc/group", file(format!("sim:x:{USER}:\n"))),
         ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),

@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use sim_os::{Ino, Kind};
+use sim_os::{FileKind, InodeId};
 
 use crate::abi::{PAGE, StructBuilder, field};
 use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
@@ -41,7 +41,7 @@ pub(crate) fn interpreter_line(head: &[u8]) -> Option<Vec<String>> {
 }
 
 struct ElfFile {
-    ino: Ino,
+    ino: InodeId,
     is_relocatable: bool,
     entry: u64,
     headers_offset: u64,
@@ -107,16 +107,16 @@ impl Guest {
         fail(libc::ELOOP)
     }
 
-    fn open_executable(&mut self, path: &str) -> SyscallResult<Ino> {
+    fn open_executable(&mut self, path: &str) -> SyscallResult<InodeId> {
         self.prepare_lookup(path)?;
         let fs = self.machine.fs();
         let ino = fs.resolve(self.process.directory, path, true)?;
         let metadata = fs.metadata(ino);
-        let is_executable = metadata.kind == Kind::File && metadata.permissions & 0o100 != 0;
+        let is_executable = metadata.kind == FileKind::File && metadata.permissions & 0o100 != 0;
         if is_executable { Ok(ino) } else { fail(libc::EACCES) }
     }
 
-    fn read_elf(&mut self, ino: Ino) -> SyscallResult<ElfFile> {
+    fn read_elf(&mut self, ino: InodeId) -> SyscallResult<ElfFile> {
         let fs = self.machine.fs();
         let (head, length) = (fs.read(ino, 0, HEAD)?, fs.metadata(ino).length);
         if !is_x86_64(&head) || field(&head, 54, 2) != PROGRAM_HEADER_SIZE as u64 {

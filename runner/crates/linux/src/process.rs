@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::iter::once;
 use std::rc::Rc;
 
-use sim_os::{DescriptorTable, Ino, Machine};
+use sim_os::{DescriptorTable, InodeId, Machine};
 
 use crate::abi::StructBuilder;
 use crate::address_space::AddressSpace;
@@ -33,7 +33,7 @@ pub(crate) struct Process {
     /// Whether the process shares its parent's tracee and memory, as after `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: DescriptorTable,
-    pub(crate) directory: Ino,
+    pub(crate) directory: InodeId,
     pub(crate) umask: u32,
     pub(crate) signals: ProcessSignals,
     /// The signal to deliver when the parent exits; see `PR_SET_PDEATHSIG`.
@@ -66,7 +66,7 @@ impl Zombie {
 }
 
 impl Process {
-    pub(crate) fn init(machine: &mut Machine, tracee: Rc<Tracee>, directory: Ino) -> Self {
+    pub(crate) fn init(machine: &mut Machine, tracee: Rc<Tracee>, directory: InodeId) -> Self {
         machine.fs().retain(directory);
         Self {
             pid: INIT,

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
-use sim_os::{Ino, SharedPages};
+use sim_os::{InodeId, SharedPages};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::calls::segments::SharedMemorySegment;
@@ -23,7 +23,7 @@ use crate::termination::{SyscallError, SyscallResult, Termination};
 /// The shared memory of a guest.
 #[derive(Default)]
 pub(crate) struct SharedMemory {
-    files: BTreeMap<Ino, Arc<MemfdPages>>,
+    files: BTreeMap<InodeId, Arc<MemfdPages>>,
     pub(crate) segments: BTreeMap<i32, SharedMemorySegment>,
     /// The last number given to a segment or an anonymous mapping.
     pub(crate) last_number: u64,
@@ -83,7 +83,7 @@ impl SharedPages for MemfdPages {
 
 impl Guest {
     /// Returns the shared memory for a file, creating it if necessary.
-    pub(crate) fn pages_of(&mut self, ino: Ino) -> SyscallResult<Arc<MemfdPages>> {
+    pub(crate) fn pages_of(&mut self, ino: InodeId) -> SyscallResult<Arc<MemfdPages>> {
         if let Some(pages) = self.shared_memory.files.get(&ino) {
             return Ok(pages.clone());
         }
@@ -126,7 +126,7 @@ impl Guest {
     }
 
     /// Returns the files that the current process has mapped as shared within this range.
-    pub(crate) fn mapped_files(&self, start: u64, length: u64) -> Vec<Ino> {
+    pub(crate) fn mapped_files(&self, start: u64, length: u64) -> Vec<InodeId> {
         let memory = self.process.memory.borrow();
         let files =
             memory.shared_within(start, length).filter_map(|range| match range.first.backing {

@@ -11,8 +11,8 @@ mod transfer;
 use std::collections::{BTreeMap, VecDeque};
 
 use sim_core::{NodeId, Time};
-use sim_os::net::{self, Binding, Event, Network, Packet, Stream};
-use sim_os::{Handle, Kind, Machine, Readiness};
+use sim_os::net::{self, Event, Network, Packet, PortBinding, Stream};
+use sim_os::{FileHandle, FileKind, Machine, Readiness};
 
 pub(crate) use self::address::{SocketAddress, UnixSocketName};
 use self::options::SocketOptions;
@@ -53,10 +53,10 @@ pub(crate) struct Socket {
 
 enum SocketState {
     Unconnected,
-    Listener(Binding),
+    Listener(PortBinding),
     Stream(Stream),
-    Datagram(Binding),
-    UnixListener { backlog: usize, waiting: VecDeque<Handle> },
+    Datagram(PortBinding),
+    UnixListener { backlog: usize, waiting: VecDeque<FileHandle> },
     UnixStream,
 }
 
@@ -96,11 +96,11 @@ pub(crate) struct SocketTable {
     pub(crate) network: Network,
     /// Packets for other machines that the simulation has not collected yet.
     pub(crate) outgoing: Vec<(NodeId, Packet)>,
-    open: BTreeMap<Handle, Socket>,
-    handles: BTreeMap<net::Socket, Handle>,
-    unix_names: BTreeMap<UnixSocketName, Handle>,
+    open: BTreeMap<FileHandle, Socket>,
+    handles: BTreeMap<net::Socket, FileHandle>,
+    unix_names: BTreeMap<UnixSocketName, FileHandle>,
     /// The sockets whose readiness may have changed, each with the flags that edge-triggered pollers must report again.
-    changed: Vec<(Handle, Readiness)>,
+    changed: Vec<(FileHandle, Readiness)>,
     /// A counter that selects the next port to try when a socket is bound to port 0.
     chosen_ports: u16,
 }
@@ -116,29 +116,29 @@ impl SocketTable {
         machine: &mut Machine,
         protocol: SocketProtocol,
         process: Tid,
-    ) -> Handle {
-        let handle = machine.external(Kind::Socket);
+    ) -> FileHandle {
+        let handle = machine.external(FileKind::Socket);
         self.open.insert(handle, Socket::new(protocol, process));
         self.changed.push((handle, Readiness::NONE));
         handle
     }
 
-    pub(crate) fn contains(&self, handle: Handle) -> bool {
+    pub(crate) fn contains(&self, handle: FileHandle) -> bool {
         self.open.contains_key(&handle)
     }
 
-    pub(crate) fn get(&self, handle: Handle) -> SyscallResult<&Socket> {
+    pub(crate) fn get(&self, handle: FileHandle) -> SyscallResult<&Socket> {
         self.open.get(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
     /// Returns a socket for modification, and schedules an update of its readiness.
-    fn change(&mut self, handle: Handle) -> SyscallResult<&mut Socket> {
+    fn change(&mut self, handle: FileHandle) -> SyscallResult<&mut Socket> {
         self.changed.push((handle, Readiness::NONE));
         self.open.get_mut(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
     /// Changes a socket's state, and closes the network socket of its previous state.
-    fn set_state(&mut self, handle: Handle, state: SocketState) -> SyscallResult<()> {
+    fn set_state(&mut self, handle: FileHandle, state: SocketState) -> SyscallResult<()> {
         self.handles.extend(state.in_network().map(|socket| (socket, handle)));
         let old = std::mem::replace(&mut self.change(handle)?.state, state);
         self.leave_network(&old);
@@ -156,7 +156,7 @@ impl SocketTable {
     }
 
     /// Cleans up after a closed file, if it was a socket.
-    pub(crate) fn close(&mut self, machine: &mut Machine, handle: Handle) {
+    pub(crate) fn close(&mut self, machine: &mut Machine, handle: FileHandle) {
         let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);
         self.unix_names.retain(|_, named| *named != handle);

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Errno, Handle, LockOwner, Machine, ResourceLimit, Result};
+use crate::{Errno, FileHandle, LockOwner, Machine, ResourceLimit, Result};
 
 /// Descriptors that do not count towards the limit: the standard streams, and WASI's root directory.
 const PREOPENED: u64 = 4;
 
-/// The descriptors of a process. Each holds one reference to its [`Handle`].
+/// The descriptors of a process. Each holds one reference to its [`FileHandle`].
 #[derive(Default)]
 pub struct DescriptorTable {
     slots: BTreeMap<u32, DescriptorEntry>,
@@ -19,7 +19,7 @@ pub struct DescriptorTable {
 
 #[derive(Clone)]
 struct DescriptorEntry {
-    handle: Handle,
+    handle: FileHandle,
     closes_on_exec: bool,
 }
 
@@ -34,7 +34,7 @@ impl DescriptorTable {
         Self::new(machine.server_streams(), process)
     }
 
-    fn new(streams: [Handle; 3], process: u32) -> Self {
+    fn new(streams: [FileHandle; 3], process: u32) -> Self {
         let slot = |handle| DescriptorEntry { handle, closes_on_exec: false };
         Self { slots: (0..).zip(streams.map(slot)).collect(), open_below: 0, process }
     }
@@ -52,16 +52,21 @@ impl DescriptorTable {
     }
 
     /// Returns the open file that a descriptor refers to.
-    pub fn get(&self, descriptor: u32) -> Result<Handle> {
+    pub fn get(&self, descriptor: u32) -> Result<FileHandle> {
         Ok(self.slots.get(&descriptor).ok_or(Errno::BadF)?.handle)
     }
 
     /// Takes ownership of a reference to `handle`, and assigns it the lowest free descriptor.
-    pub fn insert(&mut self, handle: Handle, closes_on_exec: bool) -> Result<u32> {
+    pub fn insert(&mut self, handle: FileHandle, closes_on_exec: bool) -> Result<u32> {
         self.insert_from(0, handle, closes_on_exec)
     }
 
-    fn insert_from(&mut self, lowest: u32, handle: Handle, closes_on_exec: bool) -> Result<u32> {
+    fn insert_from(
+        &mut self,
+        lowest: u32,
+        handle: FileHandle,
+        closes_on_exec: bool,
+    ) -> Result<u32> {
         ResourceLimit::Descriptors
             .check((self.slots.len() as u64 + 1).saturating_sub(PREOPENED))?;
         let mut free = lowest.max(self.open_below);
@@ -137,7 +142,7 @@ impl DescriptorTable {
     }
 }
 
-fn release(machine: &mut Machine, handle: Handle, process: u32) {
+fn release(machine: &mut Machine, handle: FileHandle, process: u32) {
     if let Some(file) = machine.ino(handle) {
         machine.drop_record_locks(file, LockOwner::Process(process));
     }

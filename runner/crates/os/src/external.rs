@@ -2,11 +2,11 @@
 //! whether they are readable or writable, which is enough to give them descriptors and to poll them.
 
 use crate::machine::{BOTH, KernelObject};
-use crate::{Handle, Kind, Machine, Readiness};
+use crate::{FileHandle, FileKind, Machine, Readiness};
 
 /// The type and readiness of an open file whose I/O is implemented outside the machine.
 pub(crate) struct ExternalFile {
-    pub(crate) kind: Kind,
+    pub(crate) kind: FileKind,
     pub(crate) ready: Readiness,
     /// Counts of read and write readiness events, for edge-triggered polling.
     pub(crate) reader_edges: u64,
@@ -15,14 +15,14 @@ pub(crate) struct ExternalFile {
 
 impl Machine {
     /// Creates an open file whose I/O the caller implements. Initially, it is neither readable nor writable.
-    pub fn external(&mut self, kind: Kind) -> Handle {
+    pub fn external(&mut self, kind: FileKind) -> FileHandle {
         let file = ExternalFile { kind, ready: Readiness::NONE, reader_edges: 0, writer_edges: 0 };
         self.add(KernelObject::External(file), BOTH)
     }
 
     /// Sets the readiness of an external file. Edge-triggered pollers are notified of each flag that is newly set or is
     /// also in `renewed`, such as [`Readiness::READ`] when more data arrives. Does nothing if the file is closed.
-    pub fn set_readiness(&mut self, handle: Handle, ready: Readiness, renewed: Readiness) {
+    pub fn set_readiness(&mut self, handle: FileHandle, ready: Readiness, renewed: Readiness) {
         let Some(KernelObject::External(file)) =
             self.descriptions.get_mut(&handle).map(|it| &mut it.object)
         else {
@@ -41,7 +41,7 @@ impl Machine {
     }
 
     /// Removes and returns an external file or a socket whose last descriptor has been closed.
-    pub fn next_closed(&mut self) -> Option<Handle> {
+    pub fn next_closed(&mut self) -> Option<FileHandle> {
         self.closed.pop()
     }
 }

@@ -1,7 +1,7 @@
 //! The file system: inodes, their contents and their metadata.
 //!
 //! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
-//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`Builtin`] entries, such as
+//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinEntry`] entries, such as
 //! devices, are installed by the front end.
 
 mod image;
@@ -15,24 +15,24 @@ use std::sync::Arc;
 
 use sim_core::files::{Call, Contents};
 
-pub use self::image::{Builtin, Device, EmptyImage, ImageEntry, ReadOnlyImage};
+pub use self::image::{BuiltinEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 pub use self::shared::SharedPages;
 use self::store::DiskUsage;
 use crate::journal::EffectLog;
-use crate::{Errno, Flags, ResourceLimit, Result, START_DATE};
+use crate::{Errno, OpenFlags, ResourceLimit, Result, START_DATE};
 
 /// An inode number. Numbers are never reused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Ino(u64);
+pub struct InodeId(u64);
 
-impl Ino {
+impl InodeId {
     /// The root directory.
     pub const ROOT: Self = Self(1);
 }
 
 /// The type of a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum FileKind {
     /// A regular file.
     File,
     /// A directory.
@@ -53,7 +53,7 @@ pub enum Kind {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Metadata {
     /// The type of the file.
-    pub kind: Kind,
+    pub kind: FileKind,
     /// The inode number.
     pub number: u64,
     /// The permission bits, which are not enforced.
@@ -72,7 +72,7 @@ pub struct DirEntry {
     /// The file name.
     pub name: String,
     /// The type of the file.
-    pub kind: Kind,
+    pub kind: FileKind,
     /// The inode number.
     pub number: u64,
 }
@@ -81,7 +81,7 @@ pub struct DirEntry {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct OpenOptions {
     /// The flags of the open file.
-    pub flags: Flags,
+    pub flags: OpenFlags,
     /// Create the file with these permissions if it does not exist.
     pub create: Option<u32>,
     /// With `create`, fail if the file exists.
@@ -96,7 +96,7 @@ pub struct OpenOptions {
 
 /// Durability and resource settings for a file system.
 #[derive(Clone, Copy, Debug)]
-pub struct Settings {
+pub struct FileSystemSettings {
     /// Whether syncing a file also makes its directory entry durable. Common Linux file systems do this (Pillai et al.
     /// 2014, table 1), but POSIX requires a sync of the directory.
     pub sync_covers_names: bool,
@@ -109,15 +109,15 @@ pub struct Settings {
 
 /// The files of a machine.
 pub struct FileSystem {
-    inodes: BTreeMap<Ino, Inode>,
+    inodes: BTreeMap<InodeId, Inode>,
     last_ino: u64,
     /// The on-disk name prefixes that existing directories use. The `store` module describes the encoding.
     keys: BTreeSet<String>,
     image: Arc<dyn ReadOnlyImage>,
-    settings: Settings,
+    settings: FileSystemSettings,
     disk_usage: DiskUsage,
     /// The shared pages of each memory-mapped file, which can be newer than the inode's contents.
-    shared: BTreeMap<Ino, Arc<dyn SharedPages>>,
+    shared: BTreeMap<InodeId, Arc<dyn SharedPages>>,
     pub(crate) journal: EffectLog,
 }
 
@@ -126,7 +126,7 @@ struct Inode {
     permissions: u32,
     modified: u64,
     /// The inode's hard links, as `(directory, name)` pairs.
-    links: Vec<(Ino, String)>,
+    links: Vec<(InodeId, String)>,
     /// The number of open files and processes that refer to the inode.
     references: u32,
     /// Whether the inode is built in or comes from the image, which makes its names and contents immutable.
@@ -151,7 +151,7 @@ enum InodeData {
 }
 
 struct Directory {
-    entries: BTreeMap<String, Ino>,
+    entries: BTreeMap<String, InodeId>,
     /// The prefix of the on-disk names of this directory's entries. The `store` module describes the encoding.
     key: String,
     /// Whether the image may contain more entries for this directory. If so, `key` is its path in the image.
@@ -162,7 +162,7 @@ struct Directory {
 impl FileSystem {
     /// Creates a file system that contains only the files of the read-only image.
     #[must_use]
-    pub fn new(image: Arc<dyn ReadOnlyImage>, settings: Settings) -> Self {
+    pub fn new(image: Arc<dyn ReadOnlyImage>, settings: FileSystemSettings) -> Self {
         let mut fs = Self {
             inodes: BTreeMap::new(),
             last_ino: 0,
@@ -180,11 +180,11 @@ impl FileSystem {
             is_writable: true,
         };
         fs.add_inode(InodeData::Directory(root), 0o755, true);
-        fs.retain(Ino::ROOT);
+        fs.retain(InodeId::ROOT);
         fs
     }
 
-    /// Changes [`Settings::sync_covers_names`].
+    /// Changes [`FileSystemSettings::sync_covers_names`].
     pub const fn set_sync_covers_names(&mut self, covers: bool) {
         self.settings.sync_covers_names = covers;
     }
@@ -210,20 +210,20 @@ impl FileSystem {
 
     /// The metadata of a file or directory.
     #[must_use]
-    pub fn metadata(&self, ino: Ino) -> Metadata {
+    pub fn metadata(&self, ino: InodeId) -> Metadata {
         let inode = &self.inodes[&ino];
         let names = inode.links.len() as u64;
         let (kind, length, links) = match &inode.body {
-            InodeData::File(contents) => (Kind::File, contents.len() as u64, names),
-            InodeData::ImageFile { length, .. } => (Kind::File, *length, names),
+            InodeData::File(contents) => (FileKind::File, contents.len() as u64, names),
+            InodeData::ImageFile { length, .. } => (FileKind::File, *length, names),
             // Directories report a link count of 1, which tells programs such as `find` not to infer the number of
             // subdirectories from it.
             InodeData::Directory(_) => {
-                (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into()))
+                (FileKind::Directory, 4_096, names.max((ino == InodeId::ROOT).into()))
             }
-            InodeData::Symlink(target) => (Kind::Symlink, target.len() as u64, names),
-            InodeData::Device(_) => (Kind::Device, 0, names),
-            InodeData::Socket => (Kind::Socket, 0, names),
+            InodeData::Symlink(target) => (FileKind::Symlink, target.len() as u64, names),
+            InodeData::Device(_) => (FileKind::Device, 0, names),
+            InodeData::Socket => (FileKind::Socket, 0, names),
         };
         let Inode { permissions, modified, .. } = *inode;
         Metadata { kind, number: ino.0, permissions, links, length, modified }
@@ -231,7 +231,7 @@ impl FileSystem {
 
     /// Whether a file can be written, or entries can be added to a directory.
     #[must_use]
-    pub fn is_writable(&self, ino: Ino) -> bool {
+    pub fn is_writable(&self, ino: InodeId) -> bool {
         let inode = &self.inodes[&ino];
         match &inode.body {
             InodeData::Directory(directory) => directory.is_writable,
@@ -242,7 +242,7 @@ impl FileSystem {
 
     /// Returns a file's path in the read-only image, or `None` if it is not from the image.
     #[must_use]
-    pub fn image_path(&self, ino: Ino) -> Option<&str> {
+    pub fn image_path(&self, ino: InodeId) -> Option<&str> {
         match &self.inodes[&ino].body {
             InodeData::ImageFile { path, .. } => Some(path),
             _ => None,
@@ -250,7 +250,7 @@ impl FileSystem {
     }
 
     /// The target of a symbolic link.
-    pub fn link_target(&self, ino: Ino) -> Result<&str> {
+    pub fn link_target(&self, ino: InodeId) -> Result<&str> {
         match &self.inodes[&ino].body {
             InodeData::Symlink(target) => Ok(target),
             _ => Err(Errno::Inval.into()),
@@ -258,19 +258,19 @@ impl FileSystem {
     }
 
     /// Changes the permission bits. They do not survive a crash.
-    pub fn set_permissions(&mut self, ino: Ino, permissions: u32) -> Result<()> {
+    pub fn set_permissions(&mut self, ino: InodeId, permissions: u32) -> Result<()> {
         self.writable(ino)?.permissions = permissions;
         Ok(())
     }
 
     /// Sets the modification time, or uses the current time for `None`. The value does not survive a crash.
-    pub fn set_modified(&mut self, ino: Ino, date: Option<u64>) -> Result<()> {
+    pub fn set_modified(&mut self, ino: InodeId, date: Option<u64>) -> Result<()> {
         self.writable(ino)?.modified = date.unwrap_or(self.journal.date);
         Ok(())
     }
 
     /// Reads up to `max_len` bytes from a file, starting at `offset`.
-    pub fn read(&mut self, ino: Ino, offset: u64, max_len: usize) -> Result<Vec<u8>> {
+    pub fn read(&mut self, ino: InodeId, offset: u64, max_len: usize) -> Result<Vec<u8>> {
         let length = self.metadata(ino).length.saturating_sub(offset).min(max_len as u64);
         if self.directory(ino).is_ok() {
             return Err(Errno::IsDir.into());
@@ -288,7 +288,7 @@ impl FileSystem {
         }
     }
 
-    pub(crate) fn write(&mut self, ino: Ino, offset: u64, bytes: &[u8]) -> Result<()> {
+    pub(crate) fn write(&mut self, ino: InodeId, offset: u64, bytes: &[u8]) -> Result<()> {
         self.contents(ino)?;
         if bytes.is_empty() {
             return Ok(());
@@ -302,7 +302,7 @@ impl FileSystem {
     }
 
     /// Changes the length of a file. Extending a file adds a sparse hole, which takes no disk space.
-    pub fn truncate(&mut self, ino: Ino, length: u64) -> Result<()> {
+    pub fn truncate(&mut self, ino: InodeId, length: u64) -> Result<()> {
         let length = checked_length(length)?;
         self.change(ino, |contents| contents.set_len(length))?;
         if let Some(pages) = self.shared.get(&ino) {
@@ -311,7 +311,7 @@ impl FileSystem {
         self.store_change(ino, |file| Call::Truncate { file, length })
     }
 
-    fn change(&mut self, ino: Ino, change: impl FnOnce(&mut Contents)) -> Result<()> {
+    fn change(&mut self, ino: InodeId, change: impl FnOnce(&mut Contents)) -> Result<()> {
         let contents = self.contents(ino)?;
         let old = contents.allocated() as u64;
         change(contents);
@@ -322,24 +322,24 @@ impl FileSystem {
     }
 
     /// Keeps an inode alive, even after its last name is removed.
-    pub fn retain(&mut self, ino: Ino) {
+    pub fn retain(&mut self, ino: InodeId) {
         self.inode_mut(ino).references += 1;
     }
 
     /// Drops a reference taken by [`retain`](Self::retain), and frees the inode if it has no references or links left.
-    pub fn release(&mut self, ino: Ino) {
+    pub fn release(&mut self, ino: InodeId) {
         self.inode_mut(ino).references -= 1;
         self.free_if_unused(ino);
     }
 
-    pub(crate) fn device(&self, ino: Ino) -> Option<Device> {
+    pub(crate) fn device(&self, ino: InodeId) -> Option<Device> {
         match self.inodes[&ino].body {
             InodeData::Device(device) => Some(device),
             _ => None,
         }
     }
 
-    fn add_inode(&mut self, body: InodeData, permissions: u32, is_fixed: bool) -> Ino {
+    fn add_inode(&mut self, body: InodeData, permissions: u32, is_fixed: bool) -> InodeId {
         if let InodeData::Directory(directory) = &body {
             self.keys.insert(directory.key.clone());
         }
@@ -355,11 +355,11 @@ impl FileSystem {
             unsynced: 0,
         };
         self.disk_usage.entries += u64::from(!is_fixed);
-        self.inodes.insert(Ino(self.last_ino), inode);
-        Ino(self.last_ino)
+        self.inodes.insert(InodeId(self.last_ino), inode);
+        InodeId(self.last_ino)
     }
 
-    fn free_if_unused(&mut self, ino: Ino) {
+    fn free_if_unused(&mut self, ino: InodeId) {
         let inode = &self.inodes[&ino];
         if inode.references > 0 || !inode.links.is_empty() {
             return;
@@ -373,15 +373,15 @@ impl FileSystem {
         self.inodes.remove(&ino);
     }
 
-    fn inode_mut(&mut self, ino: Ino) -> &mut Inode {
+    fn inode_mut(&mut self, ino: InodeId) -> &mut Inode {
         self.inodes.get_mut(&ino).expect("an inode exists while anything refers to it")
     }
 
-    fn writable(&mut self, ino: Ino) -> Result<&mut Inode> {
+    fn writable(&mut self, ino: InodeId) -> Result<&mut Inode> {
         if self.is_writable(ino) { Ok(self.inode_mut(ino)) } else { Err(Errno::RoFs.into()) }
     }
 
-    fn contents(&mut self, ino: Ino) -> Result<&mut Contents> {
+    fn contents(&mut self, ino: InodeId) -> Result<&mut Contents> {
         match &mut self.writable(ino)?.body {
             InodeData::File(contents) => Ok(contents),
             InodeData::Directory(_) => Err(Errno::IsDir.into()),
@@ -389,7 +389,7 @@ impl FileSystem {
         }
     }
 
-    fn directory(&self, ino: Ino) -> Result<&Directory> {
+    fn directory(&self, ino: InodeId) -> Result<&Directory> {
         match &self.inodes[&ino].body {
             InodeData::Directory(directory) => Ok(directory),
             _ => Err(Errno::NotDir.into()),

@@ -11,8 +11,8 @@
 //! | layer | type | belongs to |
 //! |---|---|---|
 //! | descriptor | an index into [`DescriptorTable`] | a process |
-//! | open file description, with its position and flags | [`Handle`] | the machine |
-//! | file or directory | [`Ino`] | the machine's [`FileSystem`] |
+//! | open file description, with its position and flags | [`FileHandle`] | the machine |
+//! | file or directory | [`InodeId`] | the machine's [`FileSystem`] |
 //!
 //! A node's sockets belong to a [`net::Network`], which also never blocks. To give a socket a descriptor, the front end
 //! registers it as an [external file](Machine::external).
@@ -37,13 +37,13 @@ mod poll;
 pub use self::descriptors::DescriptorTable;
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
-    Builtin, Device, DirEntry, EmptyImage, FileSystem, ImageEntry, Ino, Kind, Metadata,
-    OpenOptions, ReadOnlyImage, Settings, SharedPages,
+    BuiltinEntry, Device, DirEntry, EmptyImage, FileKind, FileSystem, FileSystemSettings,
+    ImageEntry, InodeId, Metadata, OpenOptions, ReadOnlyImage, SharedPages,
 };
 pub use self::journal::{Effect, SyncTicket};
 pub use self::limits::ResourceLimit;
 pub use self::locks::{LockMode, LockOwner, RecordLock};
-pub use self::machine::{Flags, Handle, Machine, Seek};
+pub use self::machine::{FileHandle, Machine, OpenFlags, SeekOrigin};
 pub use self::poll::{PollInterest, Readiness, TriggerMode};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.

@@ -1,7 +1,7 @@
 //! Advisory locks: `flock` for whole files, and `fcntl` for byte ranges. As on Linux, the two kinds are independent.
 
 use crate::machine::{KernelObject, OpenFileDescription};
-use crate::{Errno, Handle, Ino, Machine, Result};
+use crate::{Errno, FileHandle, InodeId, Machine, Result};
 
 /// The mode of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -18,7 +18,7 @@ pub enum LockOwner {
     /// A process. Closing any of its descriptors for the file releases the lock.
     Process(u32),
     /// An open file description. Closing it releases the lock.
-    File(Handle),
+    File(FileHandle),
 }
 
 /// An `fcntl` lock on a byte range of a file. This also represents a request to lock or unlock a range.
@@ -46,16 +46,17 @@ impl RecordLock {
 
 impl Machine {
     /// Acquires, converts or releases the `flock` lock of an open file.
-    pub fn lock(&mut self, handle: Handle, wanted: Option<LockMode>) -> Result<()> {
+    pub fn lock(&mut self, handle: FileHandle, wanted: Option<LockMode>) -> Result<()> {
         let file = self.ino(handle).ok_or(Errno::Inval)?;
-        let conflicts = |(other, description): (&Handle, &OpenFileDescription)| match description
-            .object
-        {
-            KernelObject::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
-                wanted.is_some_and(|wanted| [held, wanted].contains(&LockMode::Exclusive))
-            }
-            _ => false,
-        };
+        let conflicts =
+            |(other, description): (&FileHandle, &OpenFileDescription)| match description.object {
+                KernelObject::File { ino, lock: Some(held), .. }
+                    if ino == file && *other != handle =>
+                {
+                    wanted.is_some_and(|wanted| [held, wanted].contains(&LockMode::Exclusive))
+                }
+                _ => false,
+            };
         let is_refused = self.descriptions.iter().any(conflicts);
         if let KernelObject::File { lock, .. } = &mut self.description_mut(handle).object {
             // As flock(2) describes, converting a lock releases the old one even if the new one is refused.
@@ -67,19 +68,19 @@ impl Machine {
 
     /// Returns the conflicting lock with the lowest start offset, if any.
     #[must_use]
-    pub fn conflicting_lock(&self, file: Ino, wanted: RecordLock) -> Option<RecordLock> {
+    pub fn conflicting_lock(&self, file: InodeId, wanted: RecordLock) -> Option<RecordLock> {
         let conflicts =
             self.record_locks.iter().filter(|(ino, held)| *ino == file && held.excludes(&wanted));
         conflicts.map(|(_, held)| *held).min_by_key(|held| held.start)
     }
 
     /// Locks or unlocks a range. The owner's other locks are split or merged as fcntl(2) describes.
-    pub fn lock_range(&mut self, file: Ino, mut wanted: RecordLock) -> Result<()> {
+    pub fn lock_range(&mut self, file: InodeId, mut wanted: RecordLock) -> Result<()> {
         if self.conflicting_lock(file, wanted).is_some() {
             return Err(Errno::Again.into());
         }
         let RecordLock { owner, mode, start, end } = wanted;
-        let touches = |(ino, held): &mut (Ino, RecordLock)| {
+        let touches = |(ino, held): &mut (InodeId, RecordLock)| {
             *ino == file && held.owner == owner && held.start <= end && start <= held.end
         };
         let mut parts = Vec::new();
@@ -99,7 +100,7 @@ impl Machine {
         Ok(())
     }
 
-    pub(crate) fn drop_record_locks(&mut self, file: Ino, owner: LockOwner) {
+    pub(crate) fn drop_record_locks(&mut self, file: InodeId, owner: LockOwner) {
         let dropped =
             self.record_locks.extract_if(.., |(ino, held)| (*ino, held.owner) == (file, owner));
         self.changes += dropped.count() as u64;

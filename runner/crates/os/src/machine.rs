@@ -13,8 +13,8 @@ use crate::locks::{LockMode, LockOwner, RecordLock};
 use crate::pipe::Pipe;
 use crate::poll::PollRegistration;
 use crate::{
-    Device, DirEntry, Effect, Errno, FileSystem, Ino, Kind, Metadata, OpenOptions, ResourceLimit,
-    Result, START_DATE, SyncTicket,
+    Device, DirEntry, Effect, Errno, FileKind, FileSystem, InodeId, Metadata, OpenOptions,
+    ResourceLimit, Result, START_DATE, SyncTicket,
 };
 
 /// A reference to an open file description, which duplicated descriptors share.
@@ -22,11 +22,11 @@ use crate::{
 /// A handle is valid until its last reference is [released](Machine::release). Methods panic if given an invalid
 /// handle.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Handle(u64);
+pub struct FileHandle(u64);
 
 /// The access mode and status flags of an open file.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-pub struct Flags {
+pub struct OpenFlags {
     /// The file is open for reading.
     pub read: bool,
     /// The file is open for writing.
@@ -41,7 +41,7 @@ pub struct Flags {
 
 /// The position that a seek is relative to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Seek {
+pub enum SeekOrigin {
     /// The start of the file.
     Start,
     /// The current position.
@@ -53,7 +53,7 @@ pub enum Seek {
 /// The state of an open file, which all duplicates of a descriptor share.
 pub(crate) struct OpenFileDescription {
     pub(crate) object: KernelObject,
-    flags: Flags,
+    flags: OpenFlags,
     references: u32,
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct OpenFileDescription {
 pub(crate) enum KernelObject {
     /// A file or a directory. The position of a directory is an index into `listing`.
     File {
-        ino: Ino,
+        ino: InodeId,
         position: u64,
         listing: Vec<DirEntry>,
         lock: Option<LockMode>,
@@ -98,10 +98,10 @@ pub struct Machine {
     fs: FileSystem,
     console: Console,
     random: ChaCha8Rng,
-    pub(crate) descriptions: BTreeMap<Handle, OpenFileDescription>,
-    pub(crate) record_locks: Vec<(Ino, RecordLock)>,
+    pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
+    pub(crate) record_locks: Vec<(InodeId, RecordLock)>,
     /// Closed external files and sockets that the front end has not collected yet.
-    pub(crate) closed: Vec<Handle>,
+    pub(crate) closed: Vec<FileHandle>,
     pub(crate) pipes: BTreeMap<PipeId, Pipe>,
     /// The last number given to a handle or a pipe. Numbers are never reused.
     last_id: u64,
@@ -176,7 +176,7 @@ impl Machine {
 /// Creating and closing files.
 impl Machine {
     /// Opens a path, relative to a directory.
-    pub fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Handle> {
+    pub fn open(&mut self, base: InodeId, path: &str, options: OpenOptions) -> Result<FileHandle> {
         let ino = self.fs.open(base, path, options)?;
         let object = match self.fs.device(ino) {
             Some(device) => KernelObject::Device(device),
@@ -188,7 +188,7 @@ impl Machine {
         Ok(self.add(object, options.flags))
     }
 
-    pub(crate) fn standard_streams(&mut self) -> [Handle; 3] {
+    pub(crate) fn standard_streams(&mut self) -> [FileHandle; 3] {
         [
             self.add(KernelObject::Reader(INPUT), READ),
             self.add(KernelObject::Console(OutputStream::Output), WRITE),
@@ -196,7 +196,7 @@ impl Machine {
         ]
     }
 
-    pub(crate) fn server_streams(&mut self) -> [Handle; 3] {
+    pub(crate) fn server_streams(&mut self) -> [FileHandle; 3] {
         [
             self.add(KernelObject::Device(Device::Null), READ),
             self.add(KernelObject::Console(OutputStream::ServerLog), WRITE),
@@ -205,35 +205,35 @@ impl Machine {
     }
 
     /// Creates a pipe, and returns its read and write ends.
-    pub fn pipe(&mut self) -> [Handle; 2] {
+    pub fn pipe(&mut self) -> [FileHandle; 2] {
         let pipe = self.add_pipe();
         [self.add(KernelObject::Reader(pipe), READ), self.add(KernelObject::Writer(pipe), WRITE)]
     }
 
     /// Turns an external file into one of a pair of connected stream sockets, and returns the other.
-    pub fn pair_up(&mut self, socket: Handle) -> Handle {
+    pub fn pair_up(&mut self, socket: FileHandle) -> FileHandle {
         let (incoming, outgoing) = (self.add_pipe(), self.add_pipe());
         self.description_mut(socket).object = KernelObject::Socket { incoming, outgoing };
         self.add(KernelObject::Socket { incoming: outgoing, outgoing: incoming }, BOTH)
     }
 
     /// Creates a counter that behaves as an `eventfd`.
-    pub fn counter(&mut self, value: u64, is_semaphore: bool) -> Handle {
+    pub fn counter(&mut self, value: u64, is_semaphore: bool) -> FileHandle {
         self.add(KernelObject::Counter(EventFd { value, is_semaphore, reads: 0, writes: 0 }), BOTH)
     }
 
     /// Creates an empty `epoll` instance.
-    pub fn poller(&mut self) -> Handle {
+    pub fn poller(&mut self) -> FileHandle {
         self.add(KernelObject::Poller(Vec::new()), BOTH)
     }
 
     /// Adds a reference to an open file.
-    pub fn retain(&mut self, handle: Handle) {
+    pub fn retain(&mut self, handle: FileHandle) {
         self.description_mut(handle).references += 1;
     }
 
     /// Drops a reference to an open file. Dropping the last one closes the file.
-    pub fn release(&mut self, handle: Handle) {
+    pub fn release(&mut self, handle: FileHandle) {
         let description = self.description_mut(handle);
         description.references -= 1;
         if description.references > 0 {
@@ -269,9 +269,9 @@ impl Machine {
         self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
     }
 
-    pub(crate) fn add(&mut self, object: KernelObject, flags: Flags) -> Handle {
+    pub(crate) fn add(&mut self, object: KernelObject, flags: OpenFlags) -> FileHandle {
         self.last_id += 1;
-        let handle = Handle(self.last_id);
+        let handle = FileHandle(self.last_id);
         self.descriptions.insert(handle, OpenFileDescription { object, flags, references: 1 });
         handle
     }
@@ -283,15 +283,15 @@ impl Machine {
     }
 }
 
-const READ: Flags =
-    Flags { read: true, write: false, append: false, nonblocking: false, synchronous: false };
-const WRITE: Flags = Flags { read: false, write: true, ..READ };
-pub(crate) const BOTH: Flags = Flags { write: true, ..READ };
+const READ: OpenFlags =
+    OpenFlags { read: true, write: false, append: false, nonblocking: false, synchronous: false };
+const WRITE: OpenFlags = OpenFlags { read: false, write: true, ..READ };
+pub(crate) const BOTH: OpenFlags = OpenFlags { write: true, ..READ };
 
 /// Reading and writing.
 impl Machine {
     /// Reads up to `max_len` bytes from the current position.
-    pub fn read(&mut self, handle: Handle, max_len: usize) -> Result<Vec<u8>> {
+    pub fn read(&mut self, handle: FileHandle, max_len: usize) -> Result<Vec<u8>> {
         let OpenFileDescription { object, flags, .. } = self.description_mut(handle);
         match object {
             _ if !flags.read => Err(Errno::BadF.into()),
@@ -322,12 +322,12 @@ impl Machine {
     }
 
     /// Reads from a socket without consuming the bytes.
-    pub fn peek(&self, handle: Handle, max_len: usize) -> Result<Vec<u8>> {
+    pub fn peek(&self, handle: FileHandle, max_len: usize) -> Result<Vec<u8>> {
         self.pipes[&self.socket_pipes(handle)?.0].peek(max_len)
     }
 
     /// Reads up to `max_len` bytes from a file at `offset`, without changing its position.
-    pub fn read_at(&mut self, handle: Handle, offset: u64, max_len: usize) -> Result<Vec<u8>> {
+    pub fn read_at(&mut self, handle: FileHandle, offset: u64, max_len: usize) -> Result<Vec<u8>> {
         let ino = self.ino(handle).ok_or(Errno::SPipe)?;
         if !self.flags(handle).read {
             return Err(Errno::BadF.into());
@@ -336,7 +336,7 @@ impl Machine {
     }
 
     /// Writes at the current position, and returns how many bytes were written.
-    pub fn write(&mut self, handle: Handle, bytes: &[u8]) -> Result<usize> {
+    pub fn write(&mut self, handle: FileHandle, bytes: &[u8]) -> Result<usize> {
         let OpenFileDescription { object, flags, .. } = self.description_mut(handle);
         let appends = flags.append;
         match object {
@@ -371,7 +371,7 @@ impl Machine {
     }
 
     /// Writes all bytes to a file at an offset.
-    pub fn write_at(&mut self, handle: Handle, offset: u64, bytes: &[u8]) -> Result<()> {
+    pub fn write_at(&mut self, handle: FileHandle, offset: u64, bytes: &[u8]) -> Result<()> {
         let ino = self.ino(handle).ok_or(Errno::SPipe)?;
         if !self.flags(handle).write {
             return Err(Errno::BadF.into());
@@ -380,11 +380,11 @@ impl Machine {
     }
 
     /// Moves the position of a file, and returns the new one.
-    pub fn seek(&mut self, handle: Handle, from: Seek, distance: i64) -> Result<u64> {
+    pub fn seek(&mut self, handle: FileHandle, from: SeekOrigin, distance: i64) -> Result<u64> {
         let origin = match (&self.description(handle).object, from) {
-            (KernelObject::File { .. }, Seek::Start) => 0,
-            (KernelObject::File { position, .. }, Seek::Current) => *position,
-            (KernelObject::File { ino, .. }, Seek::End) => self.fs.metadata(*ino).length,
+            (KernelObject::File { .. }, SeekOrigin::Start) => 0,
+            (KernelObject::File { position, .. }, SeekOrigin::Current) => *position,
+            (KernelObject::File { ino, .. }, SeekOrigin::End) => self.fs.metadata(*ino).length,
             (KernelObject::Device(_) | KernelObject::Counter(_) | KernelObject::Poller(_), _) => {
                 return Ok(0);
             }
@@ -397,14 +397,14 @@ impl Machine {
     }
 
     /// Changes the length of a file.
-    pub fn truncate(&mut self, handle: Handle, length: u64) -> Result<()> {
+    pub fn truncate(&mut self, handle: FileHandle, length: u64) -> Result<()> {
         let ino = self.ino(handle).filter(|_| self.flags(handle).write).ok_or(Errno::Inval)?;
         self.fs.truncate(ino, length)
     }
 
     /// Returns a directory's entries starting at index `from`. A snapshot is taken at index 0, so removing entries
     /// during iteration does not skip others.
-    pub fn list(&mut self, handle: Handle, from: u64) -> Result<&[DirEntry]> {
+    pub fn list(&mut self, handle: FileHandle, from: u64) -> Result<&[DirEntry]> {
         let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
         let KernelObject::File { ino, listing, .. } = &mut description.object else {
             return Err(Errno::NotDir.into());
@@ -416,7 +416,7 @@ impl Machine {
     }
 
     /// Starts syncing a file or directory. [`finish_sync`](Self::finish_sync) returns the result.
-    pub fn sync(&mut self, handle: Handle) -> Result<SyncTicket> {
+    pub fn sync(&mut self, handle: FileHandle) -> Result<SyncTicket> {
         self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
         Ok(self.barrier())
     }
@@ -436,7 +436,7 @@ impl Machine {
     }
 
     /// Shuts down a socket for reading, writing or both.
-    pub fn shut_down(&mut self, handle: Handle, reading: bool, writing: bool) -> Result<()> {
+    pub fn shut_down(&mut self, handle: FileHandle, reading: bool, writing: bool) -> Result<()> {
         let (incoming, outgoing) = self.socket_pipes(handle)?;
         if reading {
             self.pipe_mut(incoming).close_reader();
@@ -455,14 +455,14 @@ impl Machine {
         Ok(bytes)
     }
 
-    fn socket_pipes(&self, handle: Handle) -> Result<(PipeId, PipeId)> {
+    fn socket_pipes(&self, handle: FileHandle) -> Result<(PipeId, PipeId)> {
         match self.description(handle).object {
             KernelObject::Socket { incoming, outgoing } => Ok((incoming, outgoing)),
             _ => Err(Errno::NotSock.into()),
         }
     }
 
-    fn set_position(&mut self, handle: Handle, new: u64) {
+    fn set_position(&mut self, handle: FileHandle, new: u64) {
         if let KernelObject::File { position, .. } = &mut self.description_mut(handle).object {
             *position = new;
         }
@@ -509,18 +509,18 @@ impl Machine {
 
     /// The flags of an open file.
     #[must_use]
-    pub fn flags(&self, handle: Handle) -> Flags {
+    pub fn flags(&self, handle: FileHandle) -> OpenFlags {
         self.description(handle).flags
     }
 
     /// Returns a mutable reference to the flags of an open file.
-    pub fn flags_mut(&mut self, handle: Handle) -> &mut Flags {
+    pub fn flags_mut(&mut self, handle: FileHandle) -> &mut OpenFlags {
         &mut self.description_mut(handle).flags
     }
 
     /// Returns the inode, if the handle refers to a regular file or directory.
     #[must_use]
-    pub fn ino(&self, handle: Handle) -> Option<Ino> {
+    pub fn ino(&self, handle: FileHandle) -> Option<InodeId> {
         match self.description(handle).object {
             KernelObject::File { ino, .. } => Some(ino),
             _ => None,
@@ -529,15 +529,15 @@ impl Machine {
 
     /// The metadata of an open file.
     #[must_use]
-    pub fn metadata(&self, handle: Handle) -> Metadata {
+    pub fn metadata(&self, handle: FileHandle) -> Metadata {
         let (kind, number) = match self.description(handle).object {
             KernelObject::File { ino, .. } => return self.fs.metadata(ino),
-            KernelObject::Device(_) => (Kind::Device, handle.0),
-            KernelObject::Reader(pipe) | KernelObject::Writer(pipe) => (Kind::Pipe, pipe),
-            KernelObject::Console(_) => (Kind::Pipe, handle.0),
-            KernelObject::Socket { .. } => (Kind::Socket, handle.0),
+            KernelObject::Device(_) => (FileKind::Device, handle.0),
+            KernelObject::Reader(pipe) | KernelObject::Writer(pipe) => (FileKind::Pipe, pipe),
+            KernelObject::Console(_) => (FileKind::Pipe, handle.0),
+            KernelObject::Socket { .. } => (FileKind::Socket, handle.0),
             KernelObject::External(ExternalFile { kind, .. }) => (kind, handle.0),
-            KernelObject::Counter(_) | KernelObject::Poller(_) => (Kind::Anonymous, handle.0),
+            KernelObject::Counter(_) | KernelObject::Poller(_) => (FileKind::Anonymous, handle.0),
         };
         // Avoid collisions with real inode numbers.
         let number = number + (1 << 40);
@@ -546,7 +546,7 @@ impl Machine {
 
     /// The number of bytes that can be read without waiting.
     #[must_use]
-    pub fn available(&self, handle: Handle) -> u64 {
+    pub fn available(&self, handle: FileHandle) -> u64 {
         match &self.description(handle).object {
             KernelObject::File { ino, position, .. } => {
                 self.fs.metadata(*ino).length.saturating_sub(*position)
@@ -558,11 +558,11 @@ impl Machine {
         }
     }
 
-    pub(crate) fn description(&self, handle: Handle) -> &OpenFileDescription {
+    pub(crate) fn description(&self, handle: FileHandle) -> &OpenFileDescription {
         &self.descriptions[&handle]
     }
 
-    pub(crate) fn description_mut(&mut self, handle: Handle) -> &mut OpenFileDescription {
+    pub(crate) fn description_mut(&mut self, handle: FileHandle) -> &mut OpenFileDescription {
         self.descriptions.get_mut(&handle).expect("the handle is valid")
     }
 

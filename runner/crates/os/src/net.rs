@@ -27,7 +27,7 @@ use self::connection::ConnectionKey;
 pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
 pub use self::packet::Packet;
 use self::packet::PacketType;
-pub use self::ports::Binding;
+pub use self::ports::PortBinding;
 use self::ports::PortTable;
 use self::tcp::Listener;
 pub use self::udp::MAX_DATAGRAM;
@@ -47,9 +47,9 @@ pub enum Socket {
     /// One end of a connection.
     Stream(Stream),
     /// A socket that accepts connections.
-    Listener(Binding),
+    Listener(PortBinding),
     /// A UDP socket.
-    Datagram(Binding),
+    Datagram(PortBinding),
 }
 
 /// A notification from the network stack: a packet to send, or a change in a socket's state.
@@ -236,8 +236,8 @@ impl Network {
     }
 
     /// Returns the binding for a local address, choosing a free port if the address has port 0.
-    fn bind(&self, at: SocketAddr, is_taken: impl Fn(Binding) -> bool) -> Result<Binding> {
-        let binding = |port| Binding::of(SocketAddr::new(at.ip(), port));
+    fn bind(&self, at: SocketAddr, is_taken: impl Fn(PortBinding) -> bool) -> Result<PortBinding> {
+        let binding = |port| PortBinding::of(SocketAddr::new(at.ip(), port));
         self.free_port(at.port(), |port| is_taken(binding(port))).map(binding)
     }
 

@@ -1,7 +1,7 @@
 //! Determines whether open files are ready for I/O, and implements `epoll` instances, which are called pollers here.
 
 use crate::machine::KernelObject;
-use crate::{Errno, Handle, Kind, Machine, Result};
+use crate::{Errno, FileHandle, FileKind, Machine, Result};
 
 /// A set of readiness flags, with the same bits as Linux's `poll` and `epoll`.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
@@ -67,7 +67,7 @@ pub struct PollInterest {
 #[derive(Clone, Copy)]
 pub(crate) struct PollRegistration {
     descriptor: u32,
-    pub(crate) file: Handle,
+    pub(crate) file: FileHandle,
     interest: PollInterest,
     /// The value of the file's readiness event counter when the file was last reported.
     reported_at: Option<u64>,
@@ -76,7 +76,7 @@ pub(crate) struct PollRegistration {
 impl Machine {
     /// Returns the current readiness of an open file.
     #[must_use]
-    pub fn readiness(&self, handle: Handle) -> Readiness {
+    pub fn readiness(&self, handle: FileHandle) -> Readiness {
         let none = Readiness::default();
         match &self.description(handle).object {
             KernelObject::File { .. } | KernelObject::Device(_) => {
@@ -113,7 +113,7 @@ impl Machine {
     }
 
     /// Returns a counter that increases on each readiness event relevant to `wanted`.
-    fn edges(&self, handle: Handle, wanted: Readiness) -> u64 {
+    fn edges(&self, handle: FileHandle, wanted: Readiness) -> u64 {
         let select = |read: u64, write: u64| {
             read * u64::from(wanted.intersects(Readiness::READ))
                 + write * u64::from(wanted.intersects(Readiness::WRITE))
@@ -147,7 +147,7 @@ impl Machine {
         (is_armed && ready.0 != 0).then_some(ready)
     }
 
-    fn watches(&mut self, poller: Handle) -> Result<&mut Vec<PollRegistration>> {
+    fn watches(&mut self, poller: FileHandle) -> Result<&mut Vec<PollRegistration>> {
         match &mut self.description_mut(poller).object {
             KernelObject::Poller(watches) => Ok(watches),
             _ => Err(Errno::Inval.into()),
@@ -155,8 +155,16 @@ impl Machine {
     }
 
     /// The position of a file among the entries of a poller, if it is watched.
-    fn position(&mut self, poller: Handle, descriptor: u32, file: Handle) -> Result<Option<usize>> {
-        if matches!(self.metadata(file).kind, Kind::File | Kind::Directory | Kind::Device) {
+    fn position(
+        &mut self,
+        poller: FileHandle,
+        descriptor: u32,
+        file: FileHandle,
+    ) -> Result<Option<usize>> {
+        if matches!(
+            self.metadata(file).kind,
+            FileKind::File | FileKind::Directory | FileKind::Device
+        ) {
             return Err(Errno::Perm.into());
         }
         if poller == file {
@@ -168,7 +176,7 @@ impl Machine {
     }
 
     /// Whether `file` is a poller that watches `target`, directly or through other pollers.
-    fn reaches(&self, file: Handle, target: Handle) -> bool {
+    fn reaches(&self, file: FileHandle, target: FileHandle) -> bool {
         let KernelObject::Poller(watches) = &self.description(file).object else { return false };
         watches.iter().any(|watch| watch.file == target || self.reaches(watch.file, target))
     }
@@ -176,8 +184,8 @@ impl Machine {
     /// Adds a file to a poller.
     pub fn watch(
         &mut self,
-        poller: Handle,
-        (descriptor, file): (u32, Handle),
+        poller: FileHandle,
+        (descriptor, file): (u32, FileHandle),
         interest: PollInterest,
     ) -> Result<()> {
         if self.position(poller, descriptor, file)?.is_some() {
@@ -199,8 +207,8 @@ impl Machine {
     /// Replaces a poller's interest in a file, or removes the file if `interest` is `None`.
     pub fn rewatch(
         &mut self,
-        poller: Handle,
-        (descriptor, file): (u32, Handle),
+        poller: FileHandle,
+        (descriptor, file): (u32, FileHandle),
         interest: Option<PollInterest>,
     ) -> Result<()> {
         let position = self.position(poller, descriptor, file)?.ok_or(Errno::NoEnt)?;
@@ -219,7 +227,7 @@ impl Machine {
     /// Collects up to `max_events` ready events from an `epoll` instance, each with its user data.
     pub fn take_events(
         &mut self,
-        poller: Handle,
+        poller: FileHandle,
         max_events: usize,
     ) -> Result<Vec<(Readiness, u64)>> {
         let (mut events, mut others, mut reported) = (Vec::new(), Vec::new(), Vec::new());

@@ -11,7 +11,7 @@ use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
 use sim_core::files::Call;
-use sim_os::{Builtin, Effect, FileSystem, Machine, Settings, SyncTicket};
+use sim_os::{BuiltinEntry, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
 use crate::config::{Config, FsyncSemantics, ProgramOptions};
 use crate::limits::WasmLimit;
@@ -92,19 +92,19 @@ impl WasiProcess {
     ) -> Result<Self, Termination> {
         // Directories are not stored on the disk, because the extra writes would stop failures saved by earlier
         // versions from replaying.
-        let settings = Settings {
+        let settings = FileSystemSettings {
             sync_covers_names: options.fsync == FsyncSemantics::Ext4,
             stores_directories: false,
             is_limited: true,
         };
         let packed = &program.packed;
         let mut fs = FileSystem::new(packed.files.clone(), settings);
-        fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk)).map_err(|error| {
-            match error {
+        fs.install("tmp", BuiltinEntry::Directory).and_then(|()| fs.mount(disk)).map_err(
+            |error| match error {
                 sim_os::Error::Limit(limit) => Termination::from(limit),
                 sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),
-            }
-        })?;
+            },
+        )?;
         let arguments =
             [std::slice::from_ref(&program.name), &packed.arguments, &config.args].concat();
         let mut environment = vec!["PWD=/".into(), "HOME=/".into()];

@@ -12,7 +12,9 @@ mod memory;
 mod polling;
 
 use sim_core::Time;
-use sim_os::{DescriptorTable, Effect, Flags, Ino, Machine, OpenOptions, START_DATE, SyncTicket};
+use sim_os::{
+    DescriptorTable, Effect, InodeId, Machine, OpenFlags, OpenOptions, START_DATE, SyncTicket,
+};
 
 use self::errno::{AGAIN, Errno, INVAL, OK};
 use self::input::StdinState;
@@ -113,8 +115,9 @@ impl WasiState {
         mut machine: Machine,
     ) -> Self {
         let mut descriptors = DescriptorTable::standard(&mut machine, 1);
-        let flags = Flags { read: true, ..Flags::default() };
-        let root = machine.open(Ino::ROOT, "/", OpenOptions { flags, ..OpenOptions::default() });
+        let flags = OpenFlags { read: true, ..OpenFlags::default() };
+        let root =
+            machine.open(InodeId::ROOT, "/", OpenOptions { flags, ..OpenOptions::default() });
         root.and_then(|root| descriptors.insert(root, false)).expect("the root can be opened");
         let ended = |text: &String| [text.as_bytes(), &[0]].concat();
         Self {

@@ -4,6 +4,8 @@
 
 #![forbid(unsafe_code)]
 
+#[cfg(not(target_family = "wasm"))]
+pub mod check_report;
 #[cfg(all(feature = "debugger", not(target_family = "wasm")))]
 pub mod debugger;
 mod document;
@@ -12,8 +14,6 @@ pub mod explanation;
 #[cfg(not(target_family = "wasm"))]
 pub mod export;
 pub mod invocation;
-#[cfg(not(target_family = "wasm"))]
-pub mod judged;
 pub mod page;
 #[cfg(not(target_family = "wasm"))]
 pub mod report;

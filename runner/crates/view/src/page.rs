@@ -4,11 +4,11 @@
 //! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`. They offer three views: the overview
 //! (`overview.js`), the cluster at one instant (`cluster.js`), and the sequence diagram (`view.js`, `draw.js`).
 
-pub mod address;
 mod bands;
 mod data;
+pub mod editor;
 pub mod origin;
-pub mod stage;
+pub mod query;
 
 use std::io;
 

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use sim_core::Duration;
 
 pub use self::verdict::{FinalVerdict, VerdictKind};
-use crate::invocation::Invocation;
+use crate::invocation::SimCommandLine;
 use sim_record::file_parts::ScenarioIdentity;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::summary::Summary;
@@ -30,7 +30,7 @@ use sim_search::determinism::{RunDivergence, parting};
 use sim_text::paths;
 
 /// The results of running one scenario on a range of seeds.
-pub struct Report<'a> {
+pub struct SweepReport<'a> {
     /// The path of the scenario file, as the user typed it.
     pub path: &'a str,
     /// The scenario's name.
@@ -48,12 +48,12 @@ pub struct Report<'a> {
     /// The aggregated results of all runs.
     pub summary: &'a Summary,
     /// The result of the determinism check, which runs seeds twice, if it was requested.
-    pub determinism: Option<Determinism>,
+    pub determinism: Option<DeterminismResult>,
     /// The verdict, with its reasons.
     pub ending: FinalVerdict,
 }
 
-impl<'a> Report<'a> {
+impl<'a> SweepReport<'a> {
     /// Creates a report without a determinism check. `path` is the scenario's path as the user typed it.
     pub fn new(
         path: &'a str,
@@ -95,48 +95,48 @@ impl<'a> Report<'a> {
     /// A portable replay command, which assumes that `sim` is installed and the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
         let path = paths::anywhere(Path::new(self.path));
-        Invocation::installed().replay(&path, seed, self.overrides)
+        SimCommandLine::installed().replay(&path, seed, self.overrides)
     }
 }
 
 /// The machine-dependent details of a sweep, which are kept out of `summary.json`.
-pub struct Session<'a> {
+pub struct ExecutionDetails<'a> {
     /// The elapsed wall-clock time.
     pub elapsed: Duration,
     /// The number of threads.
     pub jobs: usize,
     /// The command that started `sim`, used to print commands that the user can copy.
-    pub invocation: &'a Invocation,
+    pub invocation: &'a SimCommandLine,
     /// The results folder and the number of failures saved in it, or `None` if the results could not be written.
     pub results: Option<(PathBuf, usize)>,
 }
 
-impl Session<'_> {
+impl ExecutionDetails<'_> {
     /// The command that replays a seed on this machine.
-    pub(crate) fn replay(&self, report: &Report<'_>, seed: u64) -> String {
+    pub(crate) fn replay(&self, report: &SweepReport<'_>, seed: u64) -> String {
         self.invocation.replay(report.path, seed, report.overrides)
     }
 }
 
 /// The result of checking determinism by running seeds twice.
 #[derive(Clone, Debug)]
-pub struct Determinism {
+pub struct DeterminismResult {
     /// The number of seeds that ran twice.
     pub seeds: u64,
     /// The first seed whose two runs differ.
-    pub difference: Option<Difference>,
+    pub difference: Option<NondeterministicSeed>,
 }
 
 /// A seed that produced two different runs, which shows that the protocol is not deterministic.
 #[derive(Clone, Debug)]
-pub struct Difference {
+pub struct NondeterministicSeed {
     /// The nondeterministic seed.
     pub seed: u64,
     /// The first event at which the runs differ, or `None` if the difference could not be reproduced.
     pub parting: Option<RunDivergence>,
 }
 
-impl Difference {
+impl NondeterministicSeed {
     /// Reruns a seed, and returns the difference if its fingerprint has changed.
     pub fn on_repetition(
         scenario: &dyn PreparedScenario,

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use anyhow::bail;
 
-use super::page::address::PageQuery;
-use super::page::stage::{SaveMethod, TimelineEditor};
+use super::page::editor::{SaveMethod, TimelineEditor};
+use super::page::query::PageQuery;
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 

@@ -16,7 +16,7 @@ pub const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
 /// When to use colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub enum Color {
+pub enum ColorMode {
     /// On a terminal, unless NO_COLOR is set
     Auto,
     /// Always
@@ -34,7 +34,7 @@ pub struct BufferedStdout {
 
 impl BufferedStdout {
     /// Standard output, with colours as `color` requests.
-    pub fn new(color: Color) -> Self {
+    pub fn new(color: ColorMode) -> Self {
         let stdout = AutoStream::new(io::stdout(), choice(color));
         let colored = stdout.current_choice() != ColorChoice::Never;
         Self { inner: Some(BufWriter::new(stdout)), colored }
@@ -88,7 +88,7 @@ impl Write for BufferedStdout {
 }
 
 /// Reports a problem on standard error.
-pub fn complain(color: Color, text: &str) {
+pub fn print_error(color: ColorMode, text: &str) {
     let mut stderr = AutoStream::new(io::stderr(), choice(color));
     // If this fails, the problem cannot be reported anywhere.
     let _ = writeln!(stderr, "{text}");
@@ -103,10 +103,10 @@ pub fn columns() -> Option<usize> {
     Some(usize::from(columns.0))
 }
 
-fn choice(color: Color) -> ColorChoice {
+fn choice(color: ColorMode) -> ColorChoice {
     match color {
-        Color::Auto => ColorChoice::Auto,
-        Color::Always => ColorChoice::Always,
-        Color::Never => ColorChoice::Never,
+        ColorMode::Auto => ColorChoice::Auto,
+        ColorMode::Always => ColorChoice::Always,
+        ColorMode::Never => ColorChoice::Never,
     }
 }

@@ -65,7 +65,7 @@ impl FlawStatistics {
 
 /// Formats the terminal report, which has two lines per flaw: its statistics, and then the violated property and the
 /// scenario. Any results with randomly generated faults follow in a second table.
-pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
+pub fn terminal_report(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
         let figures = FlawStatistics::of(one, options);

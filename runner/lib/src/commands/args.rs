@@ -16,7 +16,7 @@ use clap::{Parser, Subcommand};
 use crate::commands::learn::LearnArgs;
 use crate::commands::merge::MergeArgs;
 use crate::commands::play::PlayArgs;
-use sim_view::terminal::Color;
+use sim_view::terminal::ColorMode;
 
 pub(crate) use check::CheckArgs;
 pub(crate) use failure::{ControlArgs, ExplainArgs, ShrinkArgs};
@@ -41,7 +41,7 @@ pub(crate) struct Cli {
 
     /// When to colour the output
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
-    pub(crate) color: Color,
+    pub(crate) color: ColorMode,
 }
 
 const EXIT_CODES: &str = "\

@@ -10,7 +10,7 @@ use sim_record::run::prepared::{Notes, PreparedScenario};
 use sim_record::story_options::StoryOptions;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
-use sim_view::report::{Determinism, Difference, FinalVerdict, VerdictKind};
+use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, VerdictKind};
 
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.
@@ -63,10 +63,12 @@ fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
         first.get_or_insert((outcome.seed, outcome.fingerprint));
         ControlFlow::Continue(())
     });
-    let difference = first
-        .and_then(|(seed, fingerprint)| Difference::on_repetition(scenario, seed, fingerprint));
+    let difference = first.and_then(|(seed, fingerprint)| {
+        NondeterministicSeed::on_repetition(scenario, seed, fingerprint)
+    });
     let parting = difference.as_ref().and_then(|difference| difference.parting.clone());
-    let ending = FinalVerdict::of(&summary, Some(&Determinism { seeds: 1, difference }), false);
+    let ending =
+        FinalVerdict::of(&summary, Some(&DeterminismResult { seeds: 1, difference }), false);
     if ending.word == VerdictKind::Passed {
         return None;
     }

@@ -22,10 +22,14 @@ use sim_record::run::signals;
 use sim_scenario::{Problem, ScenarioErrors};
 use sim_text::files;
 use sim_text::paths::shown;
-use sim_view::judged;
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::check_report;
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
-pub(super) fn check(catalogue: &Catalogue, args: &CheckArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn check(
+    catalogue: &Catalogue,
+    args: &CheckArgs,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
     if let Some(page) = &args.html {
         if args.files.len() > 1 {
             bail!("--html writes a report on a single history: pass only one file");
@@ -68,7 +72,7 @@ fn history(
 ) -> Result<RenderedVerdict, CheckError> {
     let judged = history::check(catalogue, args, path)?;
     if let Some(page) = &args.html {
-        files::write_atomically(page, &judged::page::page(&judged)).map_err(|error| {
+        files::write_atomically(page, &check_report::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());
             CheckError::new(path, HistoryError::Whole { what, help })
         })?;
@@ -81,13 +85,13 @@ fn history(
         }
     };
     let code = Checklist::of_results([("the history", status)]).conclusion().exit_code();
-    Ok((judged::text(&judged), judged::json(&judged), code))
+    Ok((check_report::text(&judged), check_report::json(&judged), code))
 }
 
 /// Prints each verdict and collects the exit codes.
 struct VerdictPrinter {
     out: BufferedStdout,
-    color: Color,
+    color: ColorMode,
     as_json: bool,
     codes: Vec<u8>,
 }

@@ -9,12 +9,12 @@ use sim_search::explain::Explanation;
 use sim_text::files;
 use sim_text::words::many;
 use sim_view::page;
-use sim_view::page::origin::Origin;
+use sim_view::page::origin::RunOrigin;
 
 /// Writes the timeline, and returns a one-line summary for the user.
 pub(super) fn draw(
     file: &Path,
-    origin: &Origin<'_>,
+    origin: &RunOrigin<'_>,
     run: &RunTrace,
     explanation: Option<&Explanation>,
 ) -> anyhow::Result<String> {
@@ -29,7 +29,7 @@ pub(super) fn draw(
 
 /// Records the run again, this time with the key state fields ("highlights") that the protocol selects for the
 /// timeline. Returns `None` if the trace already has them, if it has no node states, or if the second run differs.
-fn with_highlights(origin: &Origin<'_>, run: &RunTrace) -> Option<RunTrace> {
+fn with_highlights(origin: &RunOrigin<'_>, run: &RunTrace) -> Option<RunTrace> {
     if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
         return None;
     }

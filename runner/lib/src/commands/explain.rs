@@ -21,9 +21,9 @@ use sim_search::progress::Spinner;
 use sim_search::shrink::{BestSoFar, Control, ControlResult, ShrinkOptions, StopReason};
 use sim_text::{files, paths};
 use sim_view::explanation;
-use sim_view::invocation::Invocation;
-use sim_view::page::origin::{self, Origin};
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::invocation::SimCommandLine;
+use sim_view::page::origin::{self, RunOrigin};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 /// The output of `--format json`.
 #[derive(Serialize)]
@@ -40,7 +40,7 @@ struct JsonReport<'a> {
 pub(super) fn explain(
     catalogue: &Catalogue,
     args: &ExplainArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let Some(original) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "explain", color));
@@ -80,7 +80,7 @@ pub(super) fn explain(
         progress: &progress,
     };
     let (source, excerpt) = (&run.source, &Excerpt::default());
-    let origin = Origin { catalogue, path, source, scenario: &*scenario, excerpt };
+    let origin = RunOrigin { catalogue, path, source, scenario: &*scenario, excerpt };
     // The latest partial explanation, and the result of writing its HTML timeline.
     let known: Mutex<Option<(Explanation, anyhow::Result<Option<String>>)>> = Mutex::default();
     let search = || {
@@ -101,9 +101,13 @@ pub(super) fn explain(
         let about = explanation::ExplanationContext {
             path: &named,
             shrunk_from: shrunk.is_some().then_some(original.seed),
-            promise: origin::promise(catalogue, &*scenario, run.property),
+            promise: origin::property_description(catalogue, &*scenario, run.property),
             flaw: run.flaw,
-            replay: &Invocation::of_this_process().replay(&path, run.seed, &run.source.overrides),
+            replay: &SimCommandLine::of_this_process().replay(
+                &path,
+                run.seed,
+                &run.source.overrides,
+            ),
             drawn: drawn.as_deref(),
             is_interrupted: stop.load(Ordering::Relaxed),
         };

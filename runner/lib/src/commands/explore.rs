@@ -32,13 +32,13 @@ use sim_search::shrink::{self, BestSoFar, Control, Origin, ScenarioHeader, Shrin
 use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
-use sim_view::invocation::Invocation;
-use sim_view::terminal::{BufferedStdout, Color, columns};
+use sim_view::invocation::SimCommandLine;
+use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
 pub(super) fn explore(
     catalogue: &Catalogue,
     args: &ExploreArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let source = read(catalogue, &args.scenario)?;
     let (given, mut out) = (source.overrides.len(), BufferedStdout::new(color));
@@ -208,7 +208,7 @@ impl CounterexampleWriter<'_> {
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: Origin::Search { steps },
-            replay: &Invocation::installed().replay(&paths::anywhere(&path), seed, &[]),
+            replay: &SimCommandLine::installed().replay(&paths::anywhere(&path), seed, &[]),
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
         let text = tidied.text(&opening.about(), is_lesson);
@@ -222,7 +222,7 @@ impl CounterexampleWriter<'_> {
             ..StoryOptions::default()
         };
         written.replay(seed, None, &options, out)?;
-        let replay = Invocation::of_this_process().replay(&shown, seed, &[]);
+        let replay = SimCommandLine::of_this_process().replay(&shown, seed, &[]);
         writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
         Ok(())
     }

@@ -17,7 +17,7 @@ use sim_search::progress::Spinner;
 use sim_search::shrink::{BestSoFar, Control, ShrinkOptions};
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
-use sim_view::terminal::{Color, complain};
+use sim_view::terminal::{ColorMode, print_error};
 
 /// A run that failed.
 pub(super) struct FailingRun {
@@ -91,7 +91,7 @@ pub(super) fn report_none(
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
     to_do: &str,
-    color: Color,
+    color: ColorMode,
 ) -> u8 {
     let path = paths::shown(scenario.path());
     let text = match seed {
@@ -109,7 +109,7 @@ pub(super) fn report_none(
             )
         }
     };
-    complain(color, &wrapped(&text, WIDTH).join("\n"));
+    print_error(color, &wrapped(&text, WIDTH).join("\n"));
     INCONCLUSIVE
 }
 

@@ -33,8 +33,8 @@ use super::{args, threads};
 use crate::assets::Assets;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::table::{Cell, aligned};
-use sim_view::invocation::Invocation;
-use sim_view::terminal::{BufferedStdout, Color, GOOD};
+use sim_view::invocation::SimCommandLine;
+use sim_view::terminal::{BufferedStdout, ColorMode, GOOD};
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify", "program"]))]
@@ -112,7 +112,7 @@ pub(super) fn learn(
     catalogue: &Catalogue,
     assets: &Assets,
     args: &LearnArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     args.refuse_unused()?;
     let course = Course::open(assets, args.course.as_deref())?;
@@ -193,7 +193,7 @@ impl LearnArgs {
 
     /// The command that starts or resumes an exercise in this course.
     fn command(&self, exercise: &str) -> String {
-        let line = Invocation::of_this_process().learn(exercise, self.course.as_deref());
+        let line = SimCommandLine::of_this_process().learn(exercise, self.course.as_deref());
         if self.python == Some(PythonRuntime::Wasi) { line + " --python wasi" } else { line }
     }
 }
@@ -203,7 +203,7 @@ fn list(
     course: &Course,
     folder: &dyn Fn(&str) -> PathBuf,
     args: &LearnArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let (mut rows, mut next) = (Vec::new(), None);
     for exercise in course.exercises() {

@@ -20,7 +20,7 @@ use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, first_sentence, wrapped};
-use sim_view::terminal::{BufferedStdout, Color, columns};
+use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
@@ -28,7 +28,7 @@ const BAD: Style = AnsiColor::Red.on_default();
 /// The folder that is searched for local scenario files.
 const FOLDER: &str = "scenarios";
 
-pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: ColorMode) -> anyhow::Result<u8> {
     // Wrap lines to the terminal's width. Output to a file or pipe is not wrapped.
     let width = columns().unwrap_or(usize::MAX);
     let (topic, of) = args.topic_and_filter();

@@ -19,10 +19,10 @@ use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
 use sim_text::words::{listed, many};
 use sim_view::report::figures::EstimateReport;
-use sim_view::report::grid::{self, Row};
+use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
-use sim_view::report::{FinalVerdict, Report, Session, VerdictKind, human, plot};
+use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human, plot};
 
 /// Rejects options that a matrix does not support.
 pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
@@ -79,13 +79,16 @@ pub(super) fn run(
             let mut ending = FinalVerdict::of(summary, None, interrupted);
             ending.why.extend(describe_overdue(overdue));
             account_for_unfinished(&mut ending, summary, unfinished);
-            let mut report =
-                Report { name: &folder, ending, ..Report::new(&path, source, scenario, summary) };
+            let mut report = SweepReport {
+                name: &folder,
+                ending,
+                ..SweepReport::new(&path, source, scenario, summary)
+            };
             let results = results::write(&args.out, &report, scenario, args.max_failures)?;
             report.ending.why.extend(stopped(unfinished));
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
-            let session = Session { elapsed, jobs: plan.jobs, invocation, results };
+            let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
             let cell_reports = (word != VerdictKind::Passed)
                 .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
             let broken = scenario_report::broken(&report, &session, written);
@@ -96,7 +99,7 @@ pub(super) fn run(
             let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
             let figures = summary.estimates.iter().map(EstimateReport::of).collect();
             anyhow::Ok((
-                Row { cell, ending: report.ending, seeds, service, figures, reached },
+                MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
                 cell_reports,
                 broken,
             ))
@@ -107,8 +110,8 @@ pub(super) fn run(
                 SweepEvent::Counted(_) => {
                     progress.is_at(|| about(&labels, summary, &[]));
                     if so_far.is_due() {
-                        let report = Report::new(&path, source, scenario, summary);
-                        results::write_interim(&args.out, &Report { name: &folder, ..report });
+                        let report = SweepReport::new(&path, source, scenario, summary);
+                        results::write_interim(&args.out, &SweepReport { name: &folder, ..report });
                     }
                 }
                 SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
@@ -147,7 +150,7 @@ struct MatrixResults<'a> {
     /// The description of the scenario.
     about: &'a str,
     matrix: &'a Matrix,
-    rows: Vec<Row<'a>>,
+    rows: Vec<MatrixRow<'a>>,
     /// The reports for cells that did not pass.
     cell_reports: Vec<String>,
     /// The expectations that at least one cell did not meet, without duplicates.
@@ -161,7 +164,7 @@ impl<'a> MatrixResults<'a> {
     /// Adds a cell's results, and its report if it did not pass.
     fn add(
         &mut self,
-        (row, cell_reports, broken): (Row<'a>, Option<String>, Vec<UnmetExpectation>),
+        (row, cell_reports, broken): (MatrixRow<'a>, Option<String>, Vec<UnmetExpectation>),
     ) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
@@ -199,7 +202,7 @@ impl<'a> MatrixResults<'a> {
         let cell_reports: String = cell_reports.iter().map(|text| format!("{text}\n")).collect();
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
-        let table = grid::for_people(&path, self.about, matrix, rows, elapsed);
+        let table = grid::terminal_report(&path, self.about, matrix, rows, elapsed);
         Ok(ScenarioReport {
             name: source.name.clone(),
             seeds,

@@ -18,13 +18,14 @@ use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
 use sim_scenario::Source;
-use sim_view::invocation::{Invocation, quoted};
+use sim_view::invocation::{SimCommandLine, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
-    Determinism, Difference, FinalVerdict, Report, Session, VerdictKind, human,
+    DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
+    VerdictKind, human,
 };
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 #[derive(Args, Debug)]
 pub(crate) struct MergeArgs {
@@ -46,11 +47,15 @@ pub(crate) struct MergeArgs {
     formats: Vec<FormatArg<ReportFormat>>,
 }
 
-pub(super) fn merge(catalogue: &Catalogue, args: &MergeArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn merge(
+    catalogue: &Catalogue,
+    args: &MergeArgs,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = ReportWriter::new(&args.formats, false, color, 1)?;
     let (sweep, files) = collect(args)?;
-    let invocation = Invocation::of_this_process();
+    let invocation = SimCommandLine::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
         BufferedStdout::new(color).print(describe_missing_shards(
@@ -74,15 +79,15 @@ pub(super) fn merge(catalogue: &Catalogue, args: &MergeArgs, color: Color) -> an
         merge_shards(scenario, &sweep, files.values())?;
     let determinism =
         first.and_then(|fingerprint| rerun_first_seed(scenario, &summary, fingerprint));
-    let report = Report {
+    let report = SweepReport {
         ending: FinalVerdict::of(&summary, determinism.as_ref(), false),
         determinism,
-        ..Report::new(&sweep.scenario.path, &source, scenario, &summary)
+        ..SweepReport::new(&sweep.scenario.path, &source, scenario, &summary)
     };
     check_failures(scenario, &report, sweep.max_failures)?;
     drop(ends);
     let results = results::write(&args.out, &report, scenario, sweep.max_failures)?;
-    let session = Session { elapsed, jobs, invocation: &invocation, results };
+    let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(&summary);
     reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds)?)?;
     reports.finish()
@@ -133,7 +138,7 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
 fn describe_missing_shards(
     sweep: &SweepParameters,
     missing: &[u64],
-    sim: &Invocation,
+    sim: &SimCommandLine,
     folder: &Path,
 ) -> Vec<String> {
     let scenario = &sweep.scenario;
@@ -202,19 +207,20 @@ fn rerun_first_seed(
     scenario: &dyn PreparedScenario,
     summary: &Summary,
     fingerprint: u64,
-) -> Option<Determinism> {
+) -> Option<DeterminismResult> {
     if summary.ran < MIN_SEEDS_FOR_REPEAT {
         return None;
     }
-    let difference = Difference::on_repetition(scenario, summary.seeds.start, fingerprint)?;
-    Some(Determinism { seeds: 1, difference: Some(difference) })
+    let difference =
+        NondeterministicSeed::on_repetition(scenario, summary.seeds.start, fingerprint)?;
+    Some(DeterminismResult { seeds: 1, difference: Some(difference) })
 }
 
 /// Checks that this build reproduces each failure that will be saved. Saving a failure reruns its seed, so a different
 /// build could record the wrong run.
 fn check_failures(
     scenario: &dyn PreparedScenario,
-    report: &Report<'_>,
+    report: &SweepReport<'_>,
     most: usize,
 ) -> anyhow::Result<()> {
     let mut worker = scenario.worker();

@@ -38,7 +38,7 @@ use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{Matrix, ScenarioErrors, Source};
 use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
-use sim_view::terminal::{BAD, BufferedStdout, Color, complain};
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
 
 /// Runs a command; returns the exit code.
 pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
@@ -64,7 +64,7 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
 }
 
 /// Converts a command's result into an exit code, printing any error.
-fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
+fn exit_code(done: anyhow::Result<u8>, color: ColorMode) -> u8 {
     done.unwrap_or_else(|error| {
         report_error(color, &error);
         EXIT_ERROR
@@ -126,17 +126,17 @@ fn apply_overrides(source: Source, changes: &OverrideArgs) -> Result<Source, Sce
 }
 
 /// Prints a scenario with the command-line overrides applied.
-fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: Color) -> anyhow::Result<u8> {
+fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: ColorMode) -> anyhow::Result<u8> {
     print(&read(catalogue, scenario)?.text, color)
 }
 
 /// Prints the JSON schema of scenarios.
-fn schema(catalogue: &Catalogue, color: Color) -> anyhow::Result<u8> {
+fn schema(catalogue: &Catalogue, color: ColorMode) -> anyhow::Result<u8> {
     print(&(serde_json::to_string_pretty(&catalogue.json_schema())? + "\n"), color)
 }
 
 /// Prints `text` and returns exit code 0.
-fn print(text: &str, color: Color) -> anyhow::Result<u8> {
+fn print(text: &str, color: ColorMode) -> anyhow::Result<u8> {
     let mut out = BufferedStdout::new(color);
     out.write_all(text.as_bytes())?;
     out.flush()?;
@@ -166,9 +166,9 @@ fn check_files<F>(exports: &[FormatArg<F>]) -> anyhow::Result<()> {
 }
 
 /// Prints an error. Scenario errors include their source positions.
-fn report_error(color: Color, error: &anyhow::Error) {
+fn report_error(color: ColorMode, error: &anyhow::Error) {
     match error.downcast_ref::<ScenarioErrors>() {
-        Some(errors) => complain(color, &errors.to_string()),
-        None => complain(color, &format!("{BAD}error:{BAD:#} {error:#}")),
+        Some(errors) => print_error(color, &errors.to_string()),
+        None => print_error(color, &format!("{BAD}error:{BAD:#} {error:#}")),
     }
 }

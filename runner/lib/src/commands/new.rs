@@ -17,9 +17,9 @@ use crate::commands::args::{NewArgs, Workload};
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
-pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::Result<u8> {
     if args.is_service {
         return service::new(assets, args, color);
     }

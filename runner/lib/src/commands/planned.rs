@@ -13,7 +13,7 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{BuiltIn, Matrix, ScenarioErrors, Source, files_below};
 use sim_text::paths;
-use sim_view::terminal::Color;
+use sim_view::terminal::ColorMode;
 
 /// A scenario that is ready to run.
 pub(super) struct PlannedScenario {
@@ -52,7 +52,7 @@ impl PlannedScenario {
 pub(super) fn all(
     catalogue: &Catalogue,
     args: &RunArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<Vec<PlannedScenario>> {
     let (mut sources, mut seen) = (Vec::new(), BTreeSet::new());
     for path in &args.scenarios {

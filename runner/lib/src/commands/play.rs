@@ -17,9 +17,9 @@ use super::args::{self, ScenarioArgs};
 use super::replay;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
-use sim_view::page::address::PageQuery;
-use sim_view::page::stage::{SaveMethod, TimelineEditor};
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::page::editor::{SaveMethod, TimelineEditor};
+use sim_view::page::query::PageQuery;
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 #[derive(Args, Debug)]
 pub(crate) struct PlayArgs {
@@ -40,7 +40,7 @@ pub(crate) struct PlayArgs {
     no_browser: bool,
 }
 
-pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
     let first =
         |scenario: &dyn sim_record::run::prepared::PreparedScenario| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;

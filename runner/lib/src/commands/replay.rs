@@ -21,10 +21,14 @@ use sim_record::story_options::{StateFilter, StoryOptions};
 use sim_scenario::Source;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 use sim_text::{PROGRAM, files, inputs};
-use sim_view::page::origin::Origin;
-use sim_view::terminal::{BufferedStdout, Color, columns, complain};
+use sim_view::page::origin::RunOrigin;
+use sim_view::terminal::{BufferedStdout, ColorMode, columns, print_error};
 
-pub(super) fn replay(catalogue: &Catalogue, args: &ReplayArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn replay(
+    catalogue: &Catalogue,
+    args: &ReplayArgs,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
     let run =
         find_run(catalogue, &args.scenario, args.seed, |scenario| Ok(scenario.seeds().start))?;
     let mut out = BufferedStdout::new(color);
@@ -54,7 +58,7 @@ pub(super) fn replay(catalogue: &Catalogue, args: &ReplayArgs, color: Color) -> 
         if prints_trace {
             writeln!(out, "\n{lines}")?;
         } else {
-            complain(color, &lines);
+            print_error(color, &lines);
         }
     }
     out.flush()?;
@@ -153,7 +157,11 @@ pub(super) fn find_run(
 
 /// Prints a scenario that reproduces the run. If this build would make different random decisions from those in a saved
 /// failure, the recorded ones are pinned in the scenario's `schedule` section where possible.
-fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> anyhow::Result<u8> {
+fn as_scenario(
+    run: &ReplayTarget,
+    out: &mut BufferedStdout,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let retraced = recording.map(|(kept, recording)| anyhow::Ok((kept, retrace(run, recording)?)));
     let retraced: Option<(&SavedFailure, ReplayResult)> = retraced.transpose()?;
@@ -175,7 +183,7 @@ fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> an
         ),
         None => return Ok(0),
     };
-    complain(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
+    print_error(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
     Ok(INCONCLUSIVE)
 }
 
@@ -223,7 +231,7 @@ fn write_timeline(
         }
         (None, _) => None,
     };
-    let origin = Origin {
+    let origin = RunOrigin {
         catalogue,
         path: args.scenario.path(),
         source: &run.source,

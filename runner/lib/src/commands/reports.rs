@@ -14,14 +14,14 @@ use sim_text::files::write_atomically;
 use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
-use sim_view::report::suite::Suite;
-use sim_view::terminal::Color;
+use sim_view::report::suite::SuiteReport;
+use sim_view::terminal::ColorMode;
 
 /// Collects the report of each scenario, and writes it in the requested formats.
 pub(super) struct ReportWriter<'a> {
     formats: &'a [FormatArg<ReportFormat>],
     is_quiet: bool,
-    color: Color,
+    color: ColorMode,
     /// The number of scenarios.
     scenarios: usize,
     clock: Stopwatch,
@@ -35,7 +35,7 @@ impl<'a> ReportWriter<'a> {
     pub(super) fn new(
         formats: &'a [FormatArg<ReportFormat>],
         is_quiet: bool,
-        color: Color,
+        color: ColorMode,
         scenarios: usize,
     ) -> anyhow::Result<Self> {
         check_files(formats)?;
@@ -135,8 +135,8 @@ impl<'a> ReportWriter<'a> {
         printed.map_or(ReportFormat::Human, |export| export.format)
     }
 
-    fn suite<'r>(&self, reports: &'r [ScenarioReport]) -> Suite<'r> {
-        Suite {
+    fn suite<'r>(&self, reports: &'r [ScenarioReport]) -> SuiteReport<'r> {
+        SuiteReport {
             reports,
             scenarios: self.scenarios,
             is_quiet: self.is_quiet,

@@ -25,8 +25,8 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
 use sim_text::files::{ensure_folder_writable, remove_abandoned, write_atomically};
 use sim_text::inputs;
-use sim_view::report::Report;
-use sim_view::report::json::Sweep;
+use sim_view::report::SweepReport;
+use sim_view::report::json::JsonSweepReport;
 
 /// Checks in advance that the results folder is writable.
 pub(crate) fn ensure_writable(out: &Path, name: &str) -> anyhow::Result<()> {
@@ -60,19 +60,19 @@ impl SaveThrottle {
 }
 
 /// Writes an interim summary. Errors are ignored here, because the final write reports them.
-pub(crate) fn write_interim(out: &Path, report: &Report<'_>) {
+pub(crate) fn write_interim(out: &Path, report: &SweepReport<'_>) {
     let _ = write_summary(&folder_of(out, report.name), &report.unfinished());
 }
 
-fn write_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
-    write_json(&folder.join("summary.json"), &Sweep::new(report))
+fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> {
+    write_json(&folder.join("summary.json"), &JsonSweepReport::new(report))
 }
 
 /// Writes all results, and returns the folder and the number of saved failures. If no seed ran, earlier results are
 /// left untouched.
 pub(crate) fn write(
     out: &Path,
-    report: &Report<'_>,
+    report: &SweepReport<'_>,
     scenario: &dyn PreparedScenario,
     max_failures: usize,
 ) -> anyhow::Result<Option<(PathBuf, usize)>> {
@@ -106,7 +106,7 @@ pub(crate) fn write(
 
 /// Builds the contents of a saved failure.
 fn saved_failure_file(
-    report: &Report<'_>,
+    report: &SweepReport<'_>,
     property: &str,
     failure: &Failure,
     (plan, recording): (String, Recording),

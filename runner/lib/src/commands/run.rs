@@ -25,14 +25,15 @@ use sim_search::sweep::{
 };
 use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
-use sim_view::invocation::Invocation;
+use sim_view::invocation::SimCommandLine;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
-    Determinism, Difference, FinalVerdict, Report, Session, VerdictKind, human,
+    DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
+    VerdictKind, human,
 };
-use sim_view::terminal::Color;
+use sim_view::terminal::ColorMode;
 
-pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> anyhow::Result<u8> {
     let range = matches!(args.seeds(), Some(SeedSelection::Range(_)));
     if range && args.salt.is_some() {
         anyhow::bail!(
@@ -58,7 +59,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow
     let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len())?;
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), Budget::new(args.budget));
-    let invocation = Invocation::of_this_process();
+    let invocation = SimCommandLine::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
         let budget = budget.share(rest.count());
@@ -85,12 +86,12 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow
 /// A scenario and the context needed to run it.
 pub(super) struct ScenarioJob<'a> {
     pub(super) args: &'a RunArgs,
-    pub(super) color: Color,
+    pub(super) color: ColorMode,
     pub(super) planned: &'a PlannedScenario,
     pub(super) reports: &'a ReportWriter<'a>,
     pub(super) budget: Budget,
     pub(super) stop: &'static AtomicBool,
-    pub(super) invocation: &'a Invocation,
+    pub(super) invocation: &'a SimCommandLine,
 }
 
 impl ScenarioJob<'_> {
@@ -123,7 +124,7 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
 }
 
 /// Makes internal panics print the command that replays the current seed.
-pub(super) fn install_panic_hint(invocation: &Invocation, source: &Source) {
+pub(super) fn install_panic_hint(invocation: &SimCommandLine, source: &Source) {
     let (invocation, Source { path, overrides, .. }) = (invocation.clone(), source.clone());
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
@@ -162,7 +163,8 @@ impl SweepRunner<'_> {
                             fingerprints.push(outcome.fingerprint);
                         }
                         if so_far.is_due() {
-                            let report = Report::new(&self.path, source, self.scenario, summary);
+                            let report =
+                                SweepReport::new(&self.path, source, self.scenario, summary);
                             results::write_interim(&args.out, &report);
                         }
                     }
@@ -179,7 +181,11 @@ impl SweepRunner<'_> {
 
     /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
     /// finds state that leaks from one run to the next.
-    fn check_determinism(&self, fingerprints: &[u64], swept: &SweepResult<'_>) -> Determinism {
+    fn check_determinism(
+        &self,
+        fingerprints: &[u64],
+        swept: &SweepResult<'_>,
+    ) -> DeterminismResult {
         let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
         let (seeds, notes) = (from..from + count, Notes::default());
         let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
@@ -203,15 +209,16 @@ impl SweepRunner<'_> {
             ControlFlow::Continue(())
         });
         progress.over();
-        let difference = |seed| Difference { seed, parting: parting(self.scenario, seed) };
-        Determinism { seeds: again.ran, difference: differs.map(difference) }
+        let difference =
+            |seed| NondeterministicSeed { seed, parting: parting(self.scenario, seed) };
+        DeterminismResult { seeds: again.ran, difference: differs.map(difference) }
     }
 
     /// Computes the verdict, writes the results and returns the report.
     fn conclude(
         &self,
         swept: &SweepResult<'_>,
-        determinism: Option<Determinism>,
+        determinism: Option<DeterminismResult>,
     ) -> anyhow::Result<ScenarioReport> {
         let ScenarioJob { args, planned, reports, stop, invocation, .. } = *self.task;
         let PlannedScenario { source, written, flaw, .. } = planned;
@@ -229,14 +236,14 @@ impl SweepRunner<'_> {
         if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
             ending.why.extend(undetected_flaw_hint(flaw, summary, &ending));
         }
-        let report = Report::new(&self.path, source, self.scenario, summary);
-        let mut report = Report { ending, determinism, ..report };
+        let report = SweepReport::new(&self.path, source, self.scenario, summary);
+        let mut report = SweepReport { ending, determinism, ..report };
         let results = results::write(&args.out, &report, self.scenario, args.max_failures);
         let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
         // Mention the stopped seeds only after writing the result files. The files then match those from running the
         // completed seeds without `--budget`.
         report.ending.why.extend(stopped(unfinished));
-        let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
+        let session = ExecutionDetails { elapsed, jobs: self.plan.jobs, invocation, results };
         let seeds = match unfinished.stopped() {
             Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
             None => human::seeds_of(summary),

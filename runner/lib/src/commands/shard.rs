@@ -19,20 +19,20 @@ use sim_search::sweep::{Plan, RunningSeed, SummaryDetail, SweepEvent, watched};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
-use sim_view::invocation::Invocation;
-use sim_view::report::{FinalVerdict, Report, Session, human};
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::invocation::SimCommandLine;
+use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, human};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 /// Runs a shard. The exit code only says whether it completed, because the verdict is left to `sim merge`.
 pub(super) fn run(
     args: &RunArgs,
     shard: Shard,
     (source, scenario): (&Source, &dyn PreparedScenario),
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let whole = plan(args, scenario, signals::install_handlers());
     let path = paths::shown(&source.path);
-    let invocation = Invocation::of_this_process();
+    let invocation = SimCommandLine::of_this_process();
     install_panic_hint(&invocation, source);
     let plan = Plan { seeds: shard.seeds(&whole.seeds), ..whole };
     let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
@@ -64,7 +64,7 @@ pub(super) fn run(
     if !summary.is_complete() && writer.works() {
         return interrupted(&summary, &[]);
     }
-    let report = Report::new(&path, source, scenario, &summary);
+    let report = SweepReport::new(&path, source, scenario, &summary);
     let sweep = SweepParameters {
         build: BuildInfo::this(),
         program,
@@ -80,7 +80,8 @@ pub(super) fn run(
     let file = writer.finish((shard, sweep, ShardSummary::of(&summary)), took)?;
     let mut lines = Vec::new();
     if summary.has_failed() {
-        let session = Session { elapsed, jobs: plan.jobs, invocation: &invocation, results: None };
+        let session =
+            ExecutionDetails { elapsed, jobs: plan.jobs, invocation: &invocation, results: None };
         lines.extend(human::brief(&report, &session).lines().map(String::from));
     }
     let seeds = format!("{} ({}..{})", many(summary.ran, "seed"), plan.seeds.start, plan.seeds.end);

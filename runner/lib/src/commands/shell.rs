@@ -9,10 +9,10 @@ use clap_complete::aot::{Shell, generate};
 use super::print;
 use crate::commands::args::{Cli, CompletionsArgs, ManArgs};
 use sim_text::files::ensure_folder_writable;
-use sim_view::terminal::Color;
+use sim_view::terminal::ColorMode;
 
 /// Prints the completions for a shell.
-pub(super) fn completions(args: &CompletionsArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn completions(args: &CompletionsArgs, color: ColorMode) -> anyhow::Result<u8> {
     let mut script = Vec::new();
     generate(args.shell, &mut Cli::command(), program(), &mut script);
     let mut script = String::from_utf8(script)?;

@@ -24,10 +24,14 @@ use sim_text::durations::spent;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
 use sim_text::{files, paths};
-use sim_view::invocation::Invocation;
-use sim_view::terminal::{BufferedStdout, Color, DOUBTFUL, GOOD};
+use sim_view::invocation::SimCommandLine;
+use sim_view::terminal::{BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
-pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn shrink(
+    catalogue: &Catalogue,
+    args: &ShrinkArgs,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
     let clock = Stopwatch::start();
     let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
@@ -61,7 +65,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> 
             written = checked.transpose()?;
         }
         let shown = paths::shown(&path);
-        let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
+        let replay = SimCommandLine::of_this_process().replay(&shown, shrunk.seed(), &[]);
         let lines = summary(&run, (shrunk, &control), written.as_ref(), jobs, (&shown, &replay));
         anyhow::Ok(BufferedStdout::new(color).print(lines)?)
     };
@@ -108,7 +112,7 @@ pub(super) fn write(
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
         origin: Origin::Seed(run.seed),
-        replay: &Invocation::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
+        replay: &SimCommandLine::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
     files::write_atomically(path, &format!("{}{body}", opening.comment(shrunk)))

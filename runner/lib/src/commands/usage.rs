@@ -6,7 +6,7 @@ use clap::Error;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use sim_scenario::BuiltIn;
-use sim_view::invocation::Invocation;
+use sim_view::invocation::SimCommandLine;
 
 /// The introduction that is printed when there are no arguments.
 pub(crate) fn first_steps(built_in: BuiltIn) -> String {
@@ -22,7 +22,7 @@ pub(crate) fn first_steps(built_in: BuiltIn) -> String {
             ("Shrink a failing seed", "shrink SCENARIO --seed N"),
         ],
     };
-    let sim = Invocation::of_this_process().program();
+    let sim = SimCommandLine::of_this_process().program();
     let steps = steps.map(|(what, arguments)| format!("{what}:\n  {sim} {arguments}\n"));
     format!(
         "A deterministic simulator for testing distributed systems.\n\n{}\n\
@@ -40,7 +40,7 @@ pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
 }
 
 fn tip(error: &Error, built_in: BuiltIn) -> Option<String> {
-    let sim = Invocation::of_this_process();
+    let sim = SimCommandLine::of_this_process();
     match (
         error.kind(),
         error.get(ContextKind::InvalidSubcommand),

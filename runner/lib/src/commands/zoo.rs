@@ -12,12 +12,12 @@ use sim_record::run::signals;
 use sim_search::zoo::{self, FlawResult, FlawSearcher, SwapResult, ZooOptions};
 use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
-use sim_view::terminal::{BAD, BufferedStdout, Color, DOUBTFUL, GOOD};
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
 /// The number of runs per protocol in which a client is given a wrong reply, to test that the checkers notice.
 const SWAPS: u64 = 200;
 
-pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> anyhow::Result<u8> {
     let reads = signals::exit_on_signal(String::from("loading the scenarios"));
     let targets = zoo::targets(catalogue, &args.flaws, &args.scenarios)?;
     let targets = if args.replies { Vec::new() } else { targets };
@@ -57,12 +57,12 @@ fn show(
     swapped: &[SwapResult],
     options: &ZooOptions<'_>,
     file: Option<&Path>,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let interrupted = options.stop.load(Ordering::Relaxed);
     let mut out = BufferedStdout::new(color);
     if !results.is_empty() {
-        out.print(sim_view::zoo::for_people(results, options))?;
+        out.print(sim_view::zoo::terminal_report(results, options))?;
         writeln!(out)?;
     }
     if !swapped.is_empty() {

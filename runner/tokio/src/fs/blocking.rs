@@ -3,7 +3,7 @@
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use sim_os::{FileSystem, Flags, Ino, OpenOptions};
+use sim_os::{FileSystem, InodeId, OpenFlags, OpenOptions};
 
 use super::disk::OpenFile;
 
@@ -21,14 +21,14 @@ impl BlockingFile {
     /// Returns `NotFound` if the parent directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not
     /// UTF-8.
     pub fn open(path: impl AsRef<Path>) -> io::Result<Self> {
-        let flags = Flags { read: true, write: true, ..Flags::default() };
+        let flags = OpenFlags { read: true, write: true, ..OpenFlags::default() };
         let open = |create| {
             OpenFile::new(path.as_ref(), OpenOptions { flags, create, ..OpenOptions::default() })
         };
         match open(None) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let file = Self(open(Some(0o644))?);
-                file.flush(|fs, _| fs.sync(Ino::ROOT));
+                file.flush(|fs, _| fs.sync(InodeId::ROOT));
                 Ok(file)
             }
             found => found.map(Self),
@@ -36,7 +36,7 @@ impl BlockingFile {
     }
 
     /// Requests a sync, and stalls the node until it completes.
-    fn flush(&self, sync: fn(&mut FileSystem, Ino) -> sim_os::Result<()>) {
+    fn flush(&self, sync: fn(&mut FileSystem, InodeId) -> sim_os::Result<()>) {
         self.0.inode(sync).expect("a service has no resource limits");
         self.0.owner.with(|kernel, _| kernel.machine.flush());
     }

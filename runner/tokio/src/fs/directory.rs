@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::task::{Context, Poll};
 
-use sim_os::{Errno, Error, FileSystem, Ino, Kind};
+use sim_os::{Errno, Error, FileKind, FileSystem, InodeId};
 
 use super::disk::at;
 use super::{FileType, Metadata, metadata};
@@ -15,7 +15,7 @@ use super::{FileType, Metadata, metadata};
 /// # Errors
 /// Returns `AlreadyExists` if the path exists, or `NotFound` if its parent directory does not.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    at(path.as_ref(), |machine, path| machine.fs().create_directory(Ino::ROOT, path, 0o755))
+    at(path.as_ref(), |machine, path| machine.fs().create_directory(InodeId::ROOT, path, 0o755))
 }
 
 /// Creates a directory and all of its missing parents.
@@ -27,13 +27,14 @@ pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
         let fs = machine.fs();
         let above = path.match_indices('/').map(|(end, _)| &path[..end]);
         for directory in above.chain([path]).filter(|directory| !directory.is_empty()) {
-            match fs.create_directory(Ino::ROOT, directory, 0o755) {
+            match fs.create_directory(InodeId::ROOT, directory, 0o755) {
                 Err(Error::Errno(Errno::Exist)) => {}
                 result => result?,
             }
         }
-        let ino = if path.is_empty() { Ino::ROOT } else { fs.resolve(Ino::ROOT, path, true)? };
-        if fs.metadata(ino).kind == Kind::Directory { Ok(()) } else { Err(Errno::Exist.into()) }
+        let ino =
+            if path.is_empty() { InodeId::ROOT } else { fs.resolve(InodeId::ROOT, path, true)? };
+        if fs.metadata(ino).kind == FileKind::Directory { Ok(()) } else { Err(Errno::Exist.into()) }
     })
 }
 
@@ -43,7 +44,7 @@ pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
 /// Returns `NotFound` if the path does not exist, `NotADirectory` if it is a file, or `DirectoryNotEmpty` if it has
 /// entries.
 pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    at(path.as_ref(), |machine, path| machine.fs().remove_directory(Ino::ROOT, path))
+    at(path.as_ref(), |machine, path| machine.fs().remove_directory(InodeId::ROOT, path))
 }
 
 /// Removes a directory with everything in it.
@@ -51,14 +52,14 @@ pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
 /// # Errors
 /// Returns `NotFound` if the path does not exist, or `NotADirectory` if it is a file.
 pub async fn remove_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
-    at(path.as_ref(), |machine, path| remove_tree(machine.fs(), Ino::ROOT, path))
+    at(path.as_ref(), |machine, path| remove_tree(machine.fs(), InodeId::ROOT, path))
 }
 
-fn remove_tree(fs: &mut FileSystem, base: Ino, path: &str) -> sim_os::Result<()> {
+fn remove_tree(fs: &mut FileSystem, base: InodeId, path: &str) -> sim_os::Result<()> {
     let directory = fs.resolve(base, path, false)?;
     for entry in entries(fs, directory)? {
         match entry.kind {
-            Kind::Directory => remove_tree(fs, directory, &entry.name)?,
+            FileKind::Directory => remove_tree(fs, directory, &entry.name)?,
             _ => fs.remove_file(directory, &entry.name)?,
         }
     }
@@ -66,7 +67,7 @@ fn remove_tree(fs: &mut FileSystem, base: Ino, path: &str) -> sim_os::Result<()>
 }
 
 /// The entries of a directory, without `.` and `..`.
-fn entries(fs: &mut FileSystem, directory: Ino) -> sim_os::Result<Vec<sim_os::DirEntry>> {
+fn entries(fs: &mut FileSystem, directory: InodeId) -> sim_os::Result<Vec<sim_os::DirEntry>> {
     Ok(fs.list(directory)?.split_off(2))
 }
 
@@ -110,7 +111,7 @@ impl DirBuilder {
 /// Returns `NotFound` if the path does not exist, or `NotADirectory` if it is a file.
 pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
     let found = at(path.as_ref(), |machine, path| {
-        let directory = machine.fs().resolve(Ino::ROOT, path, true)?;
+        let directory = machine.fs().resolve(InodeId::ROOT, path, true)?;
         entries(machine.fs(), directory)
     })?;
     let entry = |sim_os::DirEntry { name, kind, number, .. }| DirEntry {
@@ -147,7 +148,7 @@ impl ReadDir {
 pub struct DirEntry {
     name: String,
     path: PathBuf,
-    kind: Kind,
+    kind: FileKind,
     number: u64,
 }
 

@@ -8,7 +8,10 @@ use std::{fmt, io};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::files::Call;
-use sim_os::{Builtin, Effect, EmptyImage, Errno, FileSystem, Ino, Machine, OpenOptions, Settings};
+use sim_os::{
+    BuiltinEntry, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId, Machine,
+    OpenOptions,
+};
 
 use crate::error::io_error;
 use crate::kernel::{Kernel, ResourceHandle, with};
@@ -16,11 +19,14 @@ use crate::kernel::{Kernel, ResourceHandle, with};
 /// Rebuilds a node's file system from the operations stored on its disk. All files get `date` as their modification
 /// time.
 pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
-    let settings =
-        Settings { sync_covers_names: false, stores_directories: true, is_limited: false };
+    let settings = FileSystemSettings {
+        sync_covers_names: false,
+        stores_directories: true,
+        is_limited: false,
+    };
     let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
     fs.set_date(nanos(date));
-    let mounted = fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk));
+    let mounted = fs.install("tmp", BuiltinEntry::Directory).and_then(|()| fs.mount(disk));
     mounted.expect("only a limit can make mounting fail");
     // A fixed seed is fine. The generator only backs the random device, which this file system does not have.
     Machine::new(fs, ChaCha8Rng::seed_from_u64(0))
@@ -77,15 +83,15 @@ pub(super) fn on_disk<T>(
 #[derive(Debug)]
 pub(super) struct OpenFile {
     pub(super) owner: ResourceHandle,
-    file: sim_os::Handle,
-    ino: Ino,
+    file: sim_os::FileHandle,
+    ino: InodeId,
 }
 
 impl OpenFile {
     pub(super) fn new(path: &Path, options: OpenOptions) -> io::Result<Self> {
         let owner = with(|kernel| ResourceHandle::new(kernel, 0));
         at(path, |machine, path| {
-            let file = machine.open(Ino::ROOT, path, options)?;
+            let file = machine.open(InodeId::ROOT, path, options)?;
             Ok(Self { owner, file, ino: machine.ino(file).ok_or(Errno::Inval)? })
         })
     }
@@ -93,13 +99,13 @@ impl OpenFile {
     /// Applies an operation to the open file, which has its own position and flags.
     pub(super) fn call<T>(
         &self,
-        operation: impl FnOnce(&mut Machine, sim_os::Handle) -> sim_os::Result<T>,
+        operation: impl FnOnce(&mut Machine, sim_os::FileHandle) -> sim_os::Result<T>,
     ) -> io::Result<T> {
         self.owner.with(|kernel, _| kernel.files(|it| operation(it, self.file))).map_err(io_error)
     }
 
     /// Applies an operation to the file's inode.
-    pub(super) fn inode<T>(&self, operation: impl FnOnce(&mut FileSystem, Ino) -> T) -> T {
+    pub(super) fn inode<T>(&self, operation: impl FnOnce(&mut FileSystem, InodeId) -> T) -> T {
         self.owner.with(|kernel, _| kernel.files(|machine| operation(machine.fs(), self.ino)))
     }
 }

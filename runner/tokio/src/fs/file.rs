@@ -6,7 +6,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::SystemTime;
 
-use sim_os::{FileSystem, Seek};
+use sim_os::{FileSystem, SeekOrigin};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 
 use super::disk::{OpenFile, nanos};
@@ -271,14 +271,14 @@ impl AsyncSeek for File {
     fn start_seek(self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
         let (from, distance) = match to {
             // An offset above `i64::MAX` wraps to a negative number, which `seek` correctly rejects.
-            SeekFrom::Start(offset) => (Seek::Start, offset.cast_signed()),
-            SeekFrom::Current(distance) => (Seek::Current, distance),
-            SeekFrom::End(distance) => (Seek::End, distance),
+            SeekFrom::Start(offset) => (SeekOrigin::Start, offset.cast_signed()),
+            SeekFrom::Current(distance) => (SeekOrigin::Current, distance),
+            SeekFrom::End(distance) => (SeekOrigin::End, distance),
         };
         self.open.call(|machine, file| machine.seek(file, from, distance)).map(drop)
     }
 
     fn poll_complete(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<u64>> {
-        Poll::Ready(self.open.call(|machine, file| machine.seek(file, Seek::Current, 0)))
+        Poll::Ready(self.open.call(|machine, file| machine.seek(file, SeekOrigin::Current, 0)))
     }
 }

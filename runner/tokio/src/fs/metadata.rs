@@ -14,7 +14,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use sim_os::{Ino, Kind};
+use sim_os::{FileKind, InodeId};
 
 pub use self::platform::{FileType, Metadata};
 use super::disk::at;
@@ -23,13 +23,13 @@ pub(super) fn convert(metadata: sim_os::Metadata) -> io::Result<Metadata> {
     let sim_os::Metadata { kind, number, length, modified, .. } = metadata;
     platform::create(
         number,
-        (kind != Kind::Directory).then_some(length),
+        (kind != FileKind::Directory).then_some(length),
         Duration::from_nanos(modified),
     )
 }
 
-pub(super) fn file_type(kind: Kind) -> io::Result<FileType> {
-    Ok(platform::create(0, (kind != Kind::Directory).then_some(0), Duration::ZERO)?.file_type())
+pub(super) fn file_type(kind: FileKind) -> io::Result<FileType> {
+    Ok(platform::create(0, (kind != FileKind::Directory).then_some(0), Duration::ZERO)?.file_type())
 }
 
 /// Returns the metadata of a file or directory.
@@ -38,7 +38,7 @@ pub(super) fn file_type(kind: Kind) -> io::Result<FileType> {
 /// Returns `NotFound` if the path does not exist.
 pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     at(path.as_ref(), |machine, path| {
-        let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
+        let ino = machine.fs().resolve(InodeId::ROOT, path, true)?;
         Ok(machine.fs().metadata(ino))
     })
     .and_then(convert)

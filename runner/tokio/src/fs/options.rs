@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use sim_os::Flags;
+use sim_os::OpenFlags;
 
 use super::File;
 use super::disk::OpenFile;
@@ -54,7 +54,13 @@ impl OpenOptions {
         }
         let Self { read, write, append, synchronous, .. } = *self;
         let options = sim_os::OpenOptions {
-            flags: Flags { read, write: write || append, append, nonblocking: false, synchronous },
+            flags: OpenFlags {
+                read,
+                write: write || append,
+                append,
+                nonblocking: false,
+                synchronous,
+            },
             create: creates.then_some(0o644),
             exclusive: self.create_new,
             truncate: self.truncate,

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::sync::OnceLock;
 use std::task::{Context, Poll, ready};
 
-use sim_os::net::Binding;
+use sim_os::net::PortBinding;
 
 use super::resolve::{ToSocketAddrs, check_local};
 use super::stream::TcpStream;
@@ -20,7 +20,7 @@ const BACKLOG: u32 = 1_024;
 #[derive(Debug)]
 pub struct TcpListener {
     handle: ResourceHandle,
-    binding: Binding,
+    binding: PortBinding,
     at: SocketAddr,
 }
 

@@ -12,7 +12,7 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use bytes::BufMut;
-use sim_os::net::{self, Binding, Connection, Network, Peer, Stream};
+use sim_os::net::{self, Connection, Network, Peer, PortBinding, Stream};
 #[cfg(unix)]
 use socket2::{Domain, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
@@ -83,7 +83,7 @@ impl TcpStream {
     /// Polls a listener for a connection.
     pub(super) fn accept(
         handle: ResourceHandle,
-        listener: Binding,
+        listener: PortBinding,
         cx: &Context<'_>,
     ) -> Poll<io::Result<Self>> {
         let awaited = (net::Socket::Listener(listener), IoDirection::Read);

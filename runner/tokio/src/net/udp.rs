@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
-use sim_os::net::{Binding, MAX_DATAGRAM, Network, Peer, Socket};
+use sim_os::net::{MAX_DATAGRAM, Network, Peer, PortBinding, Socket};
 use sim_os::{Errno, Error};
 use tokio::io::{Interest, ReadBuf, Ready};
 
@@ -20,7 +20,7 @@ use crate::kernel::{ResourceHandle, with};
 #[derive(Debug)]
 pub struct UdpSocket {
     handle: ResourceHandle,
-    binding: Binding,
+    binding: PortBinding,
     at: SocketAddr,
 }
 
@@ -58,14 +58,14 @@ impl UdpSocket {
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
-    fn call<T>(&self, operation: impl FnOnce(&mut Network, Binding) -> T) -> T {
+    fn call<T>(&self, operation: impl FnOnce(&mut Network, PortBinding) -> T) -> T {
         self.handle.with(|kernel, _| kernel.net(|network| operation(network, self.binding)))
     }
 
     fn poll_read<T>(
         &self,
         cx: &Context<'_>,
-        operation: impl FnOnce(&mut Network, Binding) -> sim_os::Result<T>,
+        operation: impl FnOnce(&mut Network, PortBinding) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
         // Unlike a TCP read, this sends no packet and sets no timer, so it can bypass `Kernel::poll_net`.
         self.handle.with(|kernel, _| {
@@ -154,7 +154,7 @@ impl UdpSocket {
     #[inline]
     fn deliver(
         network: &mut Network,
-        socket: Binding,
+        socket: PortBinding,
         bytes: &[u8],
         to: Peer,
     ) -> io::Result<usize> {

@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use std::task::{Context, Poll};
 
 use bytes::BufMut;
-use sim_os::net::Binding;
+use sim_os::net::PortBinding;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 #[doc(no_inline)]
 pub use tokio::net::unix::{gid_t, pid_t, uid_t};
@@ -253,7 +253,7 @@ impl AsyncWrite for UnixStream {
 /// A Unix socket that accepts connections. No socket file is created, so the path is free again after a crash.
 pub struct UnixListener {
     handle: ResourceHandle,
-    binding: Binding,
+    binding: PortBinding,
     path: PathBuf,
 }
 

@@ -5,7 +5,7 @@
 
 use clap::ValueEnum;
 
-use crate::{CheckRequest, Model, Settings, Verdict, read};
+use crate::{CheckRequest, CheckSettings, Model, Verdict, read};
 
 /// A successful operation. Each one is issued by a different process.
 #[derive(Clone, Debug)]
@@ -287,7 +287,7 @@ fn verdicts_on_damaged_histories_are_right_or_inconclusive() {
             }
             let file = file(name, &all);
             let mut history = read(file.as_bytes(), None).expect("the history parses");
-            let settings = Settings::from(CheckRequest::of(&history, model));
+            let settings = CheckSettings::from(CheckRequest::of(&history, model));
             let checked = history.check(&settings, &|| true);
             let verdict =
                 checked.unwrap_or_else(|error| panic!("{name}: {error:?}\n{file}")).verdict;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{CheckReport, Guarantee, Settings, abbreviated_list, uncommitted};
+use super::{CheckReport, CheckSettings, Guarantee, abbreviated_list, uncommitted};
 use crate::initial::{self, InitialValues};
 use crate::symbols::Symbol;
 use crate::{Consistency, Format, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict};
@@ -19,7 +19,7 @@ pub(super) const fn has_registers(model: Model) -> bool {
 /// the user can tell which.
 pub(super) fn check(
     history: &mut RecordedHistory,
-    settings: &Settings,
+    settings: &CheckSettings,
     should_continue: ShouldContinue<'_>,
 ) -> Result<CheckReport, HistoryError> {
     let model = settings.model;
@@ -105,11 +105,11 @@ fn describe_guesses(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol
 /// Runs the checker for the requested guarantee, assuming the given initial values.
 fn run(
     history: &RecordedHistory,
-    settings: &Settings,
+    settings: &CheckSettings,
     initial: &mut InitialValues,
     should_continue: ShouldContinue<'_>,
 ) -> Result<CheckReport, HistoryError> {
-    let Settings { model, budget, lists_anomalies, .. } = *settings;
+    let CheckSettings { model, budget, lists_anomalies, .. } = *settings;
     let mut checked;
     match settings.guarantee {
         Guarantee::Consistency(Consistency::Linearizable) => {

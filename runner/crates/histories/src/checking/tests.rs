@@ -26,7 +26,7 @@ fn edn(operations: &str) -> String {
 /// Checks a file with flags such as `model=set total=100`.
 fn checked(file: &str, flags: &str) -> Result<CheckReport, HistoryError> {
     let mut history = read(file.as_bytes(), None)?;
-    let mut settings = Settings::from(CheckRequest::about(&history)?);
+    let mut settings = CheckSettings::from(CheckRequest::about(&history)?);
     for flag in flags.split_whitespace() {
         match flag.split_once('=').unwrap_or((flag, "")) {
             ("model", name) => {

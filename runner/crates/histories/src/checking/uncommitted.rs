@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::initial::InitialValues;
 use crate::symbols::Symbol;
-use crate::{Access, AccessKind, Edge, Explanation, HistoryError, Model, RecordedHistory, Verdict};
+use crate::{
+    Access, AccessKind, DependencyEdge, Explanation, HistoryError, Model, RecordedHistory, Verdict,
+};
 
 /// Maps each transaction to the transactions that it overwrote. Each edge records the key, and the transaction whose
 /// read revealed the order.
@@ -164,7 +166,7 @@ fn explanation(
         format!("{from} wrote to {key} before {to} did, as the read by {reader} shows")
     };
     let shown = |index: usize| indexes.partition_point(|other| *other < index);
-    let edge = |(from, to)| Edge { from: shown(from), to: shown(to), kind: "ww" };
+    let edge = |(from, to)| DependencyEdge { from: shown(from), to: shown(to), kind: "ww" };
     Explanation {
         anomaly: "dirty write (G0)".to_owned(),
         object: None,

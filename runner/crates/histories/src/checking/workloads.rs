@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use sim_core::check::workload::Anomaly;
 
-use super::{CheckReport, Settings, abbreviated_list};
+use super::{CheckReport, CheckSettings, abbreviated_list};
 use crate::symbols::Symbol;
 use crate::workloads::{InitialState, Workload, WorkloadFindings};
 use crate::{
@@ -31,7 +31,7 @@ pub(super) fn is_counter(model: Model) -> bool {
 pub(super) fn check(
     history: &mut RecordedHistory,
     workload: Workload,
-    settings: &Settings,
+    settings: &CheckSettings,
 ) -> Result<CheckReport, HistoryError> {
     let run = |history: &RecordedHistory| {
         WorkloadFindings::of(history, workload, InitialState::default())
@@ -118,7 +118,7 @@ fn bank(
 fn counter(
     history: &mut RecordedHistory,
     workload: Workload,
-    settings: &Settings,
+    settings: &CheckSettings,
 ) -> Result<CheckReport, HistoryError> {
     let (start, source) = match settings.initial.as_deref().map(str::trim) {
         None => (0, "change this with --initial"),

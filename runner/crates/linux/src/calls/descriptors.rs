@@ -1,7 +1,7 @@
 //! Creating, copying and controlling descriptors.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
-use sim_os::{Handle, ResourceLimit};
+use sim_os::{FileHandle, ResourceLimit};
 
 use super::check_flags;
 use crate::abi::{StructBuilder, int};
@@ -15,7 +15,7 @@ pub(super) const O_LARGEFILE: i32 = 0o100_000;
 impl Guest {
     /// Gives a new open file a descriptor, and applies `O_CLOEXEC` and `O_NONBLOCK`. The flags of
     /// sockets, `eventfd` and `epoll` have the same values.
-    pub(super) fn add_descriptor(&mut self, handle: Handle, flags: i32) -> SyscallResult {
+    pub(super) fn add_descriptor(&mut self, handle: FileHandle, flags: i32) -> SyscallResult {
         self.machine.flags_mut(handle).nonblocking = flags & O_NONBLOCK != 0;
         Ok(self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?.into())
     }
@@ -23,7 +23,7 @@ impl Guest {
     /// Assigns descriptors to two open files, and writes them to the guest's `array`.
     pub(super) fn add_pair(
         &mut self,
-        [one, other]: [Handle; 2],
+        [one, other]: [FileHandle; 2],
         flags: i32,
         array: u64,
     ) -> SyscallResult {
@@ -121,7 +121,7 @@ impl Guest {
         }
     }
 
-    fn status_flags(&self, handle: Handle) -> i32 {
+    fn status_flags(&self, handle: FileHandle) -> i32 {
         let flags = self.machine.flags(handle);
         let bits = [
             (flags.write && !flags.read, libc::O_WRONLY),

@@ -1,7 +1,7 @@
 //! Implements `signalfd` and `timerfd`, which deliver signals and timer expiries through file descriptors.
 
 use libc::{O_CLOEXEC, O_NONBLOCK};
-use sim_os::{Handle, Kind, Readiness};
+use sim_os::{FileHandle, FileKind, Readiness};
 
 use super::check_flags;
 use super::signals::{UNBLOCKABLE, first};
@@ -87,7 +87,7 @@ impl Guest {
 
     pub(super) fn read_event_file(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         room: usize,
     ) -> SyscallResult<Vec<u8>> {
         match *self.source(handle)? {
@@ -144,14 +144,14 @@ impl Guest {
 
     fn add_event_file(&mut self, source: EventSource, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
-        let handle = self.machine.external(Kind::Anonymous);
+        let handle = self.machine.external(FileKind::Anonymous);
         self.event_files.insert(handle, EventFile(source));
         self.add_descriptor(handle, flags)
     }
 
     /// Returns the file's state for modification. This clears the file's readiness, so that edge-triggered pollers are
     /// notified when it is next readable.
-    fn source(&mut self, handle: Handle) -> SyscallResult<&mut EventSource> {
+    fn source(&mut self, handle: FileHandle) -> SyscallResult<&mut EventSource> {
         let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
             return fail(libc::EINVAL);
         };

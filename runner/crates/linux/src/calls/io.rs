@@ -2,7 +2,7 @@
 
 use std::net::SocketAddrV4;
 
-use sim_os::{Errno, Error, FileSystem, Handle, Kind, ResourceLimit, Seek};
+use sim_os::{Errno, Error, FileHandle, FileKind, FileSystem, ResourceLimit, SeekOrigin};
 
 use crate::abi::{field, int};
 use crate::guest::Guest;
@@ -60,7 +60,7 @@ impl Guest {
 
     pub(super) fn read_with(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         to: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult {
@@ -88,7 +88,7 @@ impl Guest {
 
     fn try_read(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         room: usize,
         options: TransferOptions,
     ) -> SyscallResult<Vec<u8>> {
@@ -105,7 +105,7 @@ impl Guest {
     /// Handles a read that hit an invalid buffer. As on Linux, the bytes that could not be copied are not consumed.
     fn unread(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         options: TransferOptions,
         read: usize,
         left: usize,
@@ -114,14 +114,14 @@ impl Guest {
             return unsupported("with an invalid buffer");
         }
         if options.offset.is_none() {
-            self.machine.seek(handle, Seek::Current, -(left as i64))?;
+            self.machine.seek(handle, SeekOrigin::Current, -(left as i64))?;
         }
         if read > left { Ok((read - left) as u64) } else { fail(libc::EFAULT) }
     }
 
     pub(super) fn write_with(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         from: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult {
@@ -147,7 +147,7 @@ impl Guest {
     /// Writes the remaining bytes, skipping any that were written before the call last blocked.
     fn write_rest(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         from: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult<()> {
@@ -161,7 +161,7 @@ impl Guest {
             Ok(written) => {
                 self.thread_mut().call.written += written as u64;
                 let is_stream =
-                    matches!(self.machine.metadata(handle).kind, Kind::Pipe | Kind::Socket);
+                    matches!(self.machine.metadata(handle).kind, FileKind::Pipe | FileKind::Socket);
                 if !is_stream || written == bytes.len() {
                     return Ok(());
                 }
@@ -177,7 +177,7 @@ impl Guest {
 
     fn try_write(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         bytes: &[u8],
         options: TransferOptions,
     ) -> SyscallResult<usize> {
@@ -198,7 +198,7 @@ impl Guest {
     /// Blocks on a file, or fails with `EAGAIN`. `timeout` names the socket option that limits the wait.
     pub(super) fn would_block<T>(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         flags: i32,
         timeout: i32,
     ) -> SyscallResult<T> {
@@ -239,7 +239,7 @@ impl Guest {
         Ok(shortened.collect())
     }
 
-    pub(super) fn sync(&mut self, handle: Handle) -> SyscallResult {
+    pub(super) fn sync(&mut self, handle: FileHandle) -> SyscallResult {
         let Some(ino) = self.machine.ino(handle) else { return fail(libc::EINVAL) };
         self.sync_with(|fs| fs.sync(ino))
     }
@@ -269,13 +269,13 @@ impl Guest {
         let handle = self.handle(descriptor)?;
         let length = self.machine.metadata(handle).length;
         let (from, distance) = match int(whence) {
-            libc::SEEK_SET => (Seek::Start, distance),
-            libc::SEEK_CUR => (Seek::Current, distance),
-            libc::SEEK_END => (Seek::End, distance),
+            libc::SEEK_SET => (SeekOrigin::Start, distance),
+            libc::SEEK_CUR => (SeekOrigin::Current, distance),
+            libc::SEEK_END => (SeekOrigin::End, distance),
             // Treat the whole file as data with no holes, which lseek(2) allows.
             libc::SEEK_DATA | libc::SEEK_HOLE if distance >= length => return fail(libc::ENXIO),
-            libc::SEEK_DATA => (Seek::Start, distance),
-            libc::SEEK_HOLE => (Seek::End, 0),
+            libc::SEEK_DATA => (SeekOrigin::Start, distance),
+            libc::SEEK_HOLE => (SeekOrigin::End, 0),
             _ => return fail(libc::EINVAL),
         };
         Ok(self.machine.seek(handle, from, distance.cast_signed())?)

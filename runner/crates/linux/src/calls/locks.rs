@@ -1,6 +1,6 @@
 //! Advisory locks on files.
 
-use sim_os::{Errno, Handle, LockMode, LockOwner, RecordLock, Seek};
+use sim_os::{Errno, FileHandle, LockMode, LockOwner, RecordLock, SeekOrigin};
 
 use crate::abi::{StructBuilder, field, int};
 use crate::guest::Guest;
@@ -21,7 +21,7 @@ impl Guest {
     /// Executes a command of `fcntl` whose argument is a `struct flock`.
     pub(super) fn record_lock(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         command: i32,
         argument: u64,
     ) -> SyscallResult {
@@ -49,7 +49,7 @@ impl Guest {
 
     fn read_lock(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         owner: LockOwner,
         address: u64,
     ) -> SyscallResult<RecordLock> {
@@ -62,7 +62,7 @@ impl Guest {
         };
         let origin = match int(field(&lock, 2, 2)) {
             libc::SEEK_SET => 0,
-            libc::SEEK_CUR => self.machine.seek(handle, Seek::Current, 0)?,
+            libc::SEEK_CUR => self.machine.seek(handle, SeekOrigin::Current, 0)?,
             libc::SEEK_END => self.machine.metadata(handle).length,
             _ => return fail(libc::EINVAL),
         };

@@ -1,7 +1,7 @@
 //! Mapping memory. These are the only calls that the real kernel performs for a guest.
 
 use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_PRIVATE, PROT_READ, PROT_WRITE};
-use sim_os::{Ino, Kind};
+use sim_os::{FileKind, InodeId};
 use syscalls::Sysno;
 
 use super::check_flags;
@@ -67,15 +67,15 @@ impl Guest {
             return fail(libc::EACCES);
         }
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
-            (Kind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
+            (FileKind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
                 let (pages, first) = (
                     self.pages_of(ino)?,
                     MemoryLocation { backing: MemoryBacking::File(ino), offset },
                 );
                 self.map_shared(&pages, start..start + length, first, protection, access.write)
             }
-            (Kind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
-            (Kind::Device, _) => unsupported("on a device"),
+            (FileKind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
+            (FileKind::Device, _) => unsupported("on a device"),
             _ => fail(libc::ENODEV),
         }
     }
@@ -124,7 +124,7 @@ impl Guest {
         start: u64,
         length: u64,
         protection: i32,
-        ino: Ino,
+        ino: InodeId,
         offset: u64,
     ) -> SyscallResult {
         let length = pages(start, length)?;

@@ -4,7 +4,7 @@ use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
     O_NOFOLLOW, O_NONBLOCK, O_SYNC, O_TRUNC,
 };
-use sim_os::{Builtin, Flags, Ino, Kind, OpenOptions, Seek};
+use sim_os::{BuiltinEntry, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
@@ -45,14 +45,18 @@ fn named_descriptor(path: &str) -> Option<u64> {
 /// Helpers that decode path and descriptor arguments.
 impl Guest {
     /// Reads a path argument, and returns it with its base directory.
-    pub(super) fn path(&mut self, directory: u64, address: u64) -> SyscallResult<(Ino, String)> {
+    pub(super) fn path(
+        &mut self,
+        directory: u64,
+        address: u64,
+    ) -> SyscallResult<(InodeId, String)> {
         let path = self.tracee.read_string(address)?;
         if self.options.trace_calls {
             self.thread_mut().call.paths.push(path.clone());
         }
         self.prepare_lookup(&path)?;
         let base = match int(directory) {
-            _ if path.starts_with('/') => Ino::ROOT,
+            _ if path.starts_with('/') => InodeId::ROOT,
             libc::AT_FDCWD => self.process.directory,
             _ => self.directory(directory)?,
         };
@@ -64,7 +68,7 @@ impl Guest {
         if path == "/proc/self/exe" {
             self.machine
                 .fs()
-                .install(&path[1..], Builtin::Symlink(self.process.executable.clone()))?;
+                .install(&path[1..], BuiltinEntry::Symlink(self.process.executable.clone()))?;
         }
         Ok(())
     }
@@ -75,19 +79,19 @@ impl Guest {
         directory: u64,
         address: u64,
         flags: i32,
-    ) -> SyscallResult<Ino> {
+    ) -> SyscallResult<InodeId> {
         check_flags(flags, libc::AT_SYMLINK_NOFOLLOW)?;
         let (base, path) = self.path(directory, address)?;
         Ok(self.machine.fs().resolve(base, &path, flags == 0)?)
     }
 
     /// The inode of a descriptor that should be a directory.
-    pub(super) fn directory(&self, descriptor: u64) -> SyscallResult<Ino> {
+    pub(super) fn directory(&self, descriptor: u64) -> SyscallResult<InodeId> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::ENOTDIR), Ok)
     }
 
     /// The inode of a descriptor that should be a file or directory.
-    pub(super) fn file(&self, descriptor: u64) -> SyscallResult<Ino> {
+    pub(super) fn file(&self, descriptor: u64) -> SyscallResult<InodeId> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
     }
 
@@ -121,7 +125,7 @@ impl Guest {
         check_flags(flags, OPEN_FLAGS)?;
         let has = |flag: i32| flags & flag != 0;
         let options = OpenOptions {
-            flags: Flags {
+            flags: OpenFlags {
                 read: matches!(flags & O_ACCMODE, libc::O_RDONLY | libc::O_RDWR),
                 write: matches!(flags & O_ACCMODE, libc::O_WRONLY | libc::O_RDWR),
                 append: has(O_APPEND),
@@ -205,9 +209,9 @@ impl Guest {
         Ok(path.len() as u64)
     }
 
-    pub(super) fn change_directory(&mut self, ino: Ino) -> SyscallResult {
+    pub(super) fn change_directory(&mut self, ino: InodeId) -> SyscallResult {
         let fs = self.machine.fs();
-        if fs.metadata(ino).kind != Kind::Directory {
+        if fs.metadata(ino).kind != FileKind::Directory {
             return fail(libc::ENOTDIR);
         }
         fs.retain(ino);
@@ -223,7 +227,7 @@ impl Guest {
     ) -> SyscallResult {
         self.directory(descriptor)?;
         let handle = self.handle(descriptor)?;
-        let mut position = self.machine.seek(handle, Seek::Current, 0)?;
+        let mut position = self.machine.seek(handle, SeekOrigin::Current, 0)?;
         let mut records = Vec::new();
         for entry in self.machine.list(handle, position)? {
             // A `linux_dirent64` has 19 bytes before its name, which ends with a zero.
@@ -241,7 +245,7 @@ impl Guest {
             records.extend(record.bytes(entry.name.as_bytes()).pad_to(length).0);
         }
         self.tracee.write(buffer, &records)?;
-        self.machine.seek(handle, Seek::Start, position.cast_signed())?;
+        self.machine.seek(handle, SeekOrigin::Start, position.cast_signed())?;
         Ok(records.len() as u64)
     }
 }

@@ -4,7 +4,7 @@ use libc::{
     AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, SOCK_CLOEXEC, SOCK_DGRAM,
     SOCK_NONBLOCK, SOCK_STREAM,
 };
-use sim_os::Handle;
+use sim_os::FileHandle;
 
 use super::check_flags;
 use super::io::{IoBuffers, TransferOptions};
@@ -128,7 +128,7 @@ impl Guest {
 
     fn read_address(
         &self,
-        socket: Handle,
+        socket: FileHandle,
         address: u64,
         length: u64,
     ) -> SyscallResult<SocketAddress> {

@@ -1,22 +1,22 @@
 //! Reading and changing the metadata of files.
 
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
-use sim_os::{Ino, Kind, Metadata, ResourceLimit};
+use sim_os::{FileKind, InodeId, Metadata, ResourceLimit};
 
 use crate::abi::{PAGE, StructBuilder, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallResult, fail};
 
 /// The bits of a mode that give the type of a file.
-pub(super) const fn file_type(kind: Kind) -> u32 {
+pub(super) const fn file_type(kind: FileKind) -> u32 {
     match kind {
-        Kind::File => libc::S_IFREG,
-        Kind::Directory => libc::S_IFDIR,
-        Kind::Symlink => libc::S_IFLNK,
-        Kind::Device => libc::S_IFCHR,
-        Kind::Pipe => libc::S_IFIFO,
-        Kind::Socket => libc::S_IFSOCK,
-        Kind::Anonymous => 0,
+        FileKind::File => libc::S_IFREG,
+        FileKind::Directory => libc::S_IFDIR,
+        FileKind::Symlink => libc::S_IFLNK,
+        FileKind::Device => libc::S_IFCHR,
+        FileKind::Pipe => libc::S_IFIFO,
+        FileKind::Socket => libc::S_IFSOCK,
+        FileKind::Anonymous => 0,
     }
 }
 
@@ -75,7 +75,7 @@ impl Guest {
         if mode & !granted == 0 { Ok(0) } else { fail(libc::EACCES) }
     }
 
-    pub(super) fn chmod(&mut self, ino: Ino, mode: u64) -> SyscallResult {
+    pub(super) fn chmod(&mut self, ino: InodeId, mode: u64) -> SyscallResult {
         self.machine.fs().set_permissions(ino, mode as u32 & 0o7777)?;
         Ok(0)
     }

@@ -3,7 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
 use libc::{AF_INET, AF_UNIX};
-use sim_os::Ino;
+use sim_os::InodeId;
 
 use crate::abi::{StructBuilder, field, int};
 use crate::termination::{SyscallResult, fail, unsupported};
@@ -21,7 +21,7 @@ pub(crate) enum SocketAddress {
 /// A resolved Unix socket address.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum UnixSocketName {
-    File(Ino),
+    File(InodeId),
     Abstract(Vec<u8>),
 }
 

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 
-use sim_os::net::{Binding, Peer, Stream};
-use sim_os::{Handle, Machine, Readiness};
+use sim_os::net::{Peer, PortBinding, Stream};
+use sim_os::{FileHandle, Machine, Readiness};
 
 use super::address::ANY;
 use super::{Socket, SocketAddress, SocketProtocol, SocketState, SocketTable, UnixSocketName};
@@ -16,7 +16,7 @@ const FREE_PORTS: u16 = 16_384;
 
 /// Setting up TCP and UDP sockets.
 impl SocketTable {
-    pub(crate) fn bind(&mut self, handle: Handle, mut at: SocketAddrV4) -> SyscallResult<()> {
+    pub(crate) fn bind(&mut self, handle: FileHandle, mut at: SocketAddrV4) -> SyscallResult<()> {
         self.network.check_local(at.into())?;
         if at.port() == 0 {
             at = self.with_free_port(at)?;
@@ -62,7 +62,7 @@ impl SocketTable {
     }
 
     /// Returns a socket's local address, binding the socket to a free port first if necessary.
-    fn bound_address(&mut self, handle: Handle) -> SyscallResult<SocketAddrV4> {
+    fn bound_address(&mut self, handle: FileHandle) -> SyscallResult<SocketAddrV4> {
         match self.get(handle)?.local {
             Some(SocketAddress::Internet(at)) => Ok(at),
             _ => self.bind(handle, ANY).and_then(|()| self.bound_address(handle)),
@@ -70,7 +70,7 @@ impl SocketTable {
     }
 
     /// Returns a UDP socket's binding, binding it to a free port first if necessary.
-    pub(super) fn udp_binding(&mut self, handle: Handle) -> SyscallResult<Binding> {
+    pub(super) fn udp_binding(&mut self, handle: FileHandle) -> SyscallResult<PortBinding> {
         self.bound_address(handle)?;
         let SocketState::Datagram(binding) = self.get(handle)?.state else {
             return fail(libc::EINVAL);
@@ -83,7 +83,7 @@ impl SocketTable {
         self.network.route(to.into()).or(fail(libc::ENETUNREACH))
     }
 
-    pub(crate) fn listen(&mut self, handle: Handle, backlog: usize) -> SyscallResult<()> {
+    pub(crate) fn listen(&mut self, handle: FileHandle, backlog: usize) -> SyscallResult<()> {
         let socket = self.get(handle)?;
         let state = match (socket.protocol, &socket.state) {
             (SocketProtocol::Udp | SocketProtocol::UnixDatagram, _) => {
@@ -105,8 +105,8 @@ impl SocketTable {
     pub(crate) fn accept(
         &mut self,
         machine: &mut Machine,
-        listener: Handle,
-    ) -> SyscallResult<Handle> {
+        listener: FileHandle,
+    ) -> SyscallResult<FileHandle> {
         let socket = self.change(listener)?;
         match socket.state {
             SocketState::Listener(binding) => {
@@ -127,7 +127,7 @@ impl SocketTable {
         }
     }
 
-    pub(crate) fn connect(&mut self, handle: Handle, to: SocketAddrV4) -> SyscallResult<()> {
+    pub(crate) fn connect(&mut self, handle: FileHandle, to: SocketAddrV4) -> SyscallResult<()> {
         let socket = self.get(handle)?;
         match socket.state {
             _ if socket.protocol == SocketProtocol::Udp => {
@@ -155,7 +155,7 @@ impl SocketTable {
         }
     }
 
-    fn finish_connecting(&mut self, handle: Handle, stream: Stream) -> SyscallResult<()> {
+    fn finish_connecting(&mut self, handle: FileHandle, stream: Stream) -> SyscallResult<()> {
         let connection = self.network.connection(stream);
         let is_established = connection.is_established();
         if !is_established && !connection.is_read_closed() {
@@ -170,7 +170,7 @@ impl SocketTable {
         self.set_state(handle, SocketState::Unconnected).and(error)
     }
 
-    fn set_stream(&mut self, handle: Handle, stream: Stream) -> SyscallResult<()> {
+    fn set_stream(&mut self, handle: FileHandle, stream: Stream) -> SyscallResult<()> {
         let (local, peer) = (self.network.local_address(stream), self.network.peer_address(stream));
         let socket = self.change(handle)?;
         (socket.local, socket.peer) = (Some(local.into()), Some(peer.into()));
@@ -178,7 +178,7 @@ impl SocketTable {
     }
 
     /// The address that `getpeername` reports.
-    pub(crate) fn peer(&self, handle: Handle) -> SyscallResult<&SocketAddress> {
+    pub(crate) fn peer(&self, handle: FileHandle) -> SyscallResult<&SocketAddress> {
         let socket = self.get(handle)?;
         match socket.state {
             SocketState::Stream(stream) if !self.network.connection(stream).is_established() => {
@@ -193,7 +193,7 @@ impl SocketTable {
 impl SocketTable {
     pub(crate) fn bind_unix(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         name: UnixSocketName,
         written: Vec<u8>,
     ) -> SyscallResult<()> {
@@ -207,7 +207,7 @@ impl SocketTable {
     pub(crate) fn connect_unix(
         &mut self,
         machine: &mut Machine,
-        handle: Handle,
+        handle: FileHandle,
         to: &UnixSocketName,
     ) -> SyscallResult<()> {
         let Some(&listener) = self.unix_names.get(to) else { return fail(libc::ECONNREFUSED) };
@@ -236,9 +236,9 @@ impl SocketTable {
     pub(crate) fn pair_up(
         &mut self,
         machine: &mut Machine,
-        handle: Handle,
-        listener: Handle,
-    ) -> SyscallResult<Handle> {
+        handle: FileHandle,
+        listener: FileHandle,
+    ) -> SyscallResult<FileHandle> {
         let (name, process) = self.get(listener).map(|it| (it.name(), it.process))?;
         let socket = self.change(handle)?;
         let (local, peer) = (Some(name.clone()), Some(socket.name()));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use libc::{IPPROTO_IP, IPPROTO_TCP, SOL_SOCKET};
 use sim_core::Duration;
-use sim_os::Handle;
+use sim_os::FileHandle;
 use sim_os::net::{KeepaliveSettings, TcpTimeouts};
 
 use super::{SocketProtocol, SocketState, SocketTable};
@@ -99,7 +99,7 @@ impl SocketOptions {
 impl SocketTable {
     pub(crate) fn option(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         name: OptionName,
     ) -> SyscallResult<StructBuilder> {
         let socket = self.get(handle)?;
@@ -140,7 +140,7 @@ impl SocketTable {
 
     pub(crate) fn set_option(
         &mut self,
-        handle: Handle,
+        handle: FileHandle,
         name: OptionName,
         bytes: &[u8],
     ) -> SyscallResult<()> {
@@ -179,7 +179,7 @@ impl SocketTable {
     }
 
     /// Passes the options of a socket on to its connection, if it has one.
-    pub(super) fn apply_options(&mut self, handle: Handle) -> SyscallResult<()> {
+    pub(super) fn apply_options(&mut self, handle: FileHandle) -> SyscallResult<()> {
         /// The stored value of `SO_LINGER` when it is enabled with a timeout of 0, which makes `close` reset the
         /// connection.
         const RESET: u64 = 1;

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddrV4;
 
-use sim_os::{Handle, Machine, Readiness};
+use sim_os::{FileHandle, Machine, Readiness};
 
 use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
 use crate::termination::{SyscallResult, fail, unsupported};
@@ -15,7 +15,7 @@ impl SocketTable {
     pub(crate) fn send(
         &mut self,
         machine: &mut Machine,
-        handle: Handle,
+        handle: FileHandle,
         bytes: &[u8],
         to: Option<SocketAddrV4>,
     ) -> SyscallResult<usize> {
@@ -49,7 +49,7 @@ impl SocketTable {
     pub(crate) fn receive(
         &mut self,
         machine: &mut Machine,
-        handle: Handle,
+        handle: FileHandle,
         max_len: usize,
         flags: i32,
     ) -> SyscallResult<Vec<u8>> {
@@ -96,7 +96,7 @@ impl SocketTable {
     fn wait_for_all(
         &mut self,
         machine: &Machine,
-        handle: Handle,
+        handle: FileHandle,
         wanted: usize,
     ) -> SyscallResult<()> {
         let has_ended = machine.readiness(handle).intersects(Readiness::READ_HANG_UP);
@@ -113,7 +113,7 @@ impl SocketTable {
     }
 
     /// The sender and the length of the datagram that a UDP socket would receive.
-    pub(crate) fn next_datagram(&mut self, handle: Handle) -> Option<(SocketAddress, u64)> {
+    pub(crate) fn next_datagram(&mut self, handle: FileHandle) -> Option<(SocketAddress, u64)> {
         match self.open.get(&handle)?.state {
             SocketState::Datagram(binding) if !self.network.has_udp_error(binding) => {
                 let (sender, bytes) = self.network.peek_datagram(binding).ok()?;
@@ -124,7 +124,7 @@ impl SocketTable {
     }
 
     /// The number of bytes that can be read from any open file without waiting.
-    pub(crate) fn available(&mut self, machine: &Machine, handle: Handle) -> u64 {
+    pub(crate) fn available(&mut self, machine: &Machine, handle: FileHandle) -> u64 {
         match self.open.get(&handle).map(|socket| &socket.state) {
             Some(SocketState::Stream(stream)) => self.network.connection(*stream).unread() as u64,
             Some(SocketState::Datagram(_)) => {
@@ -137,7 +137,7 @@ impl SocketTable {
     pub(crate) fn shut_down(
         &mut self,
         machine: &mut Machine,
-        handle: Handle,
+        handle: FileHandle,
         reading: bool,
         writing: bool,
     ) -> SyscallResult<()> {
@@ -162,7 +162,7 @@ impl SocketTable {
     }
 
     /// Fails with the pending error of a socket, and clears it.
-    pub(super) fn take_error(&mut self, handle: Handle) -> SyscallResult<()> {
+    pub(super) fn take_error(&mut self, handle: FileHandle) -> SyscallResult<()> {
         Ok(match self.change(handle)?.state {
             SocketState::Stream(stream) => {
                 self.network.take_error(stream).map_or(Ok(()), |it| Err(it.into()))

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use sim_core::files::Contents;
 
-use super::{Directory, FileSystem, Ino, InodeData};
+use super::{Directory, FileSystem, InodeData, InodeId};
 use crate::{Errno, Result};
 
 /// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
@@ -61,7 +61,7 @@ pub enum ImageEntry {
 
 /// A file, directory or device that the simulator provides itself, such as `/dev/null` or `/etc/hosts`.
 #[derive(Clone, Debug)]
-pub enum Builtin {
+pub enum BuiltinEntry {
     /// A read-only file with these contents.
     File(Vec<u8>),
     /// A directory in which programs can create files.
@@ -86,9 +86,9 @@ pub enum Device {
 impl FileSystem {
     /// Installs a built-in entry at a path without a leading slash, and creates missing parents as
     /// read-only directories. It replaces any entry of that name, except for a directory.
-    pub fn install(&mut self, path: &str, builtin: Builtin) -> Result<()> {
+    pub fn install(&mut self, path: &str, builtin: BuiltinEntry) -> Result<()> {
         let (parents, name) = path.rsplit_once('/').unwrap_or(("", path));
-        let mut parent = Ino::ROOT;
+        let mut parent = InodeId::ROOT;
         for name in parents.split_terminator('/') {
             parent = match self.child(parent, name)? {
                 Some(child) => child,
@@ -105,21 +105,21 @@ impl FileSystem {
             self.free_if_unused(old);
         }
         let (body, permissions) = match builtin {
-            Builtin::File(bytes) => {
+            BuiltinEntry::File(bytes) => {
                 let mut contents = Contents::default();
                 contents.write(0, &bytes);
                 (InodeData::File(contents), 0o444)
             }
-            Builtin::Directory => (self.subdirectory(parent, name, true)?, 0o755),
-            Builtin::Symlink(target) => (InodeData::Symlink(target), 0o777),
-            Builtin::Device(device) => (InodeData::Device(device), 0o666),
+            BuiltinEntry::Directory => (self.subdirectory(parent, name, true)?, 0o755),
+            BuiltinEntry::Symlink(target) => (InodeData::Symlink(target), 0o777),
+            BuiltinEntry::Device(device) => (InodeData::Device(device), 0o666),
         };
         self.add_fixed(parent, name, body, permissions);
         Ok(())
     }
 
     /// Looks up a name in a directory, loading the entry from the image if necessary.
-    pub(super) fn child(&mut self, parent: Ino, name: &str) -> Result<Option<Ino>> {
+    pub(super) fn child(&mut self, parent: InodeId, name: &str) -> Result<Option<InodeId>> {
         let directory = self.directory(parent)?;
         let known = directory.entries.get(name).copied();
         if known.is_some() || !directory.is_in_image {
@@ -150,7 +150,7 @@ impl FileSystem {
     }
 
     /// Loads all of a directory's entries from the image.
-    pub(super) fn load_children(&mut self, parent: Ino) -> Result<()> {
+    pub(super) fn load_children(&mut self, parent: InodeId) -> Result<()> {
         let directory = self.directory(parent)?;
         if directory.is_in_image {
             let mut names = self.image.list(directory.key.trim_end_matches('/'));
@@ -163,7 +163,13 @@ impl FileSystem {
         Ok(())
     }
 
-    fn add_fixed(&mut self, parent: Ino, name: &str, body: InodeData, permissions: u32) -> Ino {
+    fn add_fixed(
+        &mut self,
+        parent: InodeId,
+        name: &str,
+        body: InodeData,
+        permissions: u32,
+    ) -> InodeId {
         let ino = self.add_inode(body, permissions, true);
         self.attach(parent, name, ino);
         ino

@@ -5,11 +5,16 @@ use std::collections::BTreeMap;
 use sim_core::files::Contents;
 
 use super::paths::ResolvedPath;
-use super::{Directory, FileSystem, Ino, InodeData, Kind, OpenOptions};
+use super::{Directory, FileKind, FileSystem, InodeData, InodeId, OpenOptions};
 use crate::{Errno, ResourceLimit, Result};
 
 impl FileSystem {
-    pub(crate) fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Ino> {
+    pub(crate) fn open(
+        &mut self,
+        base: InodeId,
+        path: &str,
+        options: OpenOptions,
+    ) -> Result<InodeId> {
         let is_exclusive = options.create.is_some() && options.exclusive;
         let resolved = self.locate(base, path, !options.no_follow && !is_exclusive)?;
         match (resolved.ino, options.create) {
@@ -24,10 +29,10 @@ impl FileSystem {
         let changes = options.flags.write || options.truncate;
         let metadata = self.metadata(ino);
         match metadata.kind {
-            Kind::Directory if changes || options.create.is_some() => Err(Errno::IsDir.into()),
-            Kind::Directory => Ok(ino),
+            FileKind::Directory if changes || options.create.is_some() => Err(Errno::IsDir.into()),
+            FileKind::Directory => Ok(ino),
             _ if options.directory => Err(Errno::NotDir.into()),
-            Kind::Symlink => Err(Errno::Loop.into()),
+            FileKind::Symlink => Err(Errno::Loop.into()),
             _ if changes && !self.is_writable(ino) => Err(Errno::RoFs.into()),
             _ if options.truncate && metadata.length > 0 => self.truncate(ino, 0).map(|()| ino),
             _ => Ok(ino),
@@ -35,7 +40,7 @@ impl FileSystem {
     }
 
     /// Creates a directory.
-    pub fn create_directory(&mut self, base: Ino, path: &str, permissions: u32) -> Result<()> {
+    pub fn create_directory(&mut self, base: InodeId, path: &str, permissions: u32) -> Result<()> {
         let resolved = self.locate(base, path, false)?;
         if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
@@ -45,7 +50,12 @@ impl FileSystem {
     }
 
     /// Creates a Unix socket file.
-    pub fn create_socket(&mut self, base: Ino, path: &str, permissions: u32) -> Result<Ino> {
+    pub fn create_socket(
+        &mut self,
+        base: InodeId,
+        path: &str,
+        permissions: u32,
+    ) -> Result<InodeId> {
         let resolved = self.locate(base, path, false)?;
         if resolved.ino.is_some() {
             return Err(Errno::AddrInUse.into());
@@ -54,7 +64,7 @@ impl FileSystem {
     }
 
     /// Creates a hard link.
-    pub fn link(&mut self, ino: Ino, base: Ino, path: &str) -> Result<()> {
+    pub fn link(&mut self, ino: InodeId, base: InodeId, path: &str) -> Result<()> {
         let resolved = self.locate(base, path, false)?;
         if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
@@ -73,7 +83,7 @@ impl FileSystem {
     }
 
     /// Unlinks a file. Its contents remain accessible for as long as it is open.
-    pub fn remove_file(&mut self, base: Ino, path: &str) -> Result<()> {
+    pub fn remove_file(&mut self, base: InodeId, path: &str) -> Result<()> {
         let resolved = self.locate(base, path, false)?;
         let ino = self.existing(&resolved)?;
         if self.directory(ino).is_ok() {
@@ -83,7 +93,7 @@ impl FileSystem {
     }
 
     /// Removes an empty directory.
-    pub fn remove_directory(&mut self, base: Ino, path: &str) -> Result<()> {
+    pub fn remove_directory(&mut self, base: InodeId, path: &str) -> Result<()> {
         let resolved = self.locate(base, path, false)?;
         let ino = self.existing(&resolved)?;
         match resolved.name.as_str() {
@@ -96,7 +106,12 @@ impl FileSystem {
     }
 
     /// Renames a file or directory. If the destination exists, the call fails unless `replaces` is set.
-    pub fn rename(&mut self, from: (Ino, &str), to: (Ino, &str), replaces: bool) -> Result<()> {
+    pub fn rename(
+        &mut self,
+        from: (InodeId, &str),
+        to: (InodeId, &str),
+        replaces: bool,
+    ) -> Result<()> {
         let (from, to) = (self.locate(from.0, from.1, false)?, self.locate(to.0, to.1, false)?);
         if from.is_dot() || to.is_dot() {
             return Err(Errno::Busy.into());
@@ -146,7 +161,7 @@ impl FileSystem {
         resolved: &ResolvedPath,
         body: InodeData,
         permissions: u32,
-    ) -> Result<Ino> {
+    ) -> Result<InodeId> {
         self.check_parent(resolved)?;
         self.journal.usage.check(ResourceLimit::Files, self.disk_usage.entries + 1)?;
         let ino = self.add_inode(body, permissions, false);
@@ -156,7 +171,7 @@ impl FileSystem {
         Ok(ino)
     }
 
-    fn remove(&mut self, resolved: &ResolvedPath, ino: Ino) -> Result<()> {
+    fn remove(&mut self, resolved: &ResolvedPath, ino: InodeId) -> Result<()> {
         if self.inodes[&ino].is_fixed {
             return Err(Errno::RoFs.into());
         }
@@ -179,7 +194,7 @@ impl FileSystem {
     }
 
     /// Whether a directory is `ancestor` or is below it.
-    fn is_within(&self, mut directory: Ino, ancestor: Ino) -> bool {
+    fn is_within(&self, mut directory: InodeId, ancestor: InodeId) -> bool {
         while directory != ancestor && self.parent(directory) != directory {
             directory = self.parent(directory);
         }
@@ -189,7 +204,7 @@ impl FileSystem {
     /// Returns the inode data for a new, empty directory.
     pub(super) fn subdirectory(
         &self,
-        parent: Ino,
+        parent: InodeId,
         name: &str,
         is_writable: bool,
     ) -> Result<InodeData> {
@@ -202,14 +217,14 @@ impl FileSystem {
         }))
     }
 
-    pub(super) fn attach(&mut self, parent: Ino, name: &str, ino: Ino) {
+    pub(super) fn attach(&mut self, parent: InodeId, name: &str, ino: InodeId) {
         if let InodeData::Directory(directory) = &mut self.inode_mut(parent).body {
             directory.entries.insert(name.into(), ino);
             self.inode_mut(ino).links.push((parent, name.into()));
         }
     }
 
-    pub(super) fn detach(&mut self, parent: Ino, name: &str) {
+    pub(super) fn detach(&mut self, parent: InodeId, name: &str) {
         if let InodeData::Directory(directory) = &mut self.inode_mut(parent).body
             && let Some(ino) = directory.entries.remove(name)
         {

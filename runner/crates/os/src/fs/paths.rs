@@ -1,6 +1,6 @@
 //! Path resolution, as path_resolution(7) describes it.
 
-use super::{DirEntry, FileSystem, Ino, InodeData};
+use super::{DirEntry, FileSystem, InodeData, InodeId};
 use crate::{Errno, Result};
 
 /// Linux's `PATH_MAX`, `NAME_MAX` and `MAXSYMLINKS`.
@@ -10,11 +10,11 @@ const MAX_SYMLINKS: u32 = 40;
 
 /// A path resolved to its parent directory and last component.
 pub(super) struct ResolvedPath {
-    pub(super) parent: Ino,
+    pub(super) parent: InodeId,
     /// The last component. This may be `.` or `..`, and is `.` for the root.
     pub(super) name: String,
     /// The inode at this path, if it exists.
-    pub(super) ino: Option<Ino>,
+    pub(super) ino: Option<InodeId>,
     /// Whether the path ends with a slash.
     pub(super) wants_directory: bool,
 }
@@ -27,16 +27,16 @@ impl ResolvedPath {
 
 impl FileSystem {
     /// Resolves a path relative to `base`. `follow` controls whether a symbolic link in the last component is followed.
-    pub fn resolve(&mut self, base: Ino, path: &str, follow: bool) -> Result<Ino> {
+    pub fn resolve(&mut self, base: InodeId, path: &str, follow: bool) -> Result<InodeId> {
         let resolved = self.locate(base, path, follow || path.ends_with('/'))?;
         self.existing(&resolved)
     }
 
     /// Returns the absolute path of a file or directory, or `None` if it has been removed.
     #[must_use]
-    pub fn path_of(&self, ino: Ino) -> Option<String> {
+    pub fn path_of(&self, ino: InodeId) -> Option<String> {
         let (mut names, mut current) = (Vec::new(), ino);
-        while current != Ino::ROOT {
+        while current != InodeId::ROOT {
             let (parent, name) = self.inodes[&current].links.first()?;
             names.push(name.as_str());
             current = *parent;
@@ -46,11 +46,11 @@ impl FileSystem {
     }
 
     /// The entries of a directory: `.`, `..`, and then the others in order of name.
-    pub fn list(&mut self, ino: Ino) -> Result<Vec<DirEntry>> {
+    pub fn list(&mut self, ino: InodeId) -> Result<Vec<DirEntry>> {
         self.load_children(ino)?;
         let dots = [(".", ino), ("..", self.parent(ino))];
         let entries = self.directory(ino)?.entries.iter().map(|(name, ino)| (name.as_str(), *ino));
-        let entry = |(name, ino): (&str, Ino)| DirEntry {
+        let entry = |(name, ino): (&str, InodeId)| DirEntry {
             name: name.into(),
             kind: self.metadata(ino).kind,
             number: ino.0,
@@ -58,7 +58,12 @@ impl FileSystem {
         Ok(dots.into_iter().chain(entries).map(entry).collect())
     }
 
-    pub(super) fn locate(&mut self, base: Ino, path: &str, follow: bool) -> Result<ResolvedPath> {
+    pub(super) fn locate(
+        &mut self,
+        base: InodeId,
+        path: &str,
+        follow: bool,
+    ) -> Result<ResolvedPath> {
         if path.len() > LONGEST_PATH {
             return Err(Errno::NameTooLong.into());
         }
@@ -70,7 +75,7 @@ impl FileSystem {
 
     fn walk(
         &mut self,
-        base: Ino,
+        base: InodeId,
         path: &str,
         follow: bool,
         symlinks: &mut u32,
@@ -78,7 +83,7 @@ impl FileSystem {
         if path.is_empty() {
             return Err(Errno::NoEnt.into());
         }
-        let mut parent = if path.starts_with('/') { Ino::ROOT } else { base };
+        let mut parent = if path.starts_with('/') { InodeId::ROOT } else { base };
         let mut names = path.split('/').filter(|name| !name.is_empty());
         let last = names.next_back().unwrap_or(".");
         for name in names {
@@ -92,7 +97,7 @@ impl FileSystem {
 
     fn step(
         &mut self,
-        parent: Ino,
+        parent: InodeId,
         name: &str,
         follow: bool,
         symlinks: &mut u32,
@@ -114,7 +119,7 @@ impl FileSystem {
         Ok(ResolvedPath { parent, name: name.into(), ino, wants_directory: false })
     }
 
-    pub(super) fn existing(&self, resolved: &ResolvedPath) -> Result<Ino> {
+    pub(super) fn existing(&self, resolved: &ResolvedPath) -> Result<InodeId> {
         let ino = resolved.ino.ok_or(Errno::NoEnt)?;
         if resolved.wants_directory {
             self.directory(ino)?;
@@ -123,7 +128,7 @@ impl FileSystem {
     }
 
     /// Returns the parent directory. The root and removed directories are their own parents.
-    pub(super) fn parent(&self, ino: Ino) -> Ino {
+    pub(super) fn parent(&self, ino: InodeId) -> InodeId {
         self.inodes[&ino].links.first().map_or(ino, |(parent, _)| *parent)
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use sim_core::files::{Call, Contents, SECTOR};
 
-use super::{FileSystem, Ino, index};
+use super::{FileSystem, InodeId, index};
 use crate::Result;
 
 pub(super) const PAGE: usize = 4_096;
@@ -38,7 +38,7 @@ pub(super) fn extents(contents: &Contents) -> impl Iterator<Item = (usize, Vec<u
 
 impl FileSystem {
     /// Copies a file into empty shared memory, and keeps the two in sync until [`unshare`](Self::unshare).
-    pub fn share(&mut self, ino: Ino, pages: Arc<dyn SharedPages>) -> Result<()> {
+    pub fn share(&mut self, ino: InodeId, pages: Arc<dyn SharedPages>) -> Result<()> {
         let contents = self.contents(ino)?;
         pages.set_len(contents.len() as u64);
         extents(contents).for_each(|(at, bytes)| pages.write(at as u64, &bytes));
@@ -48,7 +48,7 @@ impl FileSystem {
     }
 
     /// Writes back the final changes to a file that is no longer mapped.
-    pub fn unshare(&mut self, ino: Ino) -> Result<()> {
+    pub fn unshare(&mut self, ino: InodeId) -> Result<()> {
         self.write_back(ino)?;
         self.shared.remove(&ino);
         self.release(ino);
@@ -61,7 +61,7 @@ impl FileSystem {
         stored.copied().collect::<Vec<_>>().into_iter().try_for_each(|ino| self.write_back(ino))
     }
 
-    pub(super) fn write_back(&mut self, ino: Ino) -> Result<()> {
+    pub(super) fn write_back(&mut self, ino: InodeId) -> Result<()> {
         let Some(pages) = self.shared.get(&ino).cloned() else { return Ok(()) };
         for Range { start, end } in pages.changeable() {
             let old = self.contents(ino)?.read(index(start), index(end - start));

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use sim_core::files::{Call, Contents};
 
 use super::shared::{PAGE, extents};
-use super::{Directory, FileSystem, Ino, Inode, InodeData};
+use super::{Directory, FileSystem, Inode, InodeData, InodeId};
 use crate::{Effect, ResourceLimit, Result};
 
 const SEPARATOR: &str = " // ";
@@ -49,7 +49,7 @@ impl FileSystem {
     /// its changes are not stored.
     pub(super) fn store_change(
         &mut self,
-        ino: Ino,
+        ino: InodeId,
         call: impl FnOnce(String) -> Call,
     ) -> Result<()> {
         let Some(name) = self.inodes[&ino].stored_as.clone() else { return Ok(()) };
@@ -58,7 +58,7 @@ impl FileSystem {
     }
 
     /// Updates the inode's name on the disk after its links have changed.
-    pub(super) fn store_names(&mut self, ino: Ino) -> Result<()> {
+    pub(super) fn store_names(&mut self, ino: InodeId) -> Result<()> {
         let new = self.encode(ino);
         let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
             (None, Some(_)) => {
@@ -77,7 +77,7 @@ impl FileSystem {
     }
 
     /// Requests a sync of a file or directory. The data is durable once the next [`Effect::Barrier`] completes.
-    pub fn sync(&mut self, ino: Ino) -> Result<()> {
+    pub fn sync(&mut self, ino: InodeId) -> Result<()> {
         self.write_back(ino)?;
         let is_directory = self.directory(ino).is_ok();
         if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
@@ -102,7 +102,7 @@ impl FileSystem {
                 self.journal.effects.push(Effect::Disk(Call::Sync { file }));
             }
         }
-        self.sync(Ino::ROOT)
+        self.sync(InodeId::ROOT)
     }
 
     /// Returns calls that recreate all stored files on an empty disk. Zero pages become holes, because servers
@@ -143,7 +143,7 @@ impl FileSystem {
     }
 
     /// The name that an inode should have on the disk.
-    fn encode(&self, ino: Ino) -> Option<String> {
+    fn encode(&self, ino: InodeId) -> Option<String> {
         let inode = self.inodes.get(&ino).filter(|it| !it.is_fixed && !it.links.is_empty())?;
         let locations = inode.links.iter().map(|(parent, name)| {
             format!("{}{name}", self.directory(*parent).expect("a parent is a directory").key)
@@ -168,7 +168,7 @@ impl FileSystem {
 
     /// Writes a directory's marker file to the disk if the directory has just become empty. An earlier crash may have
     /// lost the marker but kept the files, and the directory must not disappear along with its last file.
-    pub(super) fn store_if_emptied(&mut self, directory: Ino) -> Result<()> {
+    pub(super) fn store_if_emptied(&mut self, directory: InodeId) -> Result<()> {
         if self.directory(directory)?.entries.is_empty() {
             self.store_names(directory)
         } else {
@@ -177,7 +177,7 @@ impl FileSystem {
     }
 
     /// Frees the key of an empty directory that was removed or renamed.
-    pub(super) fn release_key(&mut self, ino: Ino) {
+    pub(super) fn release_key(&mut self, ino: InodeId) {
         if let InodeData::Directory(directory) = &self.inodes[&ino].body {
             self.keys.remove(&directory.key);
         }
@@ -185,7 +185,7 @@ impl FileSystem {
 
     /// Updates a renamed directory's key to its new path, if it is empty. This keeps the on-disk names, which appear in
     /// traces, equal to the paths.
-    pub(super) fn renew_key(&mut self, ino: Ino, parent: Ino, name: &str) -> Result<()> {
+    pub(super) fn renew_key(&mut self, ino: InodeId, parent: InodeId, name: &str) -> Result<()> {
         if self.directory(ino).is_ok_and(|directory| directory.entries.is_empty()) {
             self.release_key(ino);
             self.inode_mut(ino).body = self.subdirectory(parent, name, true)?;
@@ -209,7 +209,7 @@ struct RecoveredDirectories<'a> {
     /// The new location of each renamed directory.
     moved: BTreeMap<&'a str, &'a str>,
     /// The inode of each visited directory, or `None` if it is unreachable.
-    found: BTreeMap<&'a str, Option<Ino>>,
+    found: BTreeMap<&'a str, Option<InodeId>>,
 }
 
 /// Reading from the disk.
@@ -272,9 +272,9 @@ impl FileSystem {
         &mut self,
         key: &'a str,
         all: &mut RecoveredDirectories<'a>,
-    ) -> Option<Ino> {
+    ) -> Option<InodeId> {
         if key.is_empty() {
-            return Some(Ino::ROOT);
+            return Some(InodeId::ROOT);
         }
         if let Some(found) = all.found.get(key) {
             return *found;

@@ -7,10 +7,10 @@ use sim_core::rng::Key;
 use super::*;
 use crate::Effect;
 
-const EXT4: Settings =
-    Settings { sync_covers_names: true, stores_directories: true, is_limited: true };
+const EXT4: FileSystemSettings =
+    FileSystemSettings { sync_covers_names: true, stores_directories: true, is_limited: true };
 
-fn mounted(files: &Files, settings: Settings) -> FileSystem {
+fn mounted(files: &Files, settings: FileSystemSettings) -> FileSystem {
     let write = |(file, bytes): (&str, &[u8])| Call::Write {
         file: file.into(),
         at: 0,
@@ -21,14 +21,14 @@ fn mounted(files: &Files, settings: Settings) -> FileSystem {
     fs
 }
 
-fn put(fs: &mut FileSystem, path: &str, text: &str) -> Result<Ino> {
+fn put(fs: &mut FileSystem, path: &str, text: &str) -> Result<InodeId> {
     let options = OpenOptions { create: Some(0o644), truncate: true, ..OpenOptions::default() };
-    let ino = fs.open(Ino::ROOT, path, options)?;
+    let ino = fs.open(InodeId::ROOT, path, options)?;
     fs.write(ino, 0, text.as_bytes()).map(|()| ino)
 }
 
 fn rename(fs: &mut FileSystem, from: &str, to: &str) -> Result<()> {
-    fs.rename((Ino::ROOT, from), (Ino::ROOT, to), true)
+    fs.rename((InodeId::ROOT, from), (InodeId::ROOT, to), true)
 }
 
 fn calls(fs: &mut FileSystem) -> Vec<Call> {
@@ -44,11 +44,11 @@ fn described(fs: &mut FileSystem) -> Vec<String> {
 }
 
 /// Lists a directory recursively, with the contents and link count of each file.
-fn tree(fs: &mut FileSystem, directory: Ino) -> Vec<String> {
+fn tree(fs: &mut FileSystem, directory: InodeId) -> Vec<String> {
     let mut lines = Vec::new();
     for DirEntry { name, kind, number } in fs.list(directory).unwrap().split_off(2) {
-        let ino = Ino(number);
-        if kind == Kind::Directory {
+        let ino = InodeId(number);
+        if kind == FileKind::Directory {
             lines.push(format!("{name}/"));
             lines.extend(tree(fs, ino).iter().map(|line| format!("{name}/{line}")));
         } else {
@@ -61,7 +61,7 @@ fn tree(fs: &mut FileSystem, directory: Ino) -> Vec<String> {
 
 #[test]
 fn the_setting_decides_whether_a_sync_covers_the_name() {
-    let posix = Settings { sync_covers_names: false, ..EXT4 };
+    let posix = FileSystemSettings { sync_covers_names: false, ..EXT4 };
     for (settings, expected) in [(EXT4, &["fsync a", "fsync directory"][..]), (posix, &["fsync a"])]
     {
         let mut fs = mounted(&Files::default(), settings);
@@ -69,7 +69,7 @@ fn the_setting_decides_whether_a_sync_covers_the_name() {
         calls(&mut fs);
         fs.sync(file).unwrap();
         assert_eq!(described(&mut fs), expected);
-        fs.sync(Ino::ROOT).unwrap();
+        fs.sync(InodeId::ROOT).unwrap();
         assert_eq!(described(&mut fs), ["fsync directory"]);
     }
 }
@@ -77,7 +77,7 @@ fn the_setting_decides_whether_a_sync_covers_the_name() {
 #[test]
 fn links_and_renames_are_atomic_on_the_disk() {
     let mut fs = mounted(&Files::default(), EXT4);
-    fs.create_directory(Ino::ROOT, "d", 0o755).unwrap();
+    fs.create_directory(InodeId::ROOT, "d", 0o755).unwrap();
     let file = put(&mut fs, "d/a", "1").unwrap();
     put(&mut fs, "d/b", "2").unwrap();
     calls(&mut fs);
@@ -85,7 +85,7 @@ fn links_and_renames_are_atomic_on_the_disk() {
     assert_eq!(described(&mut fs), ["rename d/ to e/ // d/"]);
     rename(&mut fs, "e/a", "e/b").unwrap();
     assert_eq!(described(&mut fs), ["rename d/a to d/b"]);
-    fs.link(file, Ino::ROOT, "c").unwrap();
+    fs.link(file, InodeId::ROOT, "c").unwrap();
     assert_eq!(described(&mut fs), ["rename d/b to d/b // c"]);
 }
 
@@ -99,7 +99,7 @@ fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
     calls(&mut fs);
     fs.write(old, 0, b"late").unwrap();
     assert_eq!(calls(&mut fs), []);
-    assert_eq!(tree(&mut fs, Ino::ROOT), ["log=new x1"]);
+    assert_eq!(tree(&mut fs, InodeId::ROOT), ["log=new x1"]);
     fs.release(old);
     assert_eq!((fs.disk_usage.bytes, fs.disk_usage.entries), (3, 1));
 }
@@ -113,7 +113,7 @@ fn a_hole_takes_no_space_before_or_after_a_restart() {
     let mut restarted = FileSystem::new(Arc::new(EmptyImage), EXT4);
     restarted.mount(&calls(&mut fs)).unwrap();
     for mut fs in [fs, restarted] {
-        let file = fs.resolve(Ino::ROOT, "a", true).unwrap();
+        let file = fs.resolve(InodeId::ROOT, "a", true).unwrap();
         assert_eq!((fs.metadata(file).length, fs.disk_usage.bytes), (1 << 30, 2 * 4_096));
         assert_eq!(fs.read(file, (1 << 29) - 1, 3).unwrap(), b"\x002\0");
         assert_eq!(fs.truncate(file, 1 << 44), Err(Errno::FBig.into()));
@@ -127,7 +127,7 @@ fn a_directory_that_a_crash_lost_is_stored_when_its_last_file_goes() {
     files.apply(&Call::Write { file: "d/a".into(), at: 0, bytes: Vec::new() });
     let mut fs = mounted(&files, EXT4);
     assert_eq!(calls(&mut fs), []);
-    fs.remove_file(Ino::ROOT, "d/a").unwrap();
+    fs.remove_file(InodeId::ROOT, "d/a").unwrap();
     rename(&mut fs, "d", "e").unwrap();
     assert_eq!(described(&mut fs), ["d/ at 0: 0 bytes", "remove d/a", "rename d/ to e/"]);
 }
@@ -143,10 +143,12 @@ fn operate(fs: &mut FileSystem, key: Key) {
     let (one, other) = (path(), path());
     let result = match draw.below(8) {
         0 => put(fs, &one, &draw.below(100).to_string()).map(drop),
-        1 | 2 => fs.create_directory(Ino::ROOT, &one, 0o755),
-        3 => fs.remove_file(Ino::ROOT, &one),
-        4 => fs.remove_directory(Ino::ROOT, &one),
-        5 => fs.resolve(Ino::ROOT, &one, true).and_then(|ino| fs.link(ino, Ino::ROOT, &other)),
+        1 | 2 => fs.create_directory(InodeId::ROOT, &one, 0o755),
+        3 => fs.remove_file(InodeId::ROOT, &one),
+        4 => fs.remove_directory(InodeId::ROOT, &one),
+        5 => fs
+            .resolve(InodeId::ROOT, &one, true)
+            .and_then(|ino| fs.link(ino, InodeId::ROOT, &other)),
         _ => rename(fs, &one, &other),
     };
     assert!(!matches!(result, Err(crate::Error::Limit(_))));
@@ -160,9 +162,9 @@ fn a_restart_finds_the_tree_that_was_stored() {
         for round in 0..6 {
             (0..30).for_each(|step| operate(&mut fs, Key::new(seed).about_both(round, step)));
             calls(&mut fs).iter().for_each(|call| files.apply(call));
-            let before = tree(&mut fs, Ino::ROOT);
+            let before = tree(&mut fs, InodeId::ROOT);
             fs = mounted(&files, EXT4);
-            assert_eq!(tree(&mut fs, Ino::ROOT), before, "seed {seed}, round {round}");
+            assert_eq!(tree(&mut fs, InodeId::ROOT), before, "seed {seed}, round {round}");
             assert_eq!(calls(&mut fs), [], "an intact disk needs no repair");
         }
     }
@@ -178,7 +180,11 @@ fn a_disk_that_lost_changes_is_repaired_once() {
         let mut damaged = mounted(&files, EXT4);
         calls(&mut damaged).iter().for_each(|call| files.apply(call));
         let mut repaired = mounted(&files, EXT4);
-        assert_eq!(tree(&mut repaired, Ino::ROOT), tree(&mut damaged, Ino::ROOT), "seed {seed}");
+        assert_eq!(
+            tree(&mut repaired, InodeId::ROOT),
+            tree(&mut damaged, InodeId::ROOT),
+            "seed {seed}"
+        );
         assert_eq!(calls(&mut repaired), [], "seed {seed}");
     }
 }

@@ -14,7 +14,7 @@ use sim_core::{Duration, NodeId, Time};
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};
 pub use self::timers::{KeepaliveSettings, TcpTimeouts};
 use super::packet::{Packet, PacketType, Payload};
-use super::{Binding, Event, NetworkInterface, Socket, Stream};
+use super::{Event, NetworkInterface, PortBinding, Socket, Stream};
 use crate::{Errno, Result};
 
 /// The maximum segment size. It is large, as on a network card with segmentation offload.
@@ -41,7 +41,7 @@ pub struct Connection {
     /// Whether the handshake has completed.
     pub(super) is_open: bool,
     /// The listener that will accept this connection once the handshake completes.
-    pub(super) accepted_at: Option<Binding>,
+    pub(super) accepted_at: Option<PortBinding>,
     /// Whether the connection has been reset or has timed out.
     pub(super) is_broken: bool,
     /// The pending error, which is cleared when it is reported to the program.
@@ -154,7 +154,7 @@ impl Connection {
         interface: &mut NetworkInterface,
         stream: Stream,
         route: ConnectionKey,
-        at: Binding,
+        at: PortBinding,
         syn: &Packet,
     ) -> Self {
         let mut this = Self::new(stream, route, syn.connection);

@@ -20,12 +20,12 @@ enum AddressScope {
 
 /// A bound port, together with the local addresses that it is bound on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Binding {
+pub struct PortBinding {
     port: u16,
     scope: AddressScope,
 }
 
-impl Binding {
+impl PortBinding {
     /// Returns the port number.
     #[must_use]
     pub const fn port(self) -> u16 {
@@ -57,7 +57,7 @@ impl Binding {
 
 /// The bound sockets of one protocol. A sorted vector is used because a node has few sockets, and every packet needs a
 /// fast lookup.
-pub(super) struct PortTable<T>(Vec<(Binding, T)>);
+pub(super) struct PortTable<T>(Vec<(PortBinding, T)>);
 
 impl<T> Default for PortTable<T> {
     fn default() -> Self {
@@ -66,36 +66,36 @@ impl<T> Default for PortTable<T> {
 }
 
 impl<T> PortTable<T> {
-    pub(super) fn open(&mut self, binding: Binding, socket: T) {
+    pub(super) fn open(&mut self, binding: PortBinding, socket: T) {
         let index = self.search(binding).expect_err("the port is free");
         self.0.insert(index, (binding, socket));
     }
 
-    pub(super) fn close(&mut self, binding: Binding) -> Option<T> {
+    pub(super) fn close(&mut self, binding: PortBinding) -> Option<T> {
         self.search(binding).ok().map(|index| self.0.remove(index).1)
     }
 
-    pub(super) fn get(&self, binding: Binding) -> &T {
+    pub(super) fn get(&self, binding: PortBinding) -> &T {
         &self.0[self.search(binding).expect("the port's socket is still open")].1
     }
 
     #[inline]
-    pub(super) fn get_mut(&mut self, binding: Binding) -> &mut T {
+    pub(super) fn get_mut(&mut self, binding: PortBinding) -> &mut T {
         let index = self.search(binding).expect("the port's socket is still open");
         &mut self.0[index].1
     }
 
-    pub(super) fn is_open(&self, binding: Binding) -> bool {
+    pub(super) fn is_open(&self, binding: PortBinding) -> bool {
         self.search(binding).is_ok()
     }
 
     #[inline]
-    fn search(&self, binding: Binding) -> Result<usize, usize> {
+    fn search(&self, binding: PortBinding) -> Result<usize, usize> {
         self.0.binary_search_by_key(&binding, |(binding, _)| *binding)
     }
 
     /// Whether another socket conflicts with this binding.
-    pub(super) fn is_taken(&self, binding: Binding) -> bool {
+    pub(super) fn is_taken(&self, binding: PortBinding) -> bool {
         self.at_port(binding.port).any(|other| binding.excludes(other))
     }
 
@@ -104,20 +104,20 @@ impl<T> PortTable<T> {
     }
 
     /// Finds the bound socket that should receive a packet sent by `from` to `port`.
-    pub(super) fn receiving(&self, from: NodeId, port: u16) -> Option<Binding> {
+    pub(super) fn receiving(&self, from: NodeId, port: u16) -> Option<PortBinding> {
         let addressed = match from {
             PATHS => AddressScope::Paths,
             LOOPBACK => AddressScope::Loopback,
             _ => AddressScope::Network,
         };
-        let receives = |binding: &Binding| {
+        let receives = |binding: &PortBinding| {
             binding.scope == addressed
                 || (binding.scope == AddressScope::All && addressed != AddressScope::Paths)
         };
         self.at_port(port).find(receives)
     }
 
-    fn at_port(&self, port: u16) -> impl Iterator<Item = Binding> {
+    fn at_port(&self, port: u16) -> impl Iterator<Item = PortBinding> {
         let first = self.0.partition_point(|(binding, _)| binding.port < port);
         self.0[first..]
             .iter()

@@ -9,7 +9,7 @@ use sim_core::hash::content;
 use super::connection::ConnectionKey;
 use super::packet::PacketType;
 use super::{
-    Binding, Connection, Event, Network, NetworkInterface, Packet, Peer, Socket, Stream,
+    Connection, Event, Network, NetworkInterface, Packet, Peer, PortBinding, Socket, Stream,
     TcpTimeouts,
 };
 use crate::{Errno, Result};
@@ -26,7 +26,7 @@ pub(super) struct Listener {
 /// Operations on listening sockets.
 impl Network {
     /// Listens at a [local](Self::check_local) address. If its port is 0, a free one is chosen.
-    pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<Binding> {
+    pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<PortBinding> {
         self.opened += 1;
         let binding = self.bind(at, |binding| self.listeners.is_taken(binding))?;
         self.listeners.open(binding, Listener { backlog, ready: VecDeque::new() });
@@ -34,32 +34,32 @@ impl Network {
     }
 
     /// Listens on a Unix socket path, without creating a file.
-    pub fn listen_at_path(&mut self, path: &str) -> Result<Binding> {
+    pub fn listen_at_path(&mut self, path: &str) -> Result<PortBinding> {
         if self.paths.contains_key(path) {
             return Err(Errno::AddrInUse.into());
         }
         self.opened += 1;
-        let port = self.free_port(0, |port| self.listeners.is_taken(Binding::of_path(port)))?;
+        let port = self.free_port(0, |port| self.listeners.is_taken(PortBinding::of_path(port)))?;
         let listener = Listener { backlog: PATH_BACKLOG, ready: VecDeque::new() };
-        self.listeners.open(Binding::of_path(port), listener);
+        self.listeners.open(PortBinding::of_path(port), listener);
         self.paths.insert(path.to_owned(), port);
-        Ok(Binding::of_path(port))
+        Ok(PortBinding::of_path(port))
     }
 
     /// Takes the oldest connection whose handshake is complete.
-    pub fn accept(&mut self, listener: Binding) -> Result<Stream> {
+    pub fn accept(&mut self, listener: PortBinding) -> Result<Stream> {
         Ok(self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?)
     }
 
     /// Whether a connection is waiting to be accepted.
     #[must_use]
-    pub fn can_accept(&self, listener: Binding) -> bool {
+    pub fn can_accept(&self, listener: PortBinding) -> bool {
         !self.listeners.get(listener).ready.is_empty()
     }
 
     /// Closes a listener. As on Linux, the connections that it has not accepted are reset.
-    pub fn close_listener(&mut self, listener: Binding) {
-        self.paths.retain(|_, port| Binding::of_path(*port) != listener);
+    pub fn close_listener(&mut self, listener: PortBinding) {
+        self.paths.retain(|_, port| PortBinding::of_path(*port) != listener);
         for stream in self.listeners.close(listener).into_iter().flat_map(|it| it.ready) {
             self.with_connection(stream, Connection::abandon);
         }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use sim_core::NodeId;
 
 use super::packet::PacketType;
-use super::{Binding, Event, Network, Packet, Peer, Socket};
+use super::{Event, Network, Packet, Peer, PortBinding, Socket};
 use crate::{Errno, Result};
 
 /// The maximum datagram payload: 65,535 bytes minus the IPv4 and UDP headers.
@@ -36,7 +36,7 @@ impl UdpSocket {
 impl Network {
     /// Opens a UDP socket at a [local](Self::check_local) address. If its port is 0, a free one is
     /// chosen.
-    pub fn open_udp(&mut self, at: SocketAddr) -> Result<Binding> {
+    pub fn open_udp(&mut self, at: SocketAddr) -> Result<PortBinding> {
         self.opened += 1;
         let binding = self.bind(at, |binding| self.udp_sockets.is_taken(binding))?;
         self.udp_sockets.open(binding, UdpSocket::default());
@@ -44,35 +44,35 @@ impl Network {
     }
 
     /// Makes a UDP socket receive only from this peer.
-    pub fn connect_udp(&mut self, socket: Binding, peer: Peer) {
+    pub fn connect_udp(&mut self, socket: PortBinding, peer: Peer) {
         self.udp_sockets.get_mut(socket).peer = Some(peer);
     }
 
     /// The peer that a UDP socket is connected to.
-    pub fn udp_peer(&self, socket: Binding) -> Result<Peer> {
+    pub fn udp_peer(&self, socket: PortBinding) -> Result<Peer> {
         Ok(self.udp_sockets.get(socket).peer.ok_or(Errno::NotConn)?)
     }
 
     /// Takes the pending error of a UDP socket.
-    pub fn take_udp_error(&mut self, socket: Binding) -> Result<()> {
+    pub fn take_udp_error(&mut self, socket: PortBinding) -> Result<()> {
         self.udp_sockets.get_mut(socket).take_error()
     }
 
     /// Whether a UDP socket has a pending error.
     #[must_use]
-    pub fn has_udp_error(&self, socket: Binding) -> bool {
+    pub fn has_udp_error(&self, socket: PortBinding) -> bool {
         self.udp_sockets.get(socket).is_refused
     }
 
     /// Returns whether a datagram or an error can be received without blocking.
     #[must_use]
-    pub fn can_receive(&self, socket: Binding) -> bool {
+    pub fn can_receive(&self, socket: PortBinding) -> bool {
         let mailbox = self.udp_sockets.get(socket);
         mailbox.is_refused || !mailbox.arrived.is_empty()
     }
 
     /// Sends a datagram. This never blocks.
-    pub fn send(&mut self, socket: Binding, to: Peer, bytes: &[u8]) -> Result<()> {
+    pub fn send(&mut self, socket: PortBinding, to: Peer, bytes: &[u8]) -> Result<()> {
         if bytes.len() > MAX_DATAGRAM {
             return Err(Errno::MsgSize.into());
         }
@@ -92,21 +92,21 @@ impl Network {
     }
 
     /// Returns the oldest datagram and its sender, without removing it from the queue.
-    pub fn peek_datagram(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
+    pub fn peek_datagram(&mut self, socket: PortBinding) -> Result<(Peer, Rc<[u8]>)> {
         self.take_udp_error(socket)?;
         Ok(self.udp_sockets.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
     }
 
     /// Takes the oldest datagram, with its sender.
     #[inline]
-    pub fn receive(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
+    pub fn receive(&mut self, socket: PortBinding) -> Result<(Peer, Rc<[u8]>)> {
         let mailbox = self.udp_sockets.get_mut(socket);
         mailbox.take_error()?;
         Ok(mailbox.arrived.pop_front().ok_or(Errno::Again)?)
     }
 
     /// Closes a UDP socket.
-    pub fn close_udp(&mut self, socket: Binding) {
+    pub fn close_udp(&mut self, socket: PortBinding) {
         self.udp_sockets.close(socket);
         self.interface.report(Event::Gone(Socket::Datagram(socket)));
     }

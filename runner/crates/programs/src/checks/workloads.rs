@@ -4,7 +4,7 @@ use serde_json::Value;
 use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
 use sim_histories::{
-    CheckRequest, Consistency, Explanation, Format, HistoryError, Model, Settings, Verdict,
+    CheckRequest, CheckSettings, Consistency, Explanation, Format, HistoryError, Model, Verdict,
 };
 
 use super::events::{JepsenHistory, NOTHING};
@@ -254,7 +254,7 @@ fn run(
         let mut request = CheckRequest::of(&history, spec.model);
         request.consistency = spec.consistency.unwrap_or(request.consistency);
         request.initial = spec.initial.map(String::from);
-        let mut settings = Settings::from(request);
+        let mut settings = CheckSettings::from(request);
         settings.lists_anomalies = spec.model.is_eventual();
         history.check(&settings, &|| true)
     };

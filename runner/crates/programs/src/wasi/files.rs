@@ -1,6 +1,8 @@
 //! The WASI functions for file descriptors and paths.
 
-use sim_os::{Flags, Handle, Ino, Kind, Metadata, OpenOptions, ResourceLimit, Seek};
+use sim_os::{
+    FileHandle, FileKind, InodeId, Metadata, OpenFlags, OpenOptions, ResourceLimit, SeekOrigin,
+};
 
 use super::errno::{BADF, INVAL, NOTDIR, OK};
 use super::memory::Memory;
@@ -27,17 +29,17 @@ const WRITE: u64 = 1 << 6;
 
 impl WasiState {
     /// The open file behind a descriptor.
-    pub(super) fn handle(&self, descriptor: u64) -> Result<Handle, StopReason> {
+    pub(super) fn handle(&self, descriptor: u64) -> Result<FileHandle, StopReason> {
         Ok(self.descriptors.get(u32::try_from(descriptor).unwrap_or(u32::MAX))?)
     }
 
     /// Decodes a path argument (a directory descriptor, an address and a length) into its base directory and text.
-    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(Ino, String), StopReason> {
+    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(InodeId, String), StopReason> {
         let base = self.machine.ino(self.handle(args[0])?).ok_or(StopReason::Errno(NOTDIR))?;
         Ok((base, memory.text(args[1], args[2])?))
     }
 
-    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<Ino, StopReason> {
+    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<InodeId, StopReason> {
         let (base, path) = self.path(memory, &args)?;
         Ok(self.machine.fs().resolve(base, &path, true)?)
     }
@@ -46,7 +48,7 @@ impl WasiState {
         let [base, _, at, length, how, rights, _, flags, result] = *args else { return Ok(INVAL) };
         let (base, path) = self.path(memory, &[base, at, length])?;
         let options = OpenOptions {
-            flags: Flags {
+            flags: OpenFlags {
                 read: rights & READ != 0,
                 write: rights & WRITE != 0 && how & DIRECTORY == 0,
                 append: flags & APPEND != 0,
@@ -63,7 +65,8 @@ impl WasiState {
         // If neither right was requested, allow both reading and writing. Programs without a C library often omit the
         // rights.
         if rights & (READ | WRITE) == 0 {
-            *self.machine.flags_mut(handle) = Flags { read: true, write: true, ..options.flags };
+            *self.machine.flags_mut(handle) =
+                OpenFlags { read: true, write: true, ..options.flags };
         }
         memory.put_u32(result, self.descriptors.insert(handle, false)?)?;
         Ok(OK)
@@ -158,9 +161,9 @@ impl WasiState {
     pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, distance, from, result] = *args else { return Ok(INVAL) };
         let from = match from {
-            0 => Seek::Start,
-            1 => Seek::Current,
-            2 => Seek::End,
+            0 => SeekOrigin::Start,
+            1 => SeekOrigin::Current,
+            2 => SeekOrigin::End,
             _ => return Ok(INVAL),
         };
         let position = self.machine.seek(self.handle(descriptor)?, from, distance.cast_signed())?;
@@ -178,7 +181,7 @@ impl WasiState {
 
     pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let handle = self.handle(args[0])?;
-        let Flags { append, synchronous, .. } = self.machine.flags(handle);
+        let OpenFlags { append, synchronous, .. } = self.machine.flags(handle);
         let is_non_blocking = args[0] == 0 && !self.input.is_blocking();
         let flags = APPEND * u64::from(append)
             + SYNC * u64::from(synchronous)
@@ -310,10 +313,10 @@ fn is_root(descriptor: u64) -> Result<(), StopReason> {
 }
 
 /// The `filetype` of a file. The standard streams are character devices.
-const fn file_type(kind: Kind) -> u8 {
+const fn file_type(kind: FileKind) -> u8 {
     match kind {
-        Kind::Directory => 3,
-        Kind::File => 4,
+        FileKind::Directory => 3,
+        FileKind::File => 4,
         _ => 2,
     }
 }

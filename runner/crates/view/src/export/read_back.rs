@@ -1,7 +1,7 @@
 //! Checks an exported history as `sim check` would, and compares the verdict with that of the run.
 
 use sim_core::check::consistency::Anomaly;
-use sim_histories::{CheckRequest, HistoryError, Model, RecordedHistory, Settings, Verdict};
+use sim_histories::{CheckRequest, CheckSettings, HistoryError, Model, RecordedHistory, Verdict};
 
 use sim_record::outcome::{Outcome, Verdict as RunVerdict};
 
@@ -74,9 +74,9 @@ fn compared(
 
     // Try the default check, which is the strongest. The export only names a different check if that is needed to match
     // the run's verdict.
-    let usual = CheckRequest::about(history).map(Settings::from);
+    let usual = CheckRequest::about(history).map(CheckSettings::from);
     let other = equivalent
-        .and_then(|(_, name)| Some((name, Settings::named(history, name).ok()?)))
+        .and_then(|(_, name)| Some((name, CheckSettings::named(history, name).ok()?)))
         .filter(|(_, settings)| usual.as_ref().ok() != Some(settings));
     let by_default = usual.and_then(|settings| verdict(history, settings));
     let (check, found) = match (other, by_default) {
@@ -132,7 +132,10 @@ fn compared(
 }
 
 /// Checks the history with a step budget rather than a time limit, so that the export is the same on every machine.
-fn verdict(history: &mut RecordedHistory, mut settings: Settings) -> Result<Verdict, HistoryError> {
+fn verdict(
+    history: &mut RecordedHistory,
+    mut settings: CheckSettings,
+) -> Result<Verdict, HistoryError> {
     if settings.model.has_transactions() {
         settings.budget = TRANSACTION_BUDGET;
     }

@@ -340,7 +340,7 @@ mod tests {
     use sim_text::words::grouped;
 
     use super::*;
-    use crate::page::origin::Origin;
+    use crate::page::origin::RunOrigin;
 
     /// Uses a scenario with open-loop load, which adds clients during the run, so the client count cannot come from the
     /// config.
@@ -357,7 +357,7 @@ mod tests {
         let run = scenario.chronicle_without_states(0, None);
         let (scenario, excerpt) = (&*scenario, &Excerpt::default());
         let origin =
-            Origin { catalogue: &catalogue, path: &path, source: &source, scenario, excerpt };
+            RunOrigin { catalogue: &catalogue, path: &path, source: &source, scenario, excerpt };
         let about = origin.about(&run);
         let data = TimelineData::new(&run, &about, None);
         let clients = data.places.iter().filter(|place| place.client).count();

@@ -5,7 +5,7 @@ use std::path::Path;
 use sim_core::check::builtin;
 
 use super::RunMetadata;
-use crate::invocation::Invocation;
+use crate::invocation::SimCommandLine;
 use sim_record::chronicle::{Excerpt, RunTrace};
 use sim_record::file_parts::BuildInfo;
 use sim_record::outcome::Verdict;
@@ -15,7 +15,7 @@ use sim_scenario::Source;
 use sim_text::paths;
 
 /// The scenario that a run came from.
-pub struct Origin<'a> {
+pub struct RunOrigin<'a> {
     /// The available protocols, used to look up the descriptions of properties and flaws.
     pub catalogue: &'a Catalogue,
     /// The path of the scenario or saved failure.
@@ -28,7 +28,7 @@ pub struct Origin<'a> {
     pub excerpt: &'a Excerpt,
 }
 
-impl<'a> Origin<'a> {
+impl<'a> RunOrigin<'a> {
     /// Builds the metadata for a run.
     pub fn about(&self, run: &RunTrace) -> RunMetadata<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
@@ -42,10 +42,11 @@ impl<'a> Origin<'a> {
         RunMetadata {
             about: scenario.about(),
             protocol: scenario.protocol(),
-            promise: violated.and_then(|property| promise(catalogue, scenario, property)),
+            promise: violated
+                .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
-            replay: Invocation::installed().replay(&path, run.outcome.seed, &source.overrides),
+            replay: SimCommandLine::installed().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),
@@ -55,7 +56,7 @@ impl<'a> Origin<'a> {
 }
 
 /// Looks up the description of one of the protocol's properties.
-pub fn promise(
+pub fn property_description(
     catalogue: &Catalogue,
     scenario: &dyn PreparedScenario,
     property: &str,

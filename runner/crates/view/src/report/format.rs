@@ -3,7 +3,7 @@
 use anstream::adapter::strip_str;
 
 use super::scenario_report::ScenarioReport;
-use super::suite::Suite;
+use super::suite::SuiteReport;
 use super::{github, html, junit, markdown, suite};
 
 /// A report format.
@@ -25,7 +25,7 @@ pub enum ReportFormat {
 
 impl ReportFormat {
     /// The output to print when one scenario finishes.
-    pub fn of_one(self, report: &ScenarioReport, among: &Suite<'_>) -> String {
+    pub fn of_one(self, report: &ScenarioReport, among: &SuiteReport<'_>) -> String {
         match self {
             Self::Human => suite::of_one(report, among),
             Self::Github => suite::of_one(report, among) + &github::annotations(report),
@@ -35,7 +35,7 @@ impl ReportFormat {
     }
 
     /// The output to print after all scenarios have finished.
-    pub fn of_all(self, suite: &Suite<'_>) -> String {
+    pub fn of_all(self, suite: &SuiteReport<'_>) -> String {
         match self {
             Self::Human | Self::Github => suite::of_all(suite),
             Self::Json => String::new(),
@@ -46,7 +46,7 @@ impl ReportFormat {
     }
 
     /// The complete report without colours, for writing to a file.
-    pub fn text(self, suite: &Suite<'_>) -> String {
+    pub fn text(self, suite: &SuiteReport<'_>) -> String {
         let each = suite.reports.iter().map(|report| self.of_one(report, suite));
         strip_str(&(each.collect::<String>() + &self.of_all(suite))).to_string()
     }

@@ -17,7 +17,7 @@ use sim_text::table::{Cell as Text, aligned};
 use sim_text::words::many;
 
 /// The results for one cell of a scenario matrix, that is, for one combination of parameter values.
-pub struct Row<'a> {
+pub struct MatrixRow<'a> {
     /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
     /// The cell's verdict.
@@ -32,7 +32,7 @@ pub struct Row<'a> {
     pub reached: BTreeMap<&'static str, u64>,
 }
 
-impl Row<'_> {
+impl MatrixRow<'_> {
     /// The estimate of a quantity, if the cell measures it.
     pub(crate) fn of(&self, measure: &str) -> Option<&EstimateReport> {
         self.figures.iter().find(|figures| figures.name == measure)
@@ -40,7 +40,7 @@ impl Row<'_> {
 }
 
 /// Returns the distinct names of the quantities measured in any row.
-pub fn measures(rows: &[Row<'_>]) -> Vec<&'static str> {
+pub fn measures(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
     let mut names = Vec::new();
     for figures in rows.iter().flat_map(|row| &row.figures) {
         if !names.contains(&figures.name) {
@@ -58,7 +58,7 @@ pub fn folder(scenario: &str, place: usize, cell: &MatrixCell) -> String {
 }
 
 /// The distinct coverage points across all cells.
-fn points(rows: &[Row<'_>]) -> Vec<&'static str> {
+fn points(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
     let mut points: Vec<&str> = rows.iter().flat_map(|row| row.reached.keys().copied()).collect();
     points.sort_unstable();
     points.dedup();
@@ -76,7 +76,7 @@ fn names<'a>(
 }
 
 /// The values in a row. Each coverage point shows the percentage of seeds that reached it.
-fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
+fn values(row: &MatrixRow<'_>, points: &[&'static str]) -> Vec<String> {
     let share = |point: &&'static str| {
         let seeds = row.reached.get(point).copied()?;
         ratio(u128::from(seeds) * 100, row.seeds.into(), 1).map(|share| format!("{share}%"))
@@ -86,11 +86,11 @@ fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
 }
 
 /// Formats one table per measured quantity, or a single table of service metrics if nothing is measured.
-pub fn for_people(
+pub fn terminal_report(
     path: &str,
     about: &str,
     matrix: &Matrix,
-    rows: &[Row<'_>],
+    rows: &[MatrixRow<'_>],
     elapsed: Duration,
 ) -> String {
     let seeds: u64 = rows.iter().map(|row| row.seeds).sum();
@@ -110,7 +110,7 @@ pub fn for_people(
 }
 
 /// Formats a table of one measured quantity, with a row for each cell of the matrix.
-fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
+fn table_of(measure: &str, matrix: &Matrix, rows: &[MatrixRow<'_>]) -> String {
     let source = rows.iter().find_map(|row| Some(row.of(measure)?.law?.source));
     let has_lengths =
         rows.iter().any(|row| row.of(measure).is_some_and(|estimate| !estimate.within.is_empty()));
@@ -135,7 +135,11 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     })
 }
 
-fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<String>) -> String {
+fn table(
+    names: Vec<&str>,
+    rows: &[MatrixRow<'_>],
+    values: impl Fn(&MatrixRow<'_>) -> Vec<String>,
+) -> String {
     let mut table = vec![names.into_iter().map(Text::from).collect::<Vec<_>>()];
     let mut before: &[String] = &[];
     for row in rows {
@@ -153,7 +157,7 @@ fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<St
 }
 
 /// Formats the results as CSV.
-pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
+pub fn csv(matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
     let mut table = csv::Writer::from_writer(Vec::new());
     let points = points(rows);
     let measures = measures(rows);
@@ -174,14 +178,14 @@ fn columns(matrix: &Matrix, measures: &[&str]) -> Vec<String> {
     axes.chain(measures.iter().flat_map(of_each)).collect()
 }
 
-fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
+fn numbers(row: &MatrixRow<'_>, measures: &[&str]) -> Vec<String> {
     let of_each = |name: &&str| row.of(name).map(EstimateReport::record).unwrap_or_default();
     let labels = row.cell.labels.iter().cloned().chain([row.seeds.to_string()]);
     labels.chain(measures.iter().flat_map(of_each)).collect()
 }
 
 /// Formats the results as JSON, using exact totals rather than rounded metrics.
-pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
+pub fn json(source: &Source, matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
     let grid = MatrixReport {
         schema: SCHEMA,
         build: BuildInfo::this(),
@@ -224,8 +228,8 @@ struct CellTotals<'a> {
 }
 
 impl<'a> CellTotals<'a> {
-    fn of(row: &'a Row<'a>) -> Self {
-        let Row { cell, ending, seeds, service, figures, reached } = row;
+    fn of(row: &'a MatrixRow<'a>) -> Self {
+        let MatrixRow { cell, ending, seeds, service, figures, reached } = row;
         Self {
             values: &cell.labels,
             overrides: &cell.overrides,

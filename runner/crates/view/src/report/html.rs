@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::FinalVerdict;
 use super::scenario_report::ScenarioReport;
-use super::suite::{self, Suite};
+use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
 use sim_record::file_parts::BuildInfo;
 use sim_text::durations::spent;
@@ -45,7 +45,7 @@ struct ScenarioData<'a> {
     details: Option<&'a SweepStatistics>,
 }
 
-pub(super) fn text(suite: &Suite<'_>) -> String {
+pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let ending = suite.ending();
     let data = ReportData {
         verdict: VerdictData::of(&ending),

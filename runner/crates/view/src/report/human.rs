@@ -16,7 +16,7 @@ use self::coverage::{coverage, untested};
 pub(super) use self::failures::example;
 use self::failures::{difference, failures};
 use self::properties::{measured, properties};
-use crate::report::{FinalVerdict, Report, Session, VerdictKind};
+use crate::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::Summary;
@@ -28,7 +28,7 @@ use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 const INDENT: usize = 12;
 
 /// Formats the full report. It contains colour codes, which the output stream removes if colours are disabled.
-pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
+pub fn summary(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
     let mut lines = header(report, session);
     lines.push(String::new());
     lines.extend(about(report.about));
@@ -49,7 +49,7 @@ pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
 }
 
 /// The summary for `--quiet`: the violations and the verdict.
-pub fn brief(report: &Report<'_>, session: &Session<'_>) -> String {
+pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
     let mut lines = failures(report, session);
     lines.extend(difference(report));
     if !lines.is_empty() {
@@ -65,7 +65,7 @@ fn joined(lines: &[String]) -> String {
 }
 
 /// Formats the report's heading, such as `scenarios/partition.yaml (protocol raft): 10,000 seeds in 12.3s`.
-fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
     let seeds = seeds_of(report.summary);
     let (path, protocol) = (visible(report.path), report.protocol);
     let elapsed = spent(session.elapsed);
@@ -119,7 +119,7 @@ pub(super) fn paragraph(label: &str, items: &[String]) -> Vec<String> {
     lines
 }
 
-fn sweep_details(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+fn sweep_details(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
     let summary = report.summary;
     let speed = [
         pace(summary.ran, " seeds", session.elapsed),

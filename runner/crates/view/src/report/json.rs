@@ -1,7 +1,7 @@
 //! The JSON report used by `summary.json` and `--format json`. When changing it, also update `SCHEMA` and
 //! `docs/reference/file-formats.md`.
 //!
-//! Apart from [`Session`], which only goes to standard output, the report depends only on the build, scenario and
+//! Apart from [`ExecutionDetails`], which only goes to standard output, the report depends only on the build, scenario and
 //! seeds. It contains no wall-clock times, thread counts or absolute paths. Numbers that can exceed 2^53 are strings.
 
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use sim_core::Duration;
 use sim_core::fault::FaultCategory;
 
 use crate::report::figures::EstimateReport;
-use crate::report::{Report, Session};
+use crate::report::{ExecutionDetails, SweepReport};
 use sim_record::coverage::{Coverage, Reached};
 use sim_record::file_parts::{BuildInfo, ScenarioIdentity, Violation};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
@@ -25,7 +25,7 @@ pub(crate) const SCHEMA: u32 = 1;
 
 /// The JSON report for one sweep.
 #[derive(Serialize)]
-pub struct Sweep<'a> {
+pub struct JsonSweepReport<'a> {
     schema: u32,
     build: BuildInfo,
     scenario: ScenarioIdentity,
@@ -210,9 +210,9 @@ struct SessionInfo {
     replay: BTreeMap<&'static str, String>,
 }
 
-impl<'a> Sweep<'a> {
+impl<'a> JsonSweepReport<'a> {
     /// Builds the machine-independent part of the report.
-    pub fn new(report: &'a Report<'_>) -> Self {
+    pub fn new(report: &'a SweepReport<'_>) -> Self {
         let summary = report.summary;
         let group = |(property, failures)| PropertyFailures::new(report, property, failures);
         Self {
@@ -258,7 +258,7 @@ impl<'a> Sweep<'a> {
     }
 
     /// Adds the machine-dependent details.
-    pub fn with_session(self, report: &Report<'_>, session: &Session<'_>) -> Self {
+    pub fn with_session(self, report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Self {
         let summary = report.summary;
         let replay = summary.failures.keys().filter_map(|property| {
             let shown = summary.shown(property)?;
@@ -358,7 +358,7 @@ impl CoverageReport {
 }
 
 impl PropertyFailures {
-    fn new(report: &Report<'_>, property: &'static str, failures: &Failures) -> Self {
+    fn new(report: &SweepReport<'_>, property: &'static str, failures: &Failures) -> Self {
         let first = failures.lowest.first();
         let signature =
             |(shape, group): (&signature::Signature, &FailureGroup)| FailureGroupReport {

@@ -11,9 +11,9 @@ use sim_core::Duration;
 
 use super::VerdictKind;
 use super::scenario_report::ScenarioReport;
-use super::suite::Suite;
+use super::suite::SuiteReport;
 
-pub(super) fn text(suite: &Suite<'_>) -> String {
+pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let words = || suite.reports.iter().map(|report| report.ending.word);
     let cases: String = suite.reports.iter().map(case).collect();
     format!(

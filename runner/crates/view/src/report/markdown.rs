@@ -4,14 +4,14 @@ use anstream::adapter::strip_str;
 
 use super::human::word;
 use super::scenario_report::ScenarioReport;
-use super::suite::Suite;
+use super::suite::SuiteReport;
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 
 /// The maximum number of failures to show in full. GitHub rejects summaries larger than a megabyte.
 const MAX_FAILURES: usize = 50;
 
-pub(super) fn text(suite: &Suite<'_>) -> String {
+pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let ending = suite.ending();
     let why = ending.why.join("; ");
     let mut text = format!("### {}: {why}\n\n{}", word(ending.word).0, suite.size());

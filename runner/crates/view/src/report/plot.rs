@@ -11,7 +11,7 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 use sim_core::Duration;
 
 use crate::report::figures::EstimateReport;
-use crate::report::grid::Row;
+use crate::report::grid::MatrixRow;
 use sim_record::estimate::Scale;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
@@ -19,12 +19,12 @@ use sim_text::durations::rough;
 /// Draws the charts for a quantity, and returns their file names and contents.
 pub fn drawings(
     matrix: &Matrix,
-    rows: &[Row<'_>],
+    rows: &[MatrixRow<'_>],
     measure: &str,
 ) -> anyhow::Result<Vec<(String, String)>> {
     let mut drawings = vec![(format!("{measure}.svg"), values(matrix, rows, measure)?)];
     let has_lengths =
-        |row: &Row<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
+        |row: &MatrixRow<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
     // Skip the distribution chart if it would have more lines than there are colours to distinguish them.
     if rows.len() <= COLOURS.len() && rows.iter().any(has_lengths) {
         drawings.push((format!("{measure}_within.svg"), within(matrix, rows, measure)?));
@@ -33,7 +33,7 @@ pub fn drawings(
 }
 
 /// Plots a quantity against the first matrix axis, with one line for each combination of the other axes.
-fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
+fn values(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Result<String> {
     let (categories, lines) = lines(rows, measure);
     let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
     let ends = |cell: &EstimateReport| [cell.value, cell.high, cell.law.map(|law| law.value)];
@@ -89,7 +89,7 @@ fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
 }
 
 /// Plots the cumulative distribution of a duration, with one line for each cell of the matrix.
-fn within(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
+fn within(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Result<String> {
     let lines = || rows.iter().filter_map(|row| Some((row, &row.of(measure)?.within)));
     let lengths = || lines().flat_map(|(_, within)| within.iter().map(|(length, _)| *length));
     let ends = lengths().fold(f64::MAX, f64::min).max(1e-9)..lengths().fold(1e-9, f64::max);
@@ -137,7 +137,7 @@ struct ChartLine<'a> {
 }
 
 /// Groups the rows into chart lines. Returns the labels for the x axis, and the lines.
-fn lines<'a>(rows: &'a [Row<'_>], measure: &str) -> (Vec<&'a str>, Vec<ChartLine<'a>>) {
+fn lines<'a>(rows: &'a [MatrixRow<'_>], measure: &str) -> (Vec<&'a str>, Vec<ChartLine<'a>>) {
     let (mut categories, mut lines): (Vec<&str>, Vec<ChartLine<'_>>) = (Vec::new(), Vec::new());
     for row in rows {
         let Some((value, others)) = row.cell.labels.split_first() else { continue };

@@ -3,8 +3,8 @@
 use sim_core::Duration;
 
 use super::html::SweepStatistics;
-use super::json::Sweep;
-use super::{FinalVerdict, Report, Session, VerdictKind, human};
+use super::json::JsonSweepReport;
+use super::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human};
 use sim_record::property_results::{groups, property_results};
 use sim_scenario::lines::line_of;
 use sim_text::words::{grouped, many};
@@ -39,14 +39,15 @@ impl ScenarioReport {
     /// Renders the result of a sweep. `written` is the scenario's source before overrides, and `seeds` describes the
     /// seeds that ran.
     pub fn of_sweep(
-        report: Report<'_>,
-        session: &Session<'_>,
+        report: SweepReport<'_>,
+        session: &ExecutionDetails<'_>,
         written: &str,
         seeds: String,
     ) -> serde_json::Result<Self> {
         let summary = report.summary;
-        let json =
-            serde_json::to_string_pretty(&Sweep::new(&report).with_session(&report, session))?;
+        let json = serde_json::to_string_pretty(
+            &JsonSweepReport::new(&report).with_session(&report, session),
+        )?;
         Ok(Self {
             path: report.path.into(),
             name: report.name.into(),
@@ -79,7 +80,11 @@ pub struct UnmetExpectation {
 
 /// The expectations that a sweep did not meet. `written` must be the source before overrides, which can shift line
 /// numbers.
-pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<UnmetExpectation> {
+pub fn broken(
+    report: &SweepReport<'_>,
+    session: &ExecutionDetails<'_>,
+    written: &str,
+) -> Vec<UnmetExpectation> {
     let summary = report.summary;
     let mut broken = Vec::new();
     for (property, failures) in groups(summary) {

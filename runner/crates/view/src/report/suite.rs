@@ -13,7 +13,7 @@ use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many, wrapped};
 
 /// The results of all the scenarios that one `sim run` command runs.
-pub struct Suite<'a> {
+pub struct SuiteReport<'a> {
     /// The results so far.
     pub reports: &'a [ScenarioReport],
     /// The total number of scenarios, including those that have not run yet.
@@ -26,7 +26,7 @@ pub struct Suite<'a> {
     pub date: String,
 }
 
-impl Suite<'_> {
+impl SuiteReport<'_> {
     /// The verdict on all scenarios together.
     pub fn ending(&self) -> FinalVerdict {
         match self.reports {
@@ -64,13 +64,15 @@ impl Suite<'_> {
 }
 
 /// Formats a full report if the scenario runs alone, or a status line if it is one of several.
-pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
+pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String {
     match among {
-        Suite { scenarios: 1, is_quiet: true, .. } if report.details.is_some() => {
+        SuiteReport { scenarios: 1, is_quiet: true, .. } if report.details.is_some() => {
             report.brief.clone()
         }
-        Suite { scenarios: 1, .. } => report.summary.clone(),
-        Suite { is_quiet: true, .. } if report.ending.word == VerdictKind::Passed => String::new(),
+        SuiteReport { scenarios: 1, .. } => report.summary.clone(),
+        SuiteReport { is_quiet: true, .. } if report.ending.word == VerdictKind::Passed => {
+            String::new()
+        }
         _ => {
             let (word, style) = word(report.ending.word);
             let ScenarioReport { path, ran, elapsed, .. } = report;
@@ -92,7 +94,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
 }
 
 /// Formats the closing summary when there are several scenarios.
-pub(super) fn of_all(suite: &Suite<'_>) -> String {
+pub(super) fn of_all(suite: &SuiteReport<'_>) -> String {
     if suite.scenarios == 1 {
         return String::new();
     }

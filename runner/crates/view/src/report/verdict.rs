@@ -1,6 +1,6 @@
 //! The final verdict of a sweep, its wording and its exit code.
 
-use super::Determinism;
+use super::DeterminismResult;
 use sim_record::checklist::Conclusion;
 use sim_record::property_results::groups;
 use sim_record::run::signals;
@@ -22,7 +22,11 @@ pub struct FinalVerdict {
 
 impl FinalVerdict {
     /// Determines the verdict from the results of all runs and of the optional determinism check.
-    pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
+    pub fn of(
+        summary: &Summary,
+        determinism: Option<&DeterminismResult>,
+        interrupted: bool,
+    ) -> Self {
         let mut ending = Self::of_the_runs(summary, determinism, interrupted);
         ending.caveats.extend(summary.warnings().iter().map(|text| format!("warning: {text}")));
         ending.why.extend_from_slice(&ending.caveats);
@@ -36,7 +40,7 @@ impl FinalVerdict {
 
     fn of_the_runs(
         summary: &Summary,
-        determinism: Option<&Determinism>,
+        determinism: Option<&DeterminismResult>,
         interrupted: bool,
     ) -> Self {
         if interrupted {

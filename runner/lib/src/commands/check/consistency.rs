@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
 use sim_histories::{
-    CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings, inapplicable,
+    CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory, inapplicable,
 };
 
 /// The value of `--consistency`: either an ordering guarantee or eventual consistency.
@@ -47,14 +47,14 @@ impl ConsistencyArg {
         requested: Option<Self>,
         history: &RecordedHistory,
         model: Model,
-    ) -> Result<Settings, HistoryError> {
+    ) -> Result<CheckSettings, HistoryError> {
         let (name, checked) = match requested {
             None => return Ok(CheckRequest::of(history, model).into()),
             Some(Self::Eventual) => ("eventual".to_owned(), model.in_the_end()),
             Some(Self::Ordering(guarantee)) => (guarantee.name(), model.in_order()),
         };
         let checked = checked.ok_or_else(|| inapplicable(&name, model))?;
-        let mut settings = Settings::from(CheckRequest::of(history, checked));
+        let mut settings = CheckSettings::from(CheckRequest::of(history, checked));
         if let Some(Self::Ordering(guarantee)) = requested {
             settings.guarantee = guarantee;
         }

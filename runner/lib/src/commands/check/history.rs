@@ -5,7 +5,7 @@ use std::path::Path;
 use sim_core::Duration;
 use sim_core::check::consistency::Anomaly;
 use sim_histories::{
-    Assumption, CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings,
+    Assumption, CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory,
     ShouldContinue, Verdict,
 };
 
@@ -15,7 +15,7 @@ use crate::commands::args::CheckArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_view::judged::{CheckedHistory, ModelsByVerdict};
+use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
 /// Checks the history at `path`, which is either a file or a Jepsen test folder.
 pub(super) fn check(
@@ -104,7 +104,7 @@ fn select_settings(
     catalogue: &Catalogue,
     args: &CheckArgs,
     history: &RecordedHistory,
-) -> Result<(Settings, Option<Assumption>), HistoryError> {
+) -> Result<(CheckSettings, Option<Assumption>), HistoryError> {
     let own = || catalogue.models().iter().copied().find(|model| model.describes(history));
     let model = args.model.as_ref().map(|name| model::find(catalogue, name)).transpose()?;
     let model: Model = match (model.or_else(own), args.consistency, history.requested_check()) {
@@ -114,7 +114,10 @@ fn select_settings(
                 "the right check is {name}, as in the simulated run (change this with \
                  --consistency or --model)"
             );
-            return Ok((Settings::named(history, name)?, Some(Assumption::new("check", text))));
+            return Ok((
+                CheckSettings::named(history, name)?,
+                Some(Assumption::new("check", text)),
+            ));
         }
         (None, ..) => CheckRequest::about(history)?.model,
     };
@@ -125,7 +128,7 @@ fn select_settings(
 /// apply to the history.
 fn verdict(
     history: &mut RecordedHistory,
-    settings: &Settings,
+    settings: &CheckSettings,
     guarantee: Guarantee,
     should_continue: ShouldContinue<'_>,
 ) -> Option<Verdict> {
@@ -137,7 +140,7 @@ fn verdict(
 /// Checks the history against every applicable guarantee, and groups the guarantees by their verdicts.
 fn all(
     history: &mut RecordedHistory,
-    settings: &Settings,
+    settings: &CheckSettings,
     should_continue: ShouldContinue<'_>,
 ) -> ModelsByVerdict {
     let mut promises = ModelsByVerdict::default();

@@ -14,7 +14,7 @@ use super::etcd::EtcdTrace;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::names::Names;
 use sim_text::suggest::closest;
-use sim_view::judged::traced::{CheckedTrace, InvariantResult};
+use sim_view::check_report::trace::{CheckedTrace, InvariantResult};
 
 /// A parse error, with the index of the file that caused it.
 pub(super) type TraceParseError = (usize, HistoryError);

@@ -23,7 +23,8 @@ pub(super) fn promise(
     failure: &SolutionFailure,
 ) -> String {
     let own = exercise.manifest.promises.get(&failure.breaks).map(String::as_str);
-    let promise = own.or_else(|| origin::promise(catalogue, scenario, &failure.breaks));
+    let promise =
+        own.or_else(|| origin::property_description(catalogue, scenario, &failure.breaks));
     let promise = promise.map(|promise| format!("{}: {}\n\n", failure.breaks, promise.trim()));
     format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
 }

@@ -23,9 +23,9 @@ use sim_search::progress::Spinner;
 use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
-use sim_view::invocation::{Invocation, quoted};
+use sim_view::invocation::{SimCommandLine, quoted};
 use sim_view::report::VerdictKind;
-use sim_view::terminal::{BAD, BufferedStdout, Color, GOOD};
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 /// How often to poll the solution file for changes.
 const POLL_INTERVAL: RealTime = RealTime::from_millis(100);
@@ -64,7 +64,7 @@ impl<'a> ExerciseSession<'a> {
         language: Option<Language>,
         grader: Grader<'a>,
         command: String,
-        color: Color,
+        color: ColorMode,
     ) -> anyhow::Result<Self> {
         let (name, found) = (&exercise.name, LearnerProgress::read(&folder)?);
         let is_vacant =
@@ -305,7 +305,7 @@ impl<'a> ExerciseSession<'a> {
     /// Shows the output of another `sim` command as a hint. The command line is printed first, because the output
     /// suggests options that belong to that command and not to `sim learn`.
     fn show(&mut self, command: &str, scenario: &Path, options: &[&str]) -> anyhow::Result<()> {
-        let program = Invocation::of_this_process().program();
+        let program = SimCommandLine::of_this_process().program();
         let line = [&[&*program, command, &quoted(&shown(scenario))], options].concat().join(" ");
         writeln!(
             self.out,

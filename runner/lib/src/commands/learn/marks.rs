@@ -19,7 +19,7 @@ use super::isolated::{self, TestResult};
 use super::language::Language;
 use super::progress::LearnerProgress;
 use sim_text::paths::shown;
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum GradeFormat {
@@ -55,7 +55,7 @@ pub(super) fn mark(
     named: Option<&Exercise>,
     grader: &Grader<'_>,
     args: &LearnArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let (mut out, mut scratch) = (BufferedStdout::new(color), ScratchDirs::new(grader.python)?);
     let format = args.format.unwrap_or(GradeFormat::Json);

@@ -11,14 +11,14 @@ use super::{LearnArgs, fairness};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::durations::spent;
 use sim_text::words::many;
-use sim_view::terminal::{BAD, BufferedStdout, Color, GOOD};
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 pub(super) fn verify(
     course: &Course,
     named: Option<&Exercise>,
     grader: &Grader<'_>,
     args: &LearnArgs,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let (scratch, out) = (ScratchDirs::new(grader.python)?, BufferedStdout::new(color));
     let folder = args.shrink.then(tempfile::tempdir).transpose()?;

@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use sim_text::files;
 use sim_text::paths::shown;
 use sim_view::invocation::quoted;
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 use super::ensure_empty;
 use crate::assets::Assets;
@@ -17,7 +17,7 @@ pub(super) fn new(
     assets: &Assets,
     server: &str,
     folder: &Path,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<u8> {
     let starters = assets
         .server_starters

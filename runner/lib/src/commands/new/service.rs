@@ -15,9 +15,9 @@ use crate::commands::args::NewArgs;
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
-use sim_view::terminal::{BufferedStdout, Color};
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
-pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
     let (package, workspace) = CargoPackage::at(service)?;
     let folder = service.join("simulation");

@@ -8,8 +8,8 @@ use tiny_http::{Header, Method, Request, Response};
 
 use super::guard::{AccessGuard, RequestInfo};
 use sim_text::files;
-use sim_view::page::address::PageQuery;
-use sim_view::page::stage::TimelineEditor;
+use sim_view::page::editor::TimelineEditor;
+use sim_view::page::query::PageQuery;
 
 type HttpResponse = Response<Cursor<Vec<u8>>>;
 

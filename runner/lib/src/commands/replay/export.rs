@@ -9,7 +9,7 @@ use sim_record::run::catalogue::Catalogue;
 use sim_text::files;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{ExportFormat, exported};
-use sim_view::terminal::{BufferedStdout, Color, complain};
+use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
 
 /// Writes the exports. Returns whether one went to standard output, replacing the trace.
 pub(super) fn all(
@@ -17,7 +17,7 @@ pub(super) fn all(
     run: &ReplayTarget,
     args: &ReplayArgs,
     out: &mut BufferedStdout,
-    color: Color,
+    color: ColorMode,
 ) -> anyhow::Result<bool> {
     let exports = &args.exports;
     check_files(exports)?;
@@ -43,7 +43,7 @@ pub(super) fn all(
         }
     }
     for note in notes {
-        complain(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
+        print_error(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
     }
     Ok(is_printed)
 }

@@ -7,7 +7,7 @@ use sim_core::Duration;
 use sim_core::fault::FaultCategory;
 
 use crate::report::fault_counts::noun;
-use crate::report::{Report, Session, human};
+use crate::report::{ExecutionDetails, SweepReport, human};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::summary::over_time::{Interval, TimeSeries};
 use sim_record::summary::{Failure, Failures, Summary};
@@ -87,7 +87,7 @@ struct ChartSeries {
 }
 
 impl SweepStatistics {
-    pub(crate) fn of(report: &Report<'_>, session: &Session<'_>) -> Self {
+    pub(crate) fn of(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Self {
         let summary = report.summary;
         let (words, totals) = (&summary.expectations.words, &summary.totals);
         let violated = |(property, failures): (&'static str, &Failures)| ViolatedProperty {
@@ -130,8 +130,8 @@ impl SweepStatistics {
 
 /// Groups the violations of a property by their consistency anomaly or, if they have none, by their failure signature.
 fn causes(
-    report: &Report<'_>,
-    session: &Session<'_>,
+    report: &SweepReport<'_>,
+    session: &ExecutionDetails<'_>,
     property: &str,
     failures: &Failures,
 ) -> Vec<FailureGroupData> {

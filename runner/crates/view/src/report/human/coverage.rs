@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::untested::never_seen;
 use super::{INDENT, paragraph};
-use crate::report::Report;
+use crate::report::SweepReport;
 use sim_record::summary::Summary;
 use sim_scenario::Source;
 use sim_text::words::grouped;
@@ -53,7 +53,7 @@ pub(super) fn coverage(summary: &Summary) -> Vec<String> {
 
 /// Lists the conditions that never occurred in a scenario with randomly generated faults (a swarm). Other scenarios are
 /// skipped, because they are deliberately narrow.
-pub(super) fn untested(report: &Report<'_>) -> Vec<String> {
+pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
     if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
         return Vec::new();
     }

@@ -2,7 +2,7 @@
 
 use sim_core::check::Violation;
 
-use crate::report::{Difference, Report, Session};
+use crate::report::{ExecutionDetails, NondeterministicSeed, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::blamed::operations_in;
 use sim_record::property_results::groups;
@@ -17,7 +17,7 @@ const MAX_GROUPS: usize = 5;
 const MESSAGE_LINES: usize = 12;
 
 /// Formats each violated property, with an example and the command that replays it.
-pub(super) fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+pub(super) fn failures(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for (property, failures) in groups(report.summary) {
         let Some(shown) = report.summary.shown(property) else { continue };
@@ -130,9 +130,9 @@ fn seeds(failures: &Failures, room: usize) -> String {
 }
 
 /// If the determinism check failed, formats the seed and the first event at which its two runs differ.
-pub(super) fn difference(report: &Report<'_>) -> Vec<String> {
+pub(super) fn difference(report: &SweepReport<'_>) -> Vec<String> {
     let found = report.determinism.as_ref().and_then(|found| found.difference.as_ref());
-    let Some(Difference { seed, parting }) = found else { return Vec::new() };
+    let Some(NondeterministicSeed { seed, parting }) = found else { return Vec::new() };
     let mut lines = vec![String::new()];
     lines.push(format!("{DOUBTFUL}not deterministic{DOUBTFUL:#}: two runs of seed {seed} differ"));
     match parting {

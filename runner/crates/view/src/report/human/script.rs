@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use sim_core::{Duration, Time};
 
 use super::INDENT;
-use crate::report::{Report, Session, VerdictKind};
+use crate::report::{ExecutionDetails, SweepReport, VerdictKind};
 use sim_record::history::{Operation, OperationStatus};
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
@@ -18,7 +18,7 @@ const LENGTH: usize = 200;
 const LONG_RUN: Duration = Duration::from_secs(5);
 
 /// The scripted requests of the first seed with their results, followed by an empty line.
-pub(super) fn script(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+pub(super) fn script(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
     let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
     let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
     if !is_quick || report.ending.word == VerdictKind::Interrupted {

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use anyhow::bail;
 
-use super::address::PageQuery;
-use super::origin::Origin;
+use super::origin::RunOrigin;
+use super::query::PageQuery;
 use super::{InteractiveState, ScenarioDownload};
-use crate::invocation::Invocation;
+use crate::invocation::SimCommandLine;
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::played::{EditableRun, EditedRun, FAULT_DURATION};
@@ -68,7 +68,7 @@ impl TimelineEditor<'_> {
                 grouped(MAX_EVENTS as u64)
             );
         };
-        let origin = Origin {
+        let origin = RunOrigin {
             catalogue: self.catalogue,
             path: self.path.unwrap_or(&self.source.path),
             source: &played.source,
@@ -90,7 +90,10 @@ impl TimelineEditor<'_> {
             has_lost_goals: played.has_lost_goals,
             event: address.event,
             operations: entry.map_or_else(Vec::new, |entry| entry.operations().to_vec()),
-            sweep: address.saved.as_ref().map(|file| sweep(&Invocation::of_this_process(), file)),
+            sweep: address
+                .saved
+                .as_ref()
+                .map(|file| sweep(&SimCommandLine::of_this_process(), file)),
             download,
         });
         let mut page = Vec::new();
@@ -128,12 +131,12 @@ impl EditResult {
 
     fn download(&self) -> ScenarioDownload {
         let file = format!("{}.yaml", self.stem());
-        let sweep = sweep(&Invocation::installed(), &file);
+        let sweep = sweep(&SimCommandLine::installed(), &file);
         ScenarioDownload { file, text: self.played.source.text.clone(), sweep }
     }
 }
 
 /// Returns the shell command that runs a saved scenario on 10,000 seeds.
-fn sweep(sim: &Invocation, file: &str) -> String {
+fn sweep(sim: &SimCommandLine, file: &str) -> String {
     sim.run(file, &[String::from("--seeds 10000")], &[])
 }

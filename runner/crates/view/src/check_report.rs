@@ -1,13 +1,14 @@
 //! Formats the result of checking a history, as text or JSON.
 
 pub mod page;
-pub mod traced;
+pub mod trace;
 mod wording;
 
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
 use sim_histories::{
-    Assumption, Edge, Explanation, FormattedOperation, Guarantee, Model, RecordedHistory, Verdict,
+    Assumption, DependencyEdge, Explanation, FormattedOperation, Guarantee, Model, RecordedHistory,
+    Verdict,
 };
 
 use self::wording::{capitalised, explanation_heading, title, weaker};
@@ -273,6 +274,7 @@ fn evidence(object: &mut Json, found: &Explanation) {
     object["violating"] = found.operations.iter().map(operation).collect();
     object["because"] = json!(found.because);
     let line = |place: usize| found.operations.get(place).map(|operation| operation.line);
-    let edge = |it: &Edge| json!({ "from": line(it.from), "to": line(it.to), "kind": it.kind });
+    let edge =
+        |it: &DependencyEdge| json!({ "from": line(it.from), "to": line(it.to), "kind": it.kind });
     object["cycle"] = found.cycle.iter().map(edge).collect();
 }
