@@ -8,9 +8,9 @@ use sim_runner_lib::{self as library, Specification};
 
 #[doc(inline)]
 pub use sim_runner_lib::catalogue::{
-    Asked, Begun, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep, Notes,
-    Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject, SpeltOut,
-    StepStart, Worker,
+    Asked, Begun, CatalogueEntry, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep,
+    Notes, Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject, SpeltOut,
+    StepStart, Worker, WorkerOptions,
 };
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -60,7 +60,7 @@ impl Catalogue {
     }
 
     /// Every protocol, in the order in which it was added.
-    pub fn entries(&self) -> impl Iterator<Item = &dyn Entry> {
+    pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
         self.0.entries()
     }
 

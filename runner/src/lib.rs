@@ -19,7 +19,7 @@
 //! - [`signature`]: the features that failures with the same cause share.
 //! - [`coverage`]: the roles, messages and timers that the runs exercised.
 //! - [`story`]: options for the human-readable trace of a run.
-//! - [`chronicle`]: the structured trace of a run, with the causes of every event.
+//! - [`run_trace`]: the structured trace of a run, with the causes of every event.
 //! - [`history`](mod@history): the clients' operations in a run, with their results.
 //! - [`kept`]: the recording in a saved failure.
 //! - [`variation`]: overrides for individual decisions in a run.
@@ -59,7 +59,10 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     let assets = assets
         .with_course(embedded::exercises, embedded::libraries)
         .with_server_starters(embedded::servers);
-    main_with(&catalogue.0.with_scenarios(scenario::BuiltIn::new(sim_scenarios::ALL)), assets)
+    main_with(
+        &catalogue.0.with_scenarios(scenario::BuiltInScenarios::new(sim_scenarios::ALL)),
+        assets,
+    )
 }
 
 /// Adds the source location that `build.rs` detected.

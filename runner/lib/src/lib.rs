@@ -9,7 +9,8 @@
 
 pub use sim_histories::{Specification, Value};
 pub use sim_record::{
-    chronicle, coverage, estimate, histogram, history, measure, outcome, signature, variation,
+    coverage, estimate, histogram, history, measure, outcome, run_trace, run_trace as chronicle,
+    signature, variation,
 };
 #[doc(hidden)]
 pub use sim_scenario::released::ship;
@@ -44,11 +45,13 @@ pub use self::{commands::assertion::assert_passes, program::main};
 /// Scenarios: compiles a YAML file into a plan that can run, or reports all the errors in it.
 pub mod scenario {
     pub use sim_scenario::{
-        Ask, Configs, Decision, Expect, Explore, Knobs, MinimumRuns, Outline, Scenario,
-        ScenarioErrors, Seeds, Source, load, protocol_of,
+        Ask, ConfigVariations, Configs, Decision, Expect, ExpectedProperties, ExplorationLimits,
+        Explore, Knobs, MinimumRuns, NodeConfigs, Outline, Scenario, ScenarioErrors,
+        ScenarioSettings, ScheduleItem, ScriptedClientRequest, SeedRange, Seeds, Source, load,
+        protocol_of,
     };
     #[doc(hidden)]
-    pub use sim_scenario::{BuiltIn, corrected, messages};
+    pub use sim_scenario::{BuiltInScenarios, corrected, messages};
 
     /// The former name of [`MinimumRuns`], kept for backward compatibility.
     pub use MinimumRuns as Least;
@@ -58,19 +61,20 @@ pub mod scenario {
 pub mod catalogue {
     pub use sim_core::engine::{Runnable, RunnableSubject};
 
-    pub use sim_record::recording::{ReplayResult, Retraced};
-    pub use sim_record::run::catalogue::{Catalogue, Entry};
-    pub use sim_record::run::prepared::{Notes, Prepared, PreparedScenario, Worker};
-    pub use sim_record::spelt_out::{
+    pub use sim_record::explicit_choices::{
         Asked, Begun, Cut, ExplicitChoices, GeneratedOperation, InterruptedStep, SpeltOut,
         StepStart,
     };
+    pub use sim_record::recording::{ReplayResult, Retraced};
+    pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry, Entry};
+    pub use sim_record::run::prepared::{Notes, Prepared, PreparedScenario, Worker, WorkerOptions};
 }
 
 /// The recorded decisions and events of a saved failure.
 pub mod kept {
     pub use sim_record::recording::{
-        Decisions, Departure, Event, Recording, ReplayDivergence, Trail,
+        CompactEventLog, Decisions, Departure, Event, EventLogEntry, RecordedDecisions, Recording,
+        ReplayDivergence, Trail,
     };
 }
 
@@ -84,7 +88,7 @@ pub mod proving {
 
 /// Options for the text trace that `sim replay` prints.
 pub mod story {
-    pub use sim_record::story_options::{StateFilter, StoryOptions, WORDS};
+    pub use sim_record::text_trace_options::{StateFilter, StoryOptions, TextTraceOptions, WORDS};
 
     /// The former name of [`StateFilter`], kept for backward compatibility.
     pub use StateFilter as States;
@@ -92,14 +96,15 @@ pub mod story {
 
 /// The combined results of running a scenario on many seeds.
 pub mod summary {
-    pub use sim_record::coverage::Reached;
+    pub use sim_record::coverage::{HitCounts, Reached};
     pub use sim_record::summary::{
-        Expectations, Failure, FailureGroup, Failures, Summary, Undecided, Way,
+        Expectations, FailingSeeds, Failure, FailureGroup, Failures, Summary, Undecided,
+        UndecidedSeeds, Way,
     };
     pub use sim_record::sweep_verdict::SweepVerdict;
 }
 
 /// The names that a protocol makes available to scenarios and reports.
 pub mod vocabulary {
-    pub use sim_scenario::vocabulary::Vocabulary;
+    pub use sim_scenario::vocabulary::{ProtocolVocabulary, Vocabulary};
 }

@@ -24,7 +24,7 @@ pub fn main(catalogue: impl Borrow<Catalogue>) -> ExitCode {
 #[must_use = "it is the program's exit code"]
 pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     panics::install();
-    signals::a_file_too_large_is_an_error();
+    signals::report_file_size_limit_as_error();
     match Cli::try_parse() {
         Ok(cli) => {
             warn_without_overflow_checks(cli.color);

@@ -1,7 +1,7 @@
 //! Tests `sim list`.
 
 use sim_runner::Catalogue;
-use sim_runner::catalogue::Entry;
+use sim_runner::catalogue::CatalogueEntry;
 
 use super::sandbox::Sandbox;
 
@@ -14,7 +14,8 @@ fn lists_include_every_item() {
     );
     let list = |topic: &str| sandbox.ring(&["list", topic]).assert_code(0).out;
     let standard = Catalogue::standard();
-    let names: Vec<_> = standard.entries().map(Entry::name).chain(["token_ring"]).collect();
+    let names: Vec<_> =
+        standard.entries().map(CatalogueEntry::name).chain(["token_ring"]).collect();
     let protocols = list("protocols");
     let listed: Vec<_> =
         protocols.lines().skip(1).filter_map(|line| line.split(' ').next()).collect();

@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use sim_runner::Catalogue;
-use sim_runner::catalogue::{Notes, Prepared};
+use sim_runner::catalogue::{Prepared, WorkerOptions};
 use sim_runner::scenario::Source;
 use sim_runner::summary::{Summary, SweepVerdict};
-use sim_runner::sweep::{Plan, sweep};
+use sim_runner::sweep::{SweepSettings, sweep};
 
 use crate::{files_below, root};
 
@@ -39,8 +39,8 @@ pub(super) fn run(
     fail_fast: bool,
 ) -> Summary {
     let stop = AtomicBool::new(false);
-    let notes = Notes { signatures: true, coverage: false };
-    let plan = Plan { seeds, jobs, fail_fast, remembered: 3, notes, stop: &stop };
+    let notes = WorkerOptions { signatures: true, coverage: false };
+    let plan = SweepSettings { seeds, jobs, fail_fast, remembered: 3, notes, stop: &stop };
     sweep(scenario, &plan, |_, _| ControlFlow::Continue(()))
 }
 

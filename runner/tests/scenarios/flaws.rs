@@ -13,10 +13,10 @@ use std::sync::atomic::AtomicBool;
 use sim_core::check::Violation;
 use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::{Entry, Notes, Prepared};
+use sim_runner::catalogue::{CatalogueEntry, Prepared, WorkerOptions};
 use sim_runner::outcome::Verdict;
 use sim_runner::scenario::Source;
-use sim_runner::sweep::{Plan, sweep};
+use sim_runner::sweep::{SweepSettings, sweep};
 
 use crate::root;
 
@@ -24,7 +24,7 @@ use crate::root;
 const SEEDS: Range<u64> = 0..10;
 
 /// The path of a flaw's shrunk scenario.
-fn file(entry: &dyn Entry, flaw: &Flaw) -> String {
+fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
     format!("scenarios/{}/flaws/{}.yaml", entry.name(), flaw.name)
 }
 
@@ -57,7 +57,7 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
 
 /// Checks that a flaw's scenario violates the declared property on every seed, that the message names a node, key or
 /// operation, and that the scenario passes without the flaw.
-fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
+fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
     let expected = flawed.expectations();
@@ -96,7 +96,7 @@ fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
 }
 
 /// Returns the scenario that a flaw's file was shrunk from, or the flaw's declared scenario if there is no file yet.
-fn shrunk_from(entry: &dyn Entry, flaw: &Flaw) -> String {
+fn shrunk_from(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
     let text = fs::read_to_string(root().join(file(entry, flaw))).unwrap_or_default();
     let mut words = text.split_whitespace().skip_while(|word| *word != "Shrunk");
     let named = words.find(|word| word.starts_with("scenarios/") && root().join(word).exists());
@@ -104,14 +104,15 @@ fn shrunk_from(entry: &dyn Entry, flaw: &Flaw) -> String {
 }
 
 /// Regenerates a flaw's scenario from the first seed that violates the flaw's property.
-fn bless(entry: &dyn Entry, flaw: &Flaw) {
+fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     let found_by = shrunk_from(entry, flaw);
     let flawed = format!("config.flaw={}", flaw.name);
     let scenario =
         prepare(&found_by, std::slice::from_ref(&flawed)).expect("the scenario is valid");
     let stop = AtomicBool::new(false);
-    let (seeds, notes) = (0..10_000, Notes::default());
-    let plan = Plan { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
+    let (seeds, notes) = (0..10_000, WorkerOptions::default());
+    let plan =
+        SweepSettings { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
     let mut seed = None;
     sweep(&*scenario, &plan, |_, outcome| match &outcome.verdict {
         Verdict::Violated(violation) if violation.property == flaw.breaks => {
@@ -214,7 +215,8 @@ fn shrunk_scenarios_have_few_faults_and_requests() {
 fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
     let page = fs::read_to_string(root().join("results/zoo.md")).expect("the file exists");
     let catalogue = Catalogue::standard();
-    let known: Vec<&str> = catalogue.entries().flat_map(Entry::flaws).map(|it| it.name).collect();
+    let known: Vec<&str> =
+        catalogue.entries().flat_map(CatalogueEntry::flaws).map(|it| it.name).collect();
     let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
     let rows: Vec<&str> = rows.collect();
     assert!(!rows.is_empty() && rows.iter().all(|name| known.contains(name)), "{rows:?}");

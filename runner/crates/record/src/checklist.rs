@@ -1,8 +1,8 @@
 //! The checklist behind every verdict, which tracks each requested check and its result.
 //!
 //! A [`Checklist`] is created from the requested checks, and each item counts as unchecked until a result is recorded.
-//! A [`PassingVerdict`] can only be obtained if every item held or has an [`Exemption`], which the pass then reports. A
-//! command that forgets to check a property is therefore inconclusive, and cannot pass by accident.
+//! A [`PassingVerdict`] can only be obtained if every item held or has an [`ExemptionReason`], which the pass then
+//! reports. A command that forgets to check a property is therefore inconclusive, and cannot pass by accident.
 
 use sim_text::words::{grouped, listed};
 
@@ -13,7 +13,7 @@ pub type ChecklistItem = (ExpectationKind, &'static str);
 
 /// The result of a checklist item.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Status {
+pub enum CheckStatus {
     /// The item was checked and met its expectation.
     Held,
     /// The item was violated: a run showed behaviour that a correct system could not have produced.
@@ -23,12 +23,12 @@ pub enum Status {
     /// The item could not be checked. Contains the reason.
     NotChecked(String),
     /// The item was not checked, but that does not prevent a pass.
-    Exempt(Exemption),
+    Exempt(ExemptionReason),
 }
 
 /// The reasons why an unchecked item may be exempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Exemption {
+pub enum ExemptionReason {
     /// The property checks client requests, but the scenario sends none, and only included it through `always: all`.
     NoRequests,
     /// The item depends on time or probability, which an exhaustive search does not model.
@@ -42,7 +42,7 @@ pub enum Exemption {
 /// All requested checks, with their results so far.
 #[derive(Clone, Debug)]
 pub struct Checklist {
-    items: Vec<(ChecklistItem, Option<Status>)>,
+    items: Vec<(ChecklistItem, Option<CheckStatus>)>,
     /// Reasons why the runs are too weak to count as a pass, for example because no fault was injected.
     doubts: Vec<String>,
     /// Limitations that do not prevent a pass but must be reported with it.
@@ -51,7 +51,7 @@ pub struct Checklist {
 
 /// The overall verdict of a checklist.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Conclusion {
+pub enum ChecklistVerdict {
     /// Every item held or is exempt.
     Passed(PassingVerdict),
     /// At least one item was violated.
@@ -68,7 +68,7 @@ pub struct PassingVerdict {
     exceptions: Vec<String>,
 }
 
-impl Conclusion {
+impl ChecklistVerdict {
     /// The exit code of a command with this verdict.
     #[must_use]
     pub const fn exit_code(&self) -> u8 {
@@ -99,7 +99,7 @@ impl Checklist {
     }
 
     /// Creates a checklist from the names and results of safety properties that have already been checked.
-    pub fn of_results(results: impl IntoIterator<Item = (&'static str, Status)>) -> Self {
+    pub fn of_results(results: impl IntoIterator<Item = (&'static str, CheckStatus)>) -> Self {
         let mut checklist = Self::new([]);
         results
             .into_iter()
@@ -115,7 +115,7 @@ impl Checklist {
 
     /// Records a result. Unrequested items are added to the list, because some violations, such as panics, count in any
     /// scenario.
-    pub fn record(&mut self, item: ChecklistItem, status: Status) {
+    pub fn record(&mut self, item: ChecklistItem, status: CheckStatus) {
         match self.items.iter_mut().find(|(known, _)| *known == item) {
             Some((_, known)) => *known = Some(status),
             None => self.items.push((item, Some(status))),
@@ -144,18 +144,18 @@ impl Checklist {
 
     /// Computes the overall verdict.
     #[must_use]
-    pub fn conclusion(&self) -> Conclusion {
+    pub fn conclusion(&self) -> ChecklistVerdict {
         let statuses = || self.items.iter().filter_map(|(_, status)| status.as_ref());
-        if statuses().any(|status| *status == Status::Violated) {
-            return Conclusion::Violated;
+        if statuses().any(|status| *status == CheckStatus::Violated) {
+            return ChecklistVerdict::Violated;
         }
         let unmet = statuses().filter_map(|status| match status {
-            Status::Unmet(why) => Some(why.clone()),
+            CheckStatus::Unmet(why) => Some(why.clone()),
             _ => None,
         });
         let unmet: Vec<String> = unmet.collect();
         if !unmet.is_empty() {
-            return Conclusion::Unmet(unmet);
+            return ChecklistVerdict::Unmet(unmet);
         }
         let mut doubts = self.doubts.clone();
         for (_, why) in self.unchecked() {
@@ -164,13 +164,13 @@ impl Checklist {
             }
         }
         if !doubts.is_empty() {
-            return Conclusion::Inconclusive(doubts);
+            return ChecklistVerdict::Inconclusive(doubts);
         }
         let exceptions = self.exceptions();
-        if statuses().any(|status| *status == Status::Held) {
-            return Conclusion::Passed(PassingVerdict { exceptions });
+        if statuses().any(|status| *status == CheckStatus::Held) {
+            return ChecklistVerdict::Passed(PassingVerdict { exceptions });
         }
-        Conclusion::Inconclusive(
+        ChecklistVerdict::Inconclusive(
             [String::from("nothing was checked")].into_iter().chain(exceptions).collect(),
         )
     }
@@ -178,16 +178,16 @@ impl Checklist {
     fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, String)> {
         self.items.iter().filter_map(|(item, status)| match status {
             None => Some((*item, format!("{} was never checked", item.1))),
-            Some(Status::NotChecked(why)) => Some((*item, why.clone())),
+            Some(CheckStatus::NotChecked(why)) => Some((*item, why.clone())),
             Some(_) => None,
         })
     }
 
     /// Returns one sentence for each kind of exemption that applies, followed by the other recorded limitations.
     fn exceptions(&self) -> Vec<String> {
-        let mut groups: Vec<(Exemption, Vec<&str>)> = Vec::new();
+        let mut groups: Vec<(ExemptionReason, Vec<&str>)> = Vec::new();
         for ((_, name), status) in &self.items {
-            let Some(Status::Exempt(exemption)) = status else { continue };
+            let Some(CheckStatus::Exempt(exemption)) = status else { continue };
             match groups.iter_mut().find(|(known, _)| known == exemption) {
                 Some((_, names)) => names.push(name),
                 None => groups.push((*exemption, vec![name])),
@@ -198,7 +198,7 @@ impl Checklist {
     }
 }
 
-impl Exemption {
+impl ExemptionReason {
     fn sentence(self, names: &[&str]) -> String {
         let (s, were) = if names.len() == 1 { ("", "was") } else { ("s", "were") };
         let names = listed(names);
@@ -228,7 +228,7 @@ mod tests {
     const SAFE: ChecklistItem = (ExpectationKind::Always, "safe");
     const LIVE: ChecklistItem = (ExpectationKind::Eventually, "live");
 
-    fn conclusion(results: &[(ChecklistItem, Status)]) -> Conclusion {
+    fn conclusion(results: &[(ChecklistItem, CheckStatus)]) -> ChecklistVerdict {
         let mut checklist = Checklist::new([SAFE, LIVE]);
         results.iter().for_each(|(item, status)| checklist.record(*item, status.clone()));
         checklist.conclusion()
@@ -236,29 +236,30 @@ mod tests {
 
     #[test]
     fn an_item_without_a_result_prevents_a_pass() {
-        let forgotten = Conclusion::Inconclusive(vec!["live was never checked".into()]);
-        assert_eq!(conclusion(&[(SAFE, Status::Held)]), forgotten);
-        let passed = Conclusion::Passed(PassingVerdict { exceptions: Vec::new() });
-        assert_eq!(conclusion(&[(SAFE, Status::Held), (LIVE, Status::Held)]), passed);
+        let forgotten = ChecklistVerdict::Inconclusive(vec!["live was never checked".into()]);
+        assert_eq!(conclusion(&[(SAFE, CheckStatus::Held)]), forgotten);
+        let passed = ChecklistVerdict::Passed(PassingVerdict { exceptions: Vec::new() });
+        assert_eq!(conclusion(&[(SAFE, CheckStatus::Held), (LIVE, CheckStatus::Held)]), passed);
     }
 
     #[test]
     fn a_pass_names_its_exemptions_and_needs_something_that_held() {
-        let exempt = Status::Exempt(Exemption::OutsideSearch);
-        let Conclusion::Passed(pass) = conclusion(&[(SAFE, Status::Held), (LIVE, exempt.clone())])
+        let exempt = CheckStatus::Exempt(ExemptionReason::OutsideSearch);
+        let ChecklistVerdict::Passed(pass) =
+            conclusion(&[(SAFE, CheckStatus::Held), (LIVE, exempt.clone())])
         else {
             panic!("an exemption does not prevent a pass")
         };
         assert!(pass.exceptions()[0].starts_with("live was not checked, because"));
         let nothing = conclusion(&[(SAFE, exempt.clone()), (LIVE, exempt)]);
         assert!(
-            matches!(nothing, Conclusion::Inconclusive(why) if why[0] == "nothing was checked")
+            matches!(nothing, ChecklistVerdict::Inconclusive(why) if why[0] == "nothing was checked")
         );
     }
 
     #[test]
     fn a_violation_counts_even_if_nobody_asked_for_the_property() {
-        let panic = ((ExpectationKind::Always, "no_panic"), Status::Violated);
-        assert_eq!(conclusion(&[panic]), Conclusion::Violated);
+        let panic = ((ExpectationKind::Always, "no_panic"), CheckStatus::Violated);
+        assert_eq!(conclusion(&[panic]), ChecklistVerdict::Violated);
     }
 }

@@ -8,18 +8,21 @@ use sim_core::events::{Event, Observer};
 use sim_core::id::MachineId;
 
 use crate::signature::input_name;
-use sim_scenario::vocabulary::Vocabulary;
+use sim_scenario::vocabulary::ProtocolVocabulary;
 
 /// How often a coverage point was reached.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Reached {
+pub struct HitCounts {
     /// The total number of hits.
     pub times: u64,
     /// The number of seeds with at least one hit.
     pub seeds: u64,
 }
 
-impl Reached {
+/// The former name of [`HitCounts`], kept for backward compatibility.
+pub use self::HitCounts as Reached;
+
+impl HitCounts {
     /// Adds the counts from other runs.
     pub(crate) const fn add(&mut self, other: Self) {
         self.times += other.times;
@@ -31,9 +34,9 @@ impl Reached {
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Coverage {
     /// How often each input was handled, keyed by the node's role and the name of the input.
-    pub handled: BTreeMap<(&'static str, String), Reached>,
+    pub handled: BTreeMap<(&'static str, String), HitCounts>,
     /// How often each role change occurred, keyed by the old role, the new role and the input that caused it.
-    pub turns: BTreeMap<(&'static str, &'static str, String), Reached>,
+    pub turns: BTreeMap<(&'static str, &'static str, String), HitCounts>,
 }
 
 impl Coverage {
@@ -48,8 +51,8 @@ impl Coverage {
     #[must_use]
     pub fn never(
         &self,
-        words: &Vocabulary,
-        reached: &BTreeMap<&'static str, Reached>,
+        words: &ProtocolVocabulary,
+        reached: &BTreeMap<&'static str, HitCounts>,
     ) -> Vec<(&'static str, Vec<&'static str>)> {
         let roles: BTreeSet<&str> = self.handled.keys().map(|(role, _)| *role).collect();
         let turned: BTreeSet<&str> = self.turns.keys().map(|(_, into, _)| *into).collect();
@@ -69,7 +72,7 @@ impl Coverage {
     }
 }
 
-fn add<K: Ord + Clone>(sums: &mut BTreeMap<K, Reached>, others: &BTreeMap<K, Reached>) {
+fn add<K: Ord + Clone>(sums: &mut BTreeMap<K, HitCounts>, others: &BTreeMap<K, HitCounts>) {
     for (key, other) in others {
         sums.entry(key.clone()).or_default().add(*other);
     }
@@ -132,16 +135,16 @@ mod tests {
     #[test]
     fn uncovered_names_are_listed() {
         let mut coverage = Coverage::default();
-        let once = Reached { times: 3, seeds: 1 };
+        let once = HitCounts { times: 3, seeds: 1 };
         coverage.handled.insert(("follower", String::from("Election")), once);
         let turn = ("follower", "candidate", String::from("Election"));
         coverage.turns.insert(turn.clone(), once);
-        let words = Vocabulary {
+        let words = ProtocolVocabulary {
             roles: &["follower", "candidate", "leader"],
             messages: &["Vote"],
             timers: &["Election"],
             points: vec!["elected"],
-            ..Vocabulary::default()
+            ..ProtocolVocabulary::default()
         };
         let never = |reached: &[&'static str]| {
             let reached = reached.iter().map(|point| (*point, once)).collect();
@@ -152,6 +155,6 @@ mod tests {
         assert_eq!(never(&[]).last(), Some(&("points", vec!["elected"])));
         let mut twice = coverage.clone();
         twice.add(&coverage);
-        assert_eq!(twice.turns[&turn], Reached { times: 6, seeds: 2 });
+        assert_eq!(twice.turns[&turn], HitCounts { times: 6, seeds: 2 });
     }
 }

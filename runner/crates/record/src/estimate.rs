@@ -11,13 +11,13 @@ use std::fmt;
 use sim_core::{Duration, Time};
 
 use crate::histogram::Histogram;
-use crate::measure::{Measure, QuantityKind, Reading};
+use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
 
 /// The estimate of a quantity from the runs of a sweep.
 #[derive(Clone, Debug)]
 pub struct Estimate {
     /// The quantity being estimated.
-    pub measure: Measure,
+    pub measure: MeasuredQuantity,
     /// The distribution of the measured durations or, for a coverage point, of the times at which it was first reached.
     pub lengths: Histogram,
     runs: f64,
@@ -36,7 +36,7 @@ const Z_95: f64 = 1.959_964;
 impl Estimate {
     /// Creates an estimate to which no run has been added yet.
     #[must_use]
-    pub fn new(measure: Measure) -> Self {
+    pub fn new(measure: MeasuredQuantity) -> Self {
         Self {
             measure,
             lengths: Histogram::default(),
@@ -50,13 +50,13 @@ impl Estimate {
     }
 
     /// Adds the value that was measured in one run.
-    pub fn add(&mut self, reading: &Reading) {
+    pub fn add(&mut self, reading: &MeasuredValue) {
         match reading {
-            Reading::Reached(when) => {
+            MeasuredValue::Reached(when) => {
                 when.iter().for_each(|when| self.lengths.add(when.since(Time::ZERO)));
             }
-            Reading::Ratio(..) => {}
-            Reading::Lengths(lengths) => {
+            MeasuredValue::Ratio(..) => {}
+            MeasuredValue::Lengths(lengths) => {
                 lengths.iter().for_each(|&length| self.lengths.add(length));
             }
         }
@@ -135,7 +135,7 @@ impl Estimate {
 impl fmt::Display for Estimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(value) = self.value() else { return Ok(()) };
-        let scale = Scale::of(self.measure.sort, value);
+        let scale = DisplayUnit::of(self.measure.sort, value);
         let spread = self.interval().map_or(0.0, |[low, high]| (high - low) / 2.0);
         f.write_str(&scale.show_with_error(value, spread))
     }
@@ -144,13 +144,13 @@ impl fmt::Display for Estimate {
 /// The unit in which numbers are shown.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[doc(hidden)]
-pub struct Scale {
+pub struct DisplayUnit {
     /// The factor that converts a fraction, or a duration in seconds, to this unit.
     pub factor: f64,
     pub unit: &'static str,
 }
 
-impl Scale {
+impl DisplayUnit {
     /// Chooses a unit in which `value` is easy to read.
     pub fn of(sort: QuantityKind, value: f64) -> Self {
         let (factor, unit) = match sort {
@@ -186,7 +186,7 @@ impl Scale {
     }
 }
 
-impl Reading {
+impl MeasuredValue {
     /// Returns the numerator and denominator that this run contributes to the overall ratio.
     pub(crate) fn terms(&self) -> [f64; 2] {
         match self {
@@ -211,9 +211,10 @@ mod tests {
     fn estimate(
         sort: QuantityKind,
         law: f64,
-        readings: impl IntoIterator<Item = Reading>,
+        readings: impl IntoIterator<Item = MeasuredValue>,
     ) -> Estimate {
-        let mut estimate = Estimate::new(Measure { name: "x", sort, law: Some((law, "me")) });
+        let mut estimate =
+            Estimate::new(MeasuredQuantity { name: "x", sort, law: Some((law, "me")) });
         readings.into_iter().for_each(|reading| estimate.add(&reading));
         estimate
     }
@@ -227,7 +228,7 @@ mod tests {
 
     #[test]
     fn how_many_runs_reach_a_point_lies_within_wilsons_interval() {
-        let reached = |run| Reading::Reached((run < 10).then_some(Time::from_nanos(run)));
+        let reached = |run| MeasuredValue::Reached((run < 10).then_some(Time::from_nanos(run)));
         let found = estimate(QuantityKind::Point, 0.2, (0..100).map(reached));
         assert_close(found.value(), 0.1);
         // Reference values for the Wilson interval: 0.0552 and 0.1744.
@@ -235,7 +236,8 @@ mod tests {
         assert_close(found.interval().map(|bounds| bounds[1]), 0.17437);
         assert_close(found.deviation(), -2.5);
         assert_eq!(found.lengths.count(), 10);
-        let never = estimate(QuantityKind::Point, 0.0, (0..100).map(|_| Reading::Reached(None)));
+        let never =
+            estimate(QuantityKind::Point, 0.0, (0..100).map(|_| MeasuredValue::Reached(None)));
         assert_eq!((never.value(), never.deviation()), (Some(0.0), None));
         assert_close(never.interval().map(|bounds| bounds[1]), 0.03699);
     }
@@ -243,16 +245,19 @@ mod tests {
     #[test]
     fn the_error_of_a_mean_depends_on_the_variance_between_runs() {
         let lengths = |secs: &[u64]| {
-            Reading::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
+            MeasuredValue::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
         };
         // Each run has the same duration twice: four durations, but only two independent ones.
         let found = estimate(QuantityKind::Lengths, 1.0, [lengths(&[1, 1]), lengths(&[3, 3])]);
         assert_close(found.value(), 2.0);
         assert_close(found.deviation(), 1.0);
-        let agreed =
-            estimate(QuantityKind::Number, 1.0, [Reading::Ratio(4, 2), Reading::Ratio(6, 3)]);
+        let agreed = estimate(
+            QuantityKind::Number,
+            1.0,
+            [MeasuredValue::Ratio(4, 2), MeasuredValue::Ratio(6, 3)],
+        );
         assert_eq!((agreed.interval(), agreed.deviation()), (Some([2.0, 2.0]), None));
-        let alone = estimate(QuantityKind::Share, 1.0, [Reading::Ratio(1, 2)]);
+        let alone = estimate(QuantityKind::Share, 1.0, [MeasuredValue::Ratio(1, 2)]);
         assert_eq!((alone.value(), alone.interval()), (Some(0.5), None));
         assert_eq!(estimate(QuantityKind::Share, 1.0, []).value(), None);
     }

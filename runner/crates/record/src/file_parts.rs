@@ -33,7 +33,7 @@ pub struct ScenarioIdentity {
 
 /// A property violation, in the form in which result files store it.
 #[derive(Serialize, Deserialize)]
-pub struct Violation {
+pub struct StoredViolation {
     pub(crate) seed: String,
     pub(crate) fingerprint: String,
     pub(crate) time_ns: u64,
@@ -55,7 +55,7 @@ impl fmt::Display for BuildInfo {
     }
 }
 
-impl Violation {
+impl StoredViolation {
     /// The seed of the run.
     pub(crate) fn seed(&self) -> anyhow::Result<u64> {
         self.seed.parse().context("its seed is not a number")

@@ -3,7 +3,7 @@
 use sim_core::Time;
 use sim_core::events::{Event, Observer};
 
-use super::words::headline;
+use super::descriptions::headline;
 
 /// Records the run's fingerprint (a running hash) after every event, together with a description of the event and its
 /// effects.

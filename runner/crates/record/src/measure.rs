@@ -10,7 +10,7 @@ pub use QuantityKind as Sort;
 
 /// A quantity that a scenario measures.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Measure {
+pub struct MeasuredQuantity {
     /// The name of the coverage point or quantity.
     pub name: &'static str,
     /// The kind of quantity.
@@ -19,9 +19,12 @@ pub struct Measure {
     pub law: Option<(f64, &'static str)>,
 }
 
+/// The former name of [`MeasuredQuantity`], kept for backward compatibility.
+pub use self::MeasuredQuantity as Measure;
+
 /// The value of a quantity that was measured in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Reading {
+pub enum MeasuredValue {
     /// The time at which a coverage point was first reached, or `None` if it never was.
     Reached(Option<Time>),
     /// A ratio, given as its numerator and denominator.
@@ -29,3 +32,6 @@ pub enum Reading {
     /// A list of durations, such as the latency of each request.
     Lengths(Vec<Duration>),
 }
+
+/// The former name of [`MeasuredValue`], kept for backward compatibility.
+pub use self::MeasuredValue as Reading;

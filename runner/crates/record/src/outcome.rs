@@ -6,8 +6,8 @@ use sim_core::counters::Counters;
 use sim_core::{Duration, Time};
 
 use crate::coverage::Coverage;
-use crate::measure::Reading;
-use crate::signature::Signature;
+use crate::measure::MeasuredValue;
+use crate::signature::FailureGroupKey;
 
 /// The verdict, counters and measurements from running one seed.
 #[derive(Clone, Debug)]
@@ -21,7 +21,7 @@ pub struct Outcome {
     /// The name of the node at which a violation was detected, if it was detected at a node.
     pub culprit: Option<String>,
     /// The features by which this failure is grouped with similar ones. Only computed on request.
-    pub signature: Option<Signature>,
+    pub signature: Option<FailureGroupKey>,
     /// The coverage of the run, if it was requested.
     pub coverage: Option<Coverage>,
     /// The time at which the run ended, either normally or with a violation.
@@ -31,7 +31,7 @@ pub struct Outcome {
     /// The results of the clients' operations.
     pub operations: OperationStats,
     /// The value of each quantity that the scenario measures.
-    pub readings: Vec<Reading>,
+    pub readings: Vec<MeasuredValue>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
     /// The properties that were fully checked and held.

@@ -4,7 +4,7 @@ use sim_core::Duration;
 use sim_core::check::builtin;
 
 use crate::estimate::Estimate;
-use crate::summary::{Failures, Summary};
+use crate::summary::{FailingSeeds, Summary};
 use sim_scenario::MinimumRuns;
 use sim_scenario::quantity::ExpectedRange;
 
@@ -118,7 +118,7 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
 }
 
 /// Returns the failures grouped by property, in the order in which the scenario lists the properties.
-pub fn groups(summary: &Summary) -> Vec<(&'static str, &Failures)> {
+pub fn groups(summary: &Summary) -> Vec<(&'static str, &FailingSeeds)> {
     // Skip coverage points and quantities, because one of them could have the same name as a failed property.
     let is_point = |row: &PropertyResult| {
         matches!(

@@ -1,18 +1,18 @@
 //! Records a run's decisions and events, and detects where a replay diverges from them.
 
-mod tape;
+mod decision_log;
+mod event_log;
 mod token;
-mod trail;
 
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
 
 use super::outcome::Outcome;
 
-pub(crate) use self::tape::DecisionLog;
-pub use self::tape::Decisions;
-pub(crate) use self::trail::EventLogRecorder;
-pub use self::trail::{Event, Trail};
+pub(crate) use self::decision_log::DecisionLog;
+pub use self::decision_log::{Decisions, RecordedDecisions};
+pub(crate) use self::event_log::EventLogRecorder;
+pub use self::event_log::{CompactEventLog, Event, EventLogEntry, Trail};
 
 /// The random decisions and the events of a run, stored so that a later build can replay it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -20,9 +20,9 @@ pub struct Recording {
     /// Whether the whole run was recorded. Very long runs are truncated.
     pub is_complete: bool,
     /// The outcomes of the run's random decisions, such as message delays.
-    pub decisions: Decisions,
+    pub decisions: RecordedDecisions,
     /// The log of events against which a replay is compared.
-    pub trail: Trail,
+    pub trail: CompactEventLog,
 }
 
 /// Where a run diverges from the recorded one.
@@ -31,9 +31,9 @@ pub struct ReplayDivergence {
     /// The 1-based number of the first event that differs.
     pub event: usize,
     /// The recorded event, or `None` if the recording had ended.
-    pub then: Option<Event>,
+    pub then: Option<EventLogEntry>,
     /// The replayed event, or `None` if the replay had ended.
-    pub now: Option<Event>,
+    pub now: Option<EventLogEntry>,
 }
 
 /// The former name of [`ReplayDivergence`], kept for backward compatibility.
@@ -61,7 +61,10 @@ impl Recording {
     ///
     /// # Errors
     /// If the recording cannot be read.
-    pub(crate) fn departure(&self, now: &[Event]) -> Result<Option<ReplayDivergence>, String> {
+    pub(crate) fn departure(
+        &self,
+        now: &[EventLogEntry],
+    ) -> Result<Option<ReplayDivergence>, String> {
         let then = self.trail.read()?;
         let compared = if self.is_complete { then.len().max(now.len()) } else { then.len() };
         let differs = (0..compared).find(|&place| then.get(place) != now.get(place));

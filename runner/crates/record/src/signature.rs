@@ -16,7 +16,7 @@ use sim_text::words::listed;
 
 /// A key for grouping failures of one property. Failures with equal signatures probably come from the same bug.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Signature {
+pub enum FailureGroupKey {
     /// A step of a node violated the property. Holds the inputs of the steps that led to it, followed by the role and
     /// input of the violating step.
     Steps(Vec<String>),
@@ -26,7 +26,10 @@ pub enum Signature {
     Panic(String),
 }
 
-impl fmt::Display for Signature {
+/// The former name of [`FailureGroupKey`], kept for backward compatibility.
+pub use self::FailureGroupKey as Signature;
+
+impl fmt::Display for FailureGroupKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Steps(steps) if steps.is_empty() => f.write_str("not reproduced by a second run"),
@@ -37,7 +40,7 @@ impl fmt::Display for Signature {
     }
 }
 
-impl Signature {
+impl FailureGroupKey {
     /// Describes the signature as a phrase: `triggered by the sequence: Election, then RequestVote, then Vote at the
     /// candidate`.
     #[doc(hidden)]
@@ -114,7 +117,7 @@ impl CausalStepRecorder {
     }
 
     /// Builds the signature from the steps that led to the violation. It is empty if there was no violation.
-    pub(crate) fn signature(&self) -> Signature {
+    pub(crate) fn signature(&self) -> FailureGroupKey {
         let last = self.culprit.and_then(|seat| self.last.get(&seat).copied());
         let back = std::iter::successors(last, |step| self.steps[*step].caused_by_step);
         let mut steps: Vec<String> =
@@ -123,7 +126,7 @@ impl CausalStepRecorder {
             *step = format!("{} {step}", self.steps[last].role);
         }
         steps.reverse();
-        Signature::Steps(steps)
+        FailureGroupKey::Steps(steps)
     }
 
     fn begin(&mut self, seat: MachineId, role: &'static str, input: &Input<'_>) {
@@ -175,17 +178,17 @@ mod tests {
     #[test]
     fn a_signature_names_roles_and_inputs() {
         let steps = ["Election", "follower RequestVote"].map(String::from).to_vec();
-        let shown = |signature: Signature| signature.to_string();
-        let steps = Signature::Steps(steps);
+        let shown = |signature: FailureGroupKey| signature.to_string();
+        let steps = FailureGroupKey::Steps(steps);
         assert_eq!(
             steps.in_words(),
             "triggered by the sequence: Election, then RequestVote at the follower"
         );
         assert_eq!(shown(steps), "by Election > follower RequestVote");
-        assert_eq!(shown(Signature::Steps(Vec::new())), "not reproduced by a second run");
+        assert_eq!(shown(FailureGroupKey::Steps(Vec::new())), "not reproduced by a second run");
         let (up, down) = (Status::Up, Status::Down);
         let seats = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
-        let end = Signature::of_the_end(seats.into_iter());
+        let end = FailureGroupKey::of_the_end(seats.into_iter());
         assert_eq!(end.in_words(), "final node states: down, follower, leader");
         assert_eq!(shown(end), "with down, follower and leader at the end");
     }

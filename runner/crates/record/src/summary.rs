@@ -1,7 +1,7 @@
 //! The aggregated results of a sweep.
 
 pub mod over_time;
-pub mod part;
+pub mod shard;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -16,16 +16,16 @@ use sim_core::time::Duration;
 
 use self::over_time::{RunTimeSeries, TimeSeries};
 use crate::anomaly;
-use crate::coverage::{Coverage, Reached};
+use crate::coverage::{Coverage, HitCounts};
 use crate::estimate::Estimate;
 use crate::histogram::Histogram;
-use crate::measure::Measure;
+use crate::measure::MeasuredQuantity;
 use crate::outcome::{AvailabilitySamples, Outcome, Verdict};
 use crate::run::caveats::{WarningsBySeed, warning_topic};
-use crate::signature::Signature;
+use crate::signature::FailureGroupKey;
 use sim_scenario::MinimumRuns;
 use sim_scenario::quantity::ExpectedRange;
-use sim_scenario::vocabulary::Vocabulary;
+use sim_scenario::vocabulary::ProtocolVocabulary;
 
 /// The properties, coverage points and measurements that a scenario expects, and the names that its protocol defines.
 #[derive(Clone, Default, Debug)]
@@ -49,9 +49,9 @@ pub struct Expectations {
     /// The kinds of faults that the scenario schedules or can generate.
     pub planned: Vec<FaultCategory>,
     /// The quantities to measure.
-    pub measures: Vec<Measure>,
+    pub measures: Vec<MeasuredQuantity>,
     /// The names of the protocol's roles, messages, timers and other features.
-    pub words: Vocabulary,
+    pub words: ProtocolVocabulary,
     /// The line number and description of each scheduled decision.
     pub schedule: Vec<(usize, String)>,
     /// The line number and description of each triggered fault.
@@ -94,7 +94,7 @@ pub struct Summary {
     /// The counters of all runs, added up.
     pub totals: Counters,
     /// The hit counts of each coverage point.
-    pub reached: BTreeMap<&'static str, Reached>,
+    pub reached: BTreeMap<&'static str, HitCounts>,
     /// The number of runs in which each property was fully checked and held.
     pub judged: BTreeMap<&'static str, u64>,
     /// The coverage of the runs, if it was requested.
@@ -112,9 +112,9 @@ pub struct Summary {
     /// The share of simulated time during which requests were being answered.
     pub served: AvailabilitySamples,
     /// The seeds with a violation, by property, in the order of the seeds.
-    pub failures: BTreeMap<&'static str, Failures>,
+    pub failures: BTreeMap<&'static str, FailingSeeds>,
     /// The seeds that a checker could not decide, by property.
-    pub undecided: BTreeMap<&'static str, Undecided>,
+    pub undecided: BTreeMap<&'static str, UndecidedSeeds>,
     /// The maximum number of individual seeds to remember per property.
     remembered: usize,
     /// The expected values of measured quantities.
@@ -128,14 +128,17 @@ pub struct Summary {
 
 /// The seeds that violated one property.
 #[derive(Clone, Default, Debug)]
-pub struct Failures {
+pub struct FailingSeeds {
     /// The number of failing seeds.
     pub count: u64,
     /// The failures with the lowest seeds.
     pub lowest: Vec<Failure>,
     /// The failures, grouped by their probable cause.
-    pub ways: BTreeMap<Signature, FailureGroup>,
+    pub ways: BTreeMap<FailureGroupKey, FailureGroup>,
 }
+
+/// The former name of [`FailingSeeds`], kept for backward compatibility.
+pub use self::FailingSeeds as Failures;
 
 /// Failures of one property that happened in the same way, and so probably come from the same bug.
 #[derive(Clone, Debug)]
@@ -149,10 +152,10 @@ pub struct FailureGroup {
 /// The former name of [`FailureGroup`], kept for backward compatibility.
 pub use self::FailureGroup as Way;
 
-impl Failures {
+impl FailingSeeds {
     /// The failure groups, largest first. Ties are ordered by shortest run and then by lowest seed.
     #[must_use]
-    pub fn ways(&self) -> Vec<(&Signature, &FailureGroup)> {
+    pub fn ways(&self) -> Vec<(&FailureGroupKey, &FailureGroup)> {
         commonest_first(&self.ways)
     }
 
@@ -226,12 +229,15 @@ pub struct Failure {
 
 /// The seeds for which a checker could not decide whether a property held.
 #[derive(Clone, Default, Debug)]
-pub struct Undecided {
+pub struct UndecidedSeeds {
     /// The number of undecided seeds.
     pub count: u64,
     /// The lowest undecided seeds, each with its reason.
     pub lowest: Vec<(u64, String)>,
 }
+
+/// The former name of [`UndecidedSeeds`], kept for backward compatibility.
+pub use self::UndecidedSeeds as Undecided;
 
 impl Summary {
     /// Creates an empty summary that keeps up to `remembered` individual failures per property.
@@ -396,7 +402,7 @@ impl Summary {
         known.map(commonest_first).unwrap_or_default()
     }
 
-    /// Like [`Failures::to_keep`], but groups by anomaly where possible.
+    /// Like [`FailingSeeds::to_keep`], but groups by anomaly where possible.
     #[doc(hidden)]
     pub fn to_keep(&self, property: &str, most: usize) -> Vec<&Failure> {
         let Some(failures) = self.failures.get(property) else { return Vec::new() };

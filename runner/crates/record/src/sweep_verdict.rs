@@ -5,7 +5,7 @@ use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::fault::FaultCategory;
 
-use super::checklist::{Checklist, Conclusion, Exemption, Status};
+use super::checklist::{CheckStatus, Checklist, ChecklistVerdict, ExemptionReason};
 use super::estimate::Estimate;
 use super::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, property_results,
@@ -32,18 +32,18 @@ impl Summary {
     #[must_use]
     pub fn verdict(&self) -> SweepVerdict {
         match self.conclusion() {
-            Conclusion::Passed(_) => SweepVerdict::Held,
-            Conclusion::Violated => SweepVerdict::Failed,
-            Conclusion::Unmet(why) => SweepVerdict::Unmet(why),
-            Conclusion::Inconclusive(why) => SweepVerdict::Inconclusive(why),
+            ChecklistVerdict::Passed(_) => SweepVerdict::Held,
+            ChecklistVerdict::Violated => SweepVerdict::Failed,
+            ChecklistVerdict::Unmet(why) => SweepVerdict::Unmet(why),
+            ChecklistVerdict::Inconclusive(why) => SweepVerdict::Inconclusive(why),
         }
     }
 
     /// Like [`verdict`](Self::verdict), but a passing result also lists the checks that were allowed to be skipped.
     #[doc(hidden)]
-    pub fn conclusion(&self) -> Conclusion {
+    pub fn conclusion(&self) -> ChecklistVerdict {
         match self.ran {
-            0 => Conclusion::Inconclusive(vec![String::from("no seed ran")]),
+            0 => ChecklistVerdict::Inconclusive(vec![String::from("no seed ran")]),
             _ => self.checklist().conclusion(),
         }
     }
@@ -67,8 +67,10 @@ impl Summary {
             .chain(self.expected().map(|(expected, _)| (ExpectationKind::Measured, expected.name)));
         let mut checklist = Checklist::new(items);
         for property in &self.conditions.inapplicable {
-            checklist
-                .record((ExpectationKind::Always, property), Status::Exempt(Exemption::NoRequests));
+            checklist.record(
+                (ExpectationKind::Always, property),
+                CheckStatus::Exempt(ExemptionReason::NoRequests),
+            );
         }
         checklist
     }
@@ -79,7 +81,7 @@ impl Summary {
         if let Some(why) = self.unsimulated_call() {
             checklist.doubt([why.clone()]);
             for item in checklist.open() {
-                checklist.record(item, Status::NotChecked(why.clone()));
+                checklist.record(item, CheckStatus::NotChecked(why.clone()));
             }
             return checklist;
         }
@@ -165,28 +167,28 @@ impl Summary {
             .filter(|why| why.starts_with(UNSIMULATED_CALL_PREFIX))
     }
 
-    fn status(&self, row: &PropertyResult) -> Status {
+    fn status(&self, row: &PropertyResult) -> CheckStatus {
         match row.how {
-            ExpectationStatus::Held => Status::Held,
-            ExpectationStatus::Broken => Status::Violated,
-            ExpectationStatus::Unmet => Status::Unmet(self.why_unmet(row)),
+            ExpectationStatus::Held => CheckStatus::Held,
+            ExpectationStatus::Broken => CheckStatus::Violated,
+            ExpectationStatus::Unmet => CheckStatus::Unmet(self.why_unmet(row)),
             ExpectationStatus::Undecided => {
                 let property = row.property;
                 let first = self.undecided.get(property).and_then(|found| found.lowest.first());
                 let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
                 let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
-                Status::NotChecked(format!("{property} could not be decided in {runs}{first}"))
+                CheckStatus::NotChecked(format!("{property} could not be decided in {runs}{first}"))
             }
             ExpectationStatus::NotJudged => self.unchecked_status(row),
         }
     }
 
     /// Explains why no run checked an expectation, or exempts the expectation if that is acceptable.
-    fn unchecked_status(&self, row: &PropertyResult) -> Status {
+    fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
-        Status::NotChecked(match row.tense {
+        CheckStatus::NotChecked(match row.tense {
             ExpectationKind::Sometimes | ExpectationKind::Often => {
-                return Status::Exempt(Exemption::FewerSeedsThan(enough));
+                return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));
             }
             ExpectationKind::Measured if self.compared(property).1.is_empty() => {
                 format!("{property} was never measured")
@@ -215,7 +217,7 @@ impl Summary {
                 format!("{property} was never checked: {why}{remedy}")
             }
             _ if self.conditions.inapplicable.contains(&property) => {
-                return Status::Exempt(Exemption::NoRequests);
+                return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
             _ if self.broken_runs() < self.ran => match self.latencies.count() {
                 0 => format!("{property} was never checked, because no request was answered"),
@@ -224,7 +226,7 @@ impl Summary {
             // Exempt the implicit check of the script, because an expected violation may end each run before the script
             // finishes.
             ExpectationKind::Always if !self.expectations.always.contains(&property) => {
-                return Status::Exempt(Exemption::CutShort);
+                return CheckStatus::Exempt(ExemptionReason::CutShort);
             }
             _ => format!(
                 "{property} was never fully checked: every run ended with another violation; check it in \
@@ -282,7 +284,7 @@ fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::measure::{Measure, QuantityKind, Reading};
+    use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
     use crate::outcome::{OperationStats, Outcome, Verdict};
     use crate::property_results::groups;
     use crate::summary::Expectations;
@@ -330,11 +332,15 @@ mod tests {
     #[test]
     fn contradicting_a_prediction_is_inconclusive() {
         let measures = |law| {
-            vec![Measure { name: "share", sort: QuantityKind::Point, law: Some((law, "the law")) }]
+            vec![MeasuredQuantity {
+                name: "share",
+                sort: QuantityKind::Point,
+                law: Some((law, "the law")),
+            }]
         };
         let says = |law, runs| {
             let reached = |seed| Outcome {
-                readings: vec![Reading::Reached((seed % 2 == 0).then_some(Time::ZERO))],
+                readings: vec![MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO))],
                 ..outcome(&["a"], Verdict::Passed)
             };
             let always = Expectations {
@@ -356,7 +362,8 @@ mod tests {
 
     #[test]
     fn a_value_that_the_scenario_does_not_expect_is_unmet() {
-        let measures = vec![Measure { name: "share", sort: QuantityKind::Point, law: None }];
+        let measures =
+            vec![MeasuredQuantity { name: "share", sort: QuantityKind::Point, law: None }];
         let says = |values: &str, runs: u64| {
             let expectations = Expectations {
                 measures: measures.clone(),
@@ -367,7 +374,7 @@ mod tests {
                 ExpectedRange::read("share", QuantityKind::Point, values).expect("a range");
             let mut summary = Summary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
-                let reached = Reading::Reached((seed % 2 == 0).then_some(Time::ZERO));
+                let reached = MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO));
                 summary.add(&Outcome { readings: vec![reached], ..outcome(&[], Verdict::Passed) });
             }
             summary.verdict()

@@ -3,11 +3,11 @@
 //! The output consists of a header, a selection of events with their effects, and the verdict. It is written after the
 //! run has finished, because the selection depends on how the run ended.
 
-mod ending;
+mod header;
 mod labels;
-mod opening;
-pub(crate) mod paint;
+pub(crate) mod layout;
 mod select;
+mod verdict;
 
 #[cfg(test)]
 mod tests;
@@ -20,17 +20,17 @@ use sim_core::id::ClientId;
 use crate::line::LineStyle;
 use crate::named_environment::NamedEnvironment;
 use crate::outcome::{Outcome, Verdict};
-use crate::story_options::StoryOptions;
+use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
-pub(crate) use opening::{TraceHeader, build_header};
-use paint::{ColumnLayout, TracePrinter};
+pub(crate) use header::{TraceHeader, build_header};
+use layout::{ColumnLayout, TracePrinter};
 
 /// Everything needed to render the text trace of a run.
 pub(crate) struct TextTrace<'a> {
     pub(crate) trace_buffer: &'a TraceBuffer,
     pub(crate) environment: &'a NamedEnvironment,
-    pub(crate) options: &'a StoryOptions,
+    pub(crate) options: &'a TextTraceOptions,
     pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
     /// output.
@@ -51,7 +51,7 @@ impl TextTrace<'_> {
         };
         if violation.is_none() && self.options.around_violation.is_some() {
             printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
-            return ending::write(self, outcome, &printer, out);
+            return verdict::write(self, outcome, &printer, out);
         }
         let mut opening = self.opening.render(self.trace_buffer, violation.is_some());
         if let Some(first) = self.first_added_client() {
@@ -73,7 +73,7 @@ impl TextTrace<'_> {
             printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
         select::selection(self, violation).write(self, &printer, &columns, out)?;
-        ending::write(self, outcome, &printer, out)
+        verdict::write(self, outcome, &printer, out)
     }
 
     /// The first extra client, if a fixed-rate workload had to add clients because the configured ones were all busy.

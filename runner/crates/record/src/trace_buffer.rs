@@ -15,7 +15,7 @@ use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 use super::line::{NetworkFault, TraceLine};
 use super::named_environment::NamedEnvironment;
 use super::state::StateDiff;
-use super::story_options::StoryOptions;
+use super::text_trace_options::TextTraceOptions;
 
 pub(crate) use block::EventBlock;
 
@@ -52,7 +52,7 @@ const MAX_LINES: usize = 2_000_000;
 
 impl TraceBuffer {
     /// Creates a buffer that records the time range and states selected by `options`.
-    pub(crate) fn new(environment: &NamedEnvironment, options: &StoryOptions) -> Self {
+    pub(crate) fn new(environment: &NamedEnvironment, options: &TextTraceOptions) -> Self {
         let seats = (0..environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
         Self {

@@ -12,7 +12,7 @@ use sim_core::{DeliveryOutcome, Duration, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Variation {
+pub struct RunVariation {
     /// Forced decisions, which take precedence over the scenario's schedule.
     pub chosen: Vec<ScheduledDecision>,
     /// The times at which the run switches to a different random seed.
@@ -21,7 +21,10 @@ pub struct Variation {
     pub until: Option<Time>,
 }
 
-impl Variation {
+/// The former name of [`RunVariation`], kept for backward compatibility.
+pub use self::RunVariation as Variation;
+
+impl RunVariation {
     /// Creates a variation that forces a single decision.
     #[must_use]
     pub fn choosing(chosen: ScheduledDecision) -> Self {
@@ -31,7 +34,7 @@ impl Variation {
 
 /// A random decision that was made during a run, such as the delay of a message.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Decision {
+pub struct RandomDecision {
     /// The decision and its outcome.
     pub chosen: ScheduledDecision,
     /// The number of alternatives for a choice, or zero for other kinds of decisions.
@@ -42,6 +45,9 @@ pub struct Decision {
     pub time: Time,
 }
 
+/// The former name of [`RandomDecision`], kept for backward compatibility.
+pub use self::RandomDecision as Decision;
+
 /// Records the decisions of a run, after the schedule has been applied.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
@@ -51,12 +57,12 @@ pub(crate) struct DecisionRecorder {
     choices: BTreeMap<MachineId, u64>,
     /// The decisions of the current event, each with its number of alternatives.
     open: Vec<(ScheduledDecision, u64)>,
-    noted: Vec<Decision>,
+    noted: Vec<RandomDecision>,
 }
 
 impl DecisionRecorder {
     /// Takes the recorded decisions, in order.
-    pub(crate) fn take_decisions(&mut self) -> Vec<Decision> {
+    pub(crate) fn take_decisions(&mut self) -> Vec<RandomDecision> {
         std::mem::take(&mut self.noted)
     }
 }
@@ -117,6 +123,6 @@ impl Observer for DecisionRecorder {
 
     fn event_over(&mut self, event: u64, time: Time, _: u64) {
         let made = self.open.drain(..);
-        self.noted.extend(made.map(|(chosen, of)| Decision { chosen, of, event, time }));
+        self.noted.extend(made.map(|(chosen, of)| RandomDecision { chosen, of, event, time }));
     }
 }

@@ -8,9 +8,9 @@ use sim_text::paths;
 ///
 /// The program passes them in as a value, so that editing a scenario does not recompile the runner's libraries.
 #[derive(Clone, Copy, Debug)]
-pub struct BuiltIn(&'static [(&'static str, &'static str)]);
+pub struct BuiltInScenarios(&'static [(&'static str, &'static str)]);
 
-impl BuiltIn {
+impl BuiltInScenarios {
     /// No built-in scenarios.
     pub const NONE: Self = Self(&[]);
 

@@ -8,15 +8,20 @@ use sim_yaml::{Node, Value};
 
 pub(super) use self::quantities::of_commas;
 use self::quantities::{dashed, ends, seeds};
-use super::error::Problem;
-use super::remedy::{ScenarioEdit, SuggestedFix, write};
+use super::error::ScenarioDiagnostic;
 use super::splice::{follow, path_to};
+use super::suggestion::{ScenarioEdit, SuggestedFix, write};
 
 /// Rewords errors caused by common mistakes, and drops "missing key" errors for keys that are only misnamed.
-pub(super) fn reword_errors(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec<Problem> {
-    let reword = |problem: Problem| common_mistake(text, tree, &problem).unwrap_or(problem);
-    let mut problems: Vec<Problem> = problems.into_iter().map(reword).collect();
-    let place = |problem: &Problem| Some(path_to(text, tree, problem.span.as_ref()?));
+pub(super) fn reword_errors(
+    text: &str,
+    tree: &Node,
+    problems: Vec<ScenarioDiagnostic>,
+) -> Vec<ScenarioDiagnostic> {
+    let reword =
+        |problem: ScenarioDiagnostic| common_mistake(text, tree, &problem).unwrap_or(problem);
+    let mut problems: Vec<ScenarioDiagnostic> = problems.into_iter().map(reword).collect();
+    let place = |problem: &ScenarioDiagnostic| Some(path_to(text, tree, problem.span.as_ref()?));
     let mut renamed: Vec<(Vec<String>, String)> = Vec::new();
     for problem in &problems {
         if let (Some((mut path, true)), Some([ScenarioEdit::Write(name)])) =
@@ -26,7 +31,7 @@ pub(super) fn reword_errors(text: &str, tree: &Node, problems: Vec<Problem>) -> 
             renamed.push((path, name.clone()));
         }
     }
-    let is_there = |problem: &Problem| {
+    let is_there = |problem: &ScenarioDiagnostic| {
         let Some([ScenarioEdit::Set(key, _)]) = problem.changes().first().map(Vec::as_slice) else {
             return false;
         };
@@ -37,7 +42,11 @@ pub(super) fn reword_errors(text: &str, tree: &Node, problems: Vec<Problem>) -> 
     problems
 }
 
-fn common_mistake(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
+fn common_mistake(
+    text: &str,
+    tree: &Node,
+    problem: &ScenarioDiagnostic,
+) -> Option<ScenarioDiagnostic> {
     let span = problem.span.clone()?;
     let (path, is_key) = path_to(text, tree, &span);
     let (key, above) = path.split_last()?;
@@ -45,7 +54,7 @@ fn common_mistake(text: &str, tree: &Node, problem: &Problem) -> Option<Problem>
     if let Some(range) = ends(section)
         && ["min", "max", "from", "to"].contains(&key.as_str())
     {
-        return Some(Problem::at(section.span.clone(), IS_A_RANGE).help(write(range)));
+        return Some(ScenarioDiagnostic::at(section.span.clone(), IS_A_RANGE).help(write(range)));
     }
     let (what, suggestion) = if is_key {
         keys::misplaced(text, (section, key), above, &span)?
@@ -54,12 +63,16 @@ fn common_mistake(text: &str, tree: &Node, problem: &Problem) -> Option<Problem>
         let path: Vec<&str> = path.iter().map(String::as_str).collect();
         value(node, &path, problem)?
     };
-    Some(Problem::at(span, what).help(suggestion))
+    Some(ScenarioDiagnostic::at(span, what).help(suggestion))
 }
 
 const IS_A_RANGE: &str = "a range must be written as two values separated by `..`";
 
-fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, SuggestedFix)> {
+fn value(
+    node: &Node,
+    path: &[&str],
+    problem: &ScenarioDiagnostic,
+) -> Option<(String, SuggestedFix)> {
     let found = match &node.value {
         Value::Scalar { text, .. } => scalar(text, path)?,
         Value::List(items) if path == ["run", "seeds"] => {
@@ -107,7 +120,7 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, SuggestedFix)> {
 }
 
 /// Whether the expected value can be written as a range with `..`.
-fn may_be_a_range(problem: &Problem) -> bool {
+fn may_be_a_range(problem: &ScenarioDiagnostic) -> bool {
     let notations = problem.changes().iter().flatten().filter_map(|edit| match edit {
         ScenarioEdit::Choose(notations) => Some(notations),
         _ => None,

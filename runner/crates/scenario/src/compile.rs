@@ -55,16 +55,16 @@ pub(super) use self::kinds::KINDS;
 pub use self::kinds::{FaultDefinition, FaultOperandKind};
 pub use self::roles::InitialRoles;
 use self::topology::Topology;
+use super::config_variations::ConfigVariations;
 use super::de;
-use super::error::Problem;
-use super::knobs::Knobs;
-use super::remedy::{set_at, write};
+use super::error::ScenarioDiagnostic;
 use super::schema::ScenarioDocument;
-use super::{CompiledScenario, Outline};
+use super::suggestion::{set_at, write};
+use super::{CompiledScenario, ScenarioSettings};
 use crate::swarm_all;
 use crate::tactics::RunRandomiser;
 use crate::unvaried::unvaried;
-use crate::vocabulary::Vocabulary;
+use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles a scenario for the protocol that `facts` describes, and returns it with any warnings. `terms` parses the
 /// protocol-specific values.
@@ -73,8 +73,8 @@ pub(super) fn scenario(
     tree: &Node,
     facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
-) -> Result<(CompiledScenario, Vec<Problem>), Vec<Problem>> {
-    let vocabulary = &Vocabulary::new(facts);
+) -> Result<(CompiledScenario, Vec<ScenarioDiagnostic>), Vec<ScenarioDiagnostic>> {
+    let vocabulary = &ProtocolVocabulary::new(facts);
 
     // 1. Expand shorthands and deserialize the document.
     let (written, expanded) = (tree, swarm_all::expanded(tree, facts));
@@ -117,7 +117,7 @@ pub(super) fn scenario(
     );
 
     // 4. Parse the protocol's configuration, and let the protocol validate it.
-    let knobs = Knobs::of(tree);
+    let knobs = ConfigVariations::of(tree);
     let mut reader = config::ConfigReader { terms: &mut *terms, flaws: &vocabulary.flaws };
     let configs = reader.configs(&mut diagnostics, tree, &plan.upgrades);
     let turned = match &configs {
@@ -239,7 +239,7 @@ pub(super) fn scenario(
     diagnostics.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
     let warnings =
         diagnostics.warnings.iter().map(|warning| warning.with_line_number(text)).collect();
-    let outline = Outline {
+    let outline = ScenarioSettings {
         about,
         names,
         world,
@@ -279,7 +279,7 @@ pub(super) fn scenario(
 
 fn check_protocol(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
 ) {
     let Some(protocol) = &document.protocol else {

@@ -4,15 +4,15 @@ use std::ops::Range;
 
 use sim_yaml::{Node, Value};
 
-use super::error::{Problem, ScenarioErrors};
-use super::remedy::{APPENDED, EditSet, ScenarioEdit};
+use super::error::{ScenarioDiagnostic, ScenarioErrors};
 use super::splice::{self, TextReplacement, follow, path_to};
+use super::suggestion::{APPENDED, EditSet, ScenarioEdit};
 use super::yaml;
 
 /// The messages of all errors.
 #[must_use]
 pub fn messages(errors: &ScenarioErrors) -> Vec<String> {
-    errors.parts().1.iter().map(Problem::text).collect()
+    errors.parts().1.iter().map(ScenarioDiagnostic::text).collect()
 }
 
 /// Returns each error message with the results of applying its fixes, one list per alternative fix. A fix that offers a
@@ -20,14 +20,14 @@ pub fn messages(errors: &ScenarioErrors) -> Vec<String> {
 #[must_use]
 pub fn corrected(errors: &ScenarioErrors) -> Vec<(String, Vec<Vec<String>>)> {
     let (text, problems) = errors.parts();
-    let after = |problem: &Problem| {
+    let after = |problem: &ScenarioDiagnostic| {
         let changes = problem.changes().iter();
         (problem.text(), changes.map(|change| applied(text, problem, change)).collect())
     };
     problems.iter().map(after).collect()
 }
 
-fn applied(text: &str, problem: &Problem, change: &EditSet) -> Vec<String> {
+fn applied(text: &str, problem: &ScenarioDiagnostic, change: &EditSet) -> Vec<String> {
     if let [ScenarioEdit::Choose(names)] = &change[..] {
         let written = names.iter().map(|name| vec![ScenarioEdit::Write(name.clone())]);
         return written.flat_map(|change| applied(text, problem, &change)).collect();

@@ -3,8 +3,8 @@
 //! Most deserializers stop at the first error. This one records any error inside a [`Spanned`] and continues with the
 //! next value. It also records and skips unknown keys, so a single pass finds every error in a file.
 
-mod marked;
 mod read_error;
+mod wrappers;
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -16,17 +16,17 @@ use serde::de::{
 };
 use sim_yaml::{Node, Value};
 
-pub(super) use self::marked::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use self::read_error::ReadError;
+pub(super) use self::wrappers::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use super::common_mistakes;
-use super::error::Problem;
-use super::remedy::{did_you_mean, write};
+use super::error::ScenarioDiagnostic;
+use super::suggestion::{did_you_mean, write};
 use sim_text::suggest;
 
 /// Deserializes a value, adding all errors to `problems`. Returns `None` if no value can be built.
 pub(super) fn read<'de, T: Deserialize<'de>>(
     node: &'de Node,
-    problems: &mut Vec<Problem>,
+    problems: &mut Vec<ScenarioDiagnostic>,
 ) -> Option<T> {
     read_as(node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
 }
@@ -35,7 +35,7 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
 pub(super) fn read_part<T>(
     node: &Node,
     key: &str,
-    problems: &mut Vec<Problem>,
+    problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
 ) -> Option<T> {
     read_as(node, ParentMap::Key(key), problems, |reader| {
@@ -47,7 +47,7 @@ pub(super) fn read_part<T>(
 fn read_as<'de, T>(
     node: &'de Node,
     owner: ParentMap<'de>,
-    problems: &mut Vec<Problem>,
+    problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(NodeDeserializer<'de, '_>) -> Result<T, ReadError>,
 ) -> Option<T> {
     let sink =
@@ -59,10 +59,10 @@ fn read_as<'de, T>(
 
 /// The errors found so far.
 struct ErrorSink {
-    problems: RefCell<Vec<Problem>>,
+    problems: RefCell<Vec<ScenarioDiagnostic>>,
     /// The most recent error with a position. `erased_serde` reduces errors to strings, so this is used to recover the
     /// position.
-    last: Cell<Option<Box<Problem>>>,
+    last: Cell<Option<Box<ScenarioDiagnostic>>>,
 }
 
 /// The deserializer for one node of the tree.
@@ -364,7 +364,7 @@ impl<'de, 's> FieldAccess<'de, 's> {
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
                 let what = format!("unknown key `{text}` in {}", self.parent.owner);
                 let help = did_you_mean(text, known.iter().copied(), "The valid keys are");
-                let problem = Problem::at(key.span.clone(), what).help(help);
+                let problem = ScenarioDiagnostic::at(key.span.clone(), what).help(help);
                 self.parent.sink.problems.borrow_mut().push(problem);
                 continue;
             }
@@ -420,7 +420,7 @@ impl<'de, 's> FieldAccess<'de, 's> {
         } else {
             write(format!("\"{}\"", whole.replace('"', "")))
         };
-        let problem = Problem::at(
+        let problem = ScenarioDiagnostic::at(
             value.span.start..end,
             "an unquoted value inside `{ }` cannot contain a comma",
         )

@@ -4,28 +4,28 @@ mod render;
 
 use std::ops::Range;
 
-use super::remedy::{EditSet, SuggestedFix};
+use super::suggestion::{EditSet, SuggestedFix};
 
 /// All errors in a scenario, in source order.
 #[derive(Clone, Debug)]
 pub struct ScenarioErrors {
     path: String,
     text: String,
-    problems: Vec<Problem>,
+    problems: Vec<ScenarioDiagnostic>,
     /// The `--set` overrides that have been applied to `text`.
     overrides: Vec<String>,
 }
 
 /// A single error or warning in a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Problem {
+pub struct ScenarioDiagnostic {
     /// The byte range of the error, or `None` if it concerns the whole file.
     pub(crate) span: Option<Range<usize>>,
     what: String,
     suggestion: Option<SuggestedFix>,
 }
 
-impl Problem {
+impl ScenarioDiagnostic {
     /// Creates an error about the file as a whole.
     pub fn new(what: impl Into<String>) -> Self {
         Self { span: None, what: what.into(), suggestion: None }
@@ -80,7 +80,7 @@ impl Problem {
 
 impl ScenarioErrors {
     #[doc(hidden)]
-    pub fn new(path: &str, text: &str, mut problems: Vec<Problem>) -> Self {
+    pub fn new(path: &str, text: &str, mut problems: Vec<ScenarioDiagnostic>) -> Self {
         problems.sort_by_key(|problem| problem.span.as_ref().map(|span| (span.start, span.end)));
         // Settings that several nodes share are read once per node, so their errors repeat.
         problems.dedup();
@@ -88,7 +88,7 @@ impl ScenarioErrors {
     }
 
     #[doc(hidden)]
-    pub fn file(path: &str, problem: Problem) -> Self {
+    pub fn file(path: &str, problem: ScenarioDiagnostic) -> Self {
         Self::new(path, "", vec![problem])
     }
 
@@ -104,22 +104,24 @@ impl ScenarioErrors {
         let is_empty = |text: &str| text.trim().is_empty();
         self.problems.iter().find_map(|problem| {
             let why = match problem {
-                Problem { span: Some(span), .. } if !is_inside(span) => "points beyond the text",
-                Problem { what, .. } if is_empty(what) => "has no message",
-                Problem { suggestion: None, .. } => "has no remedy",
-                Problem { suggestion: Some(suggestion), .. }
+                ScenarioDiagnostic { span: Some(span), .. } if !is_inside(span) => {
+                    "points beyond the text"
+                }
+                ScenarioDiagnostic { what, .. } if is_empty(what) => "has no message",
+                ScenarioDiagnostic { suggestion: None, .. } => "has no remedy",
+                ScenarioDiagnostic { suggestion: Some(suggestion), .. }
                     if is_empty(&suggestion.to_string()) =>
                 {
                     "has an empty remedy"
                 }
-                Problem { .. } => return None,
+                ScenarioDiagnostic { .. } => return None,
             };
             Some(format!("this {why}: {problem:?}"))
         })
     }
 
     /// The source text and its errors.
-    pub(super) fn parts(&self) -> (&str, &[Problem]) {
+    pub(super) fn parts(&self) -> (&str, &[ScenarioDiagnostic]) {
         (&self.text, &self.problems)
     }
 

@@ -13,7 +13,7 @@ use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::compile::{FaultDefinition, merged};
-use super::knobs::Knobs;
+use super::config_variations::ConfigVariations;
 use super::schedule_entry::{ScheduleEntryFields, step_name};
 use super::{swarm_all, yaml};
 use sim_text::names::Names;
@@ -31,7 +31,7 @@ pub fn explicit(
 ) -> String {
     let tree = yaml::parse(text).expect("the text has been parsed before");
     let tree = swarm_all::expanded(&tree, facts).unwrap_or(tree);
-    let drawn_config = Knobs::of(&tree).drawn(seed);
+    let drawn_config = ConfigVariations::of(&tree).drawn(seed);
     let mut builder = ScenarioBuilder { tree, names, world };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);

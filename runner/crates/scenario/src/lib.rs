@@ -8,10 +8,11 @@
 
 #![forbid(unsafe_code)]
 
-mod added;
+mod added_entries;
 mod built_in;
 mod common_mistakes;
 mod compile;
+mod config_variations;
 mod corrected;
 mod counterexample;
 mod de;
@@ -19,7 +20,6 @@ mod error;
 mod explicit;
 mod fault_spec;
 pub mod json_schema;
-mod knobs;
 pub mod lines;
 mod matrix;
 mod overrides;
@@ -27,13 +27,13 @@ mod program_file;
 pub mod quantities;
 pub mod quantity;
 pub mod released;
-mod remedy;
 pub mod schedule_entry;
 mod schema;
 pub mod seeds;
 mod shape;
 mod source;
 mod splice;
+mod suggestion;
 mod swarm_all;
 mod tactics;
 mod unvaried;
@@ -61,24 +61,24 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{TrafficLimits, World};
 use sim_yaml::{Node, Value};
 
-pub use self::added::{AddedEntry, LISTS};
-pub use self::built_in::BuiltIn;
+pub use self::added_entries::{AddedEntry, LISTS};
+pub use self::built_in::BuiltInScenarios;
 pub use self::compile::{FaultDefinition, FaultOperandKind, InitialRoles};
+pub use self::config_variations::{ConfigVariations, Knobs};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub use self::counterexample::counterexample_scenario;
-pub use self::error::Problem;
+pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
-pub use self::knobs::Knobs;
 pub use self::matrix::{Cell as MatrixCell, Matrix};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
-pub use self::remedy::SuggestedFix;
-use self::remedy::{choose, did_you_mean, set_at, write};
-pub use self::seeds::Seeds;
+pub use self::seeds::{SeedRange, Seeds};
 pub use self::source::Source;
 pub use self::source::files_below;
+pub use self::suggestion::SuggestedFix;
+use self::suggestion::{choose, did_you_mean, set_at, write};
 use self::tactics::RunRandomiser;
 use sim_text::names::Names;
 use sim_text::suggest;
@@ -87,30 +87,31 @@ use sim_text::words::many;
 /// A scenario that is ready to run.
 pub struct Scenario<S: Subject> {
     /// Everything that does not depend on the protocol's types.
-    pub outline: Outline,
+    pub outline: ScenarioSettings,
     /// The protocol configuration of each node.
-    pub configs: Configs<ConfigOf<S>>,
-    /// The node configs for each combination of the [settings that vary by seed](Outline::knobs). Empty if none vary.
-    pub turned: Vec<Configs<ConfigOf<S>>>,
+    pub configs: NodeConfigs<ConfigOf<S>>,
+    /// The node configs for each combination of the [settings that vary by seed](ScenarioSettings::knobs). Empty if
+    /// none vary.
+    pub turned: Vec<NodeConfigs<ConfigOf<S>>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskOf<S>, ResultOf<S>>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
-    pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
+    pub asks: Vec<Vec<ScriptedClientRequest<TaskOf<S>>>>,
 }
 
 /// A type-erased scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
 /// by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
-    pub outline: Outline,
+    pub outline: ScenarioSettings,
     /// The ID of each node's protocol configuration.
-    pub configs: Configs<ConfigId>,
+    pub configs: NodeConfigs<ConfigId>,
     /// The node configs for each combination of the settings that vary by seed. Empty if none vary.
-    pub(crate) turned: Vec<Configs<ConfigId>>,
+    pub(crate) turned: Vec<NodeConfigs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
-    pub asks: Vec<Vec<Ask<TaskId>>>,
+    pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// The deadline for answering every request, regardless of faults.
@@ -136,7 +137,7 @@ pub struct CompiledScenario {
 
 /// The parts of a scenario that do not depend on the protocol's types.
 #[derive(Clone, Debug)]
-pub struct Outline {
+pub struct ScenarioSettings {
     /// The author's description; may be empty.
     pub about: String,
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
@@ -146,11 +147,11 @@ pub struct Outline {
     /// The ranges from which each seed picks random faults and settings, if the scenario has a `swarm` section.
     pub swarm: Option<Swarm>,
     /// The config values that vary by seed.
-    pub knobs: Knobs,
+    pub knobs: ConfigVariations,
     /// Decisions whose outcomes are fixed rather than random.
-    pub schedule: Vec<Decision>,
+    pub schedule: Vec<ScheduleItem>,
     /// The limits of an exhaustive search, if the scenario has them.
-    pub explore: Option<Explore>,
+    pub explore: Option<ExplorationLimits>,
     /// The line number and description of each triggered fault.
     pub traps: Vec<(usize, String)>,
     /// The seeds to run; never empty.
@@ -158,32 +159,41 @@ pub struct Outline {
     /// The coverage points and quantities to measure.
     pub measure: Vec<&'static str>,
     /// The expected properties and coverage points.
-    pub expect: Expect,
+    pub expect: ExpectedProperties,
     /// Whether a quorum is up and connected at some time after the last planned fault.
     pub quorum_remains: bool,
 }
 
+/// The former name of [`ScenarioSettings`], kept for backward compatibility.
+pub use self::ScenarioSettings as Outline;
+
 /// The limits of an exhaustive search over all runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explore {
+pub struct ExplorationLimits {
     /// Which faults may happen, and how often.
     pub budget: Budget,
     /// The maximum number of steps in a run, or `None` for no limit.
     pub depth: Option<u32>,
 }
 
+/// The former name of [`ExplorationLimits`], kept for backward compatibility.
+pub use self::ExplorationLimits as Explore;
+
 /// A scripted request from a workload client.
 #[derive(Clone, Debug)]
-pub struct Ask<T> {
+pub struct ScriptedClientRequest<T> {
     /// The time at which the request is sent.
     pub at: Time,
     /// The operation that the client performs.
     pub task: T,
 }
 
+/// The former name of [`ScriptedClientRequest`], kept for backward compatibility.
+pub use self::ScriptedClientRequest as Ask;
+
 /// A decision that the schedule fixes, with its source location.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Decision {
+pub struct ScheduleItem {
     /// The 1-based line number in the scenario, after overrides have been applied.
     pub line: usize,
     /// The decision's name as written, such as `message: A -> B Vote#3`.
@@ -192,17 +202,23 @@ pub struct Decision {
     pub chosen: ScheduledDecision,
 }
 
+/// The former name of [`ScheduleItem`], kept for backward compatibility.
+pub use self::ScheduleItem as Decision;
+
 /// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.
 #[derive(Clone, Debug)]
-pub struct Configs<C> {
+pub struct NodeConfigs<C> {
     usual: C,
     own: Vec<(NodeId, C)>,
     upgrades: Vec<C>,
 }
 
+/// The former name of [`NodeConfigs`], kept for backward compatibility.
+pub use self::NodeConfigs as Configs;
+
 /// The properties and coverage points that a scenario expects.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Expect {
+pub struct ExpectedProperties {
     /// Invariants that must hold in every run.
     pub always: Vec<&'static str>,
     /// Liveness properties, each with the time after the last fault by which it must hold.
@@ -214,6 +230,9 @@ pub struct Expect {
     /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
 }
+
+/// The former name of [`ExpectedProperties`], kept for backward compatibility.
+pub use self::ExpectedProperties as Expect;
 
 /// How many runs of a sweep must reach a coverage point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -247,7 +266,7 @@ impl fmt::Display for MinimumRuns {
     }
 }
 
-impl Expect {
+impl ExpectedProperties {
     /// Whether a property is checked in every run, because it is listed under `always` or `violated`.
     #[must_use]
     pub fn judges(&self, property: &str) -> bool {
@@ -261,9 +280,9 @@ impl Expect {
     }
 }
 
-impl<C> Configs<C> {
-    fn map<D>(&self, to: impl Fn(&C) -> D) -> Configs<D> {
-        Configs {
+impl<C> NodeConfigs<C> {
+    fn map<D>(&self, to: impl Fn(&C) -> D) -> NodeConfigs<D> {
+        NodeConfigs {
             usual: to(&self.usual),
             own: self.own.iter().map(|(node, own)| (*node, to(own))).collect(),
             upgrades: self.upgrades.iter().map(&to).collect(),
@@ -271,7 +290,7 @@ impl<C> Configs<C> {
     }
 }
 
-impl<C: Clone> Configs<C> {
+impl<C: Clone> NodeConfigs<C> {
     /// Returns the config of every node in a cluster of the given size.
     #[must_use]
     pub fn cluster(&self, nodes: u32) -> Cluster<C> {
@@ -294,7 +313,7 @@ impl<C: Clone> Configs<C> {
 impl<S: Subject> Scenario<S> {
     /// The node configs for a seed.
     #[must_use]
-    pub fn configs_of(&self, seed: u64) -> &Configs<ConfigOf<S>> {
+    pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigOf<S>> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
     }
 }
@@ -313,15 +332,19 @@ impl CompiledScenario {
     }
 
     /// The node configs for a seed.
-    pub fn configs_of(&self, seed: u64) -> &Configs<ConfigId> {
+    pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
     }
 
     /// Replaces the IDs with the protocol's typed values.
     fn typed<S: Subject>(self, terms: &ValueStoreOf<S>) -> Scenario<S> {
-        let typed =
-            |configs: &Configs<ConfigId>| configs.map(|config| terms.config_of(*config).clone());
-        let ask = |ask: &Ask<TaskId>| Ask { at: ask.at, task: terms.task_of(ask.task).clone() };
+        let typed = |configs: &NodeConfigs<ConfigId>| {
+            configs.map(|config| terms.config_of(*config).clone())
+        };
+        let ask = |ask: &ScriptedClientRequest<TaskId>| ScriptedClientRequest {
+            at: ask.at,
+            task: terms.task_of(ask.task).clone(),
+        };
         Scenario {
             configs: typed(&self.configs),
             turned: self.turned.iter().map(typed).collect(),
@@ -333,11 +356,11 @@ impl CompiledScenario {
 }
 
 fn configs_of<'a, C>(
-    usual: &'a Configs<C>,
-    turned: &'a [Configs<C>],
-    knobs: &Knobs,
+    usual: &'a NodeConfigs<C>,
+    turned: &'a [NodeConfigs<C>],
+    knobs: &ConfigVariations,
     seed: u64,
-) -> &'a Configs<C> {
+) -> &'a NodeConfigs<C> {
     match turned {
         [] => usual,
         turned => &turned[knobs.combination(seed)],
@@ -367,31 +390,35 @@ impl<'s> ParsedScenario<'s> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
         let problem = match tree.value {
             Value::Map(_) => return Ok(Self { source, tree }),
-            Value::Null => Problem::new("the scenario is empty").help(
+            Value::Null => ScenarioDiagnostic::new("the scenario is empty").help(
                 set_at(["protocol"], "raft").because("every scenario must specify its protocol"),
             ),
             Value::Scalar { .. } | Value::List(_) => {
                 let what = "a scenario must be a map of keys and values";
-                Problem::at(tree.span, what).help("start with `protocol: raft`")
+                ScenarioDiagnostic::at(tree.span, what).help("start with `protocol: raft`")
             }
         };
         Err(source.errors(vec![problem]))
     }
 
     /// Returns the scenario's protocol, which must be in `known`.
-    pub fn protocol(&self, known: &[&str], built_in: BuiltIn) -> Result<&str, ScenarioErrors> {
+    pub fn protocol(
+        &self,
+        known: &[&str],
+        built_in: BuiltInScenarios,
+    ) -> Result<&str, ScenarioErrors> {
         let list = suggest::list(known.iter().copied(), "or");
         let problem = match self.tree.get("protocol") {
             None => {
                 let what = "missing required key `protocol`";
                 match misspelt(&self.tree, "protocol") {
-                    Some(key) => Problem::at(key.span.clone(), what)
+                    Some(key) => ScenarioDiagnostic::at(key.span.clone(), what)
                         .help(write("protocol").in_words("did you mean `protocol`?")),
                     None => {
                         let first = known.first().copied().unwrap_or("raft");
                         let help = set_at(["protocol"], first);
                         let help = help.in_words(format!("write `protocol: NAME`: {list}"));
-                        Problem::new(what).help(help)
+                        ScenarioDiagnostic::new(what).help(help)
                     }
                 }
             }
@@ -407,11 +434,14 @@ impl<'s> ParsedScenario<'s> {
                         help += ". To run your own protocol, use `cargo run --` in its crate instead \
                              of `sim`";
                     }
-                    Problem::at(node.span.clone(), format!("unknown protocol `{name}`"))
+                    ScenarioDiagnostic::at(node.span.clone(), format!("unknown protocol `{name}`"))
                         .help(meant.in_words(help))
                 }
-                None => Problem::at(node.span.clone(), "`protocol` must be the name of a protocol")
-                    .help(choose(known.iter().copied(), format!("the protocols are {list}"))),
+                None => ScenarioDiagnostic::at(
+                    node.span.clone(),
+                    "`protocol` must be the name of a protocol",
+                )
+                .help(choose(known.iter().copied(), format!("the protocols are {list}"))),
             },
         };
         Err(self.source.errors(vec![problem]))
@@ -424,7 +454,7 @@ impl<'s> ParsedScenario<'s> {
 /// If the text is not YAML or names no known protocol.
 pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioErrors> {
     ParsedScenario::new(source)?
-        .protocol(known, released::shipped_or(BuiltIn::NONE))
+        .protocol(known, released::shipped_or(BuiltInScenarios::NONE))
         .map(String::from)
 }
 
@@ -457,7 +487,9 @@ where
     {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
              `measured`, `queue` or `swarm: all`";
-        return Err(source.errors(vec![Problem::new(what).help("run it through a `Catalogue`")]));
+        return Err(
+            source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
+        );
     }
     Ok(compiled.typed(&terms))
 }

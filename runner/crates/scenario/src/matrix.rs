@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use sim_yaml::{Node, Value, in_brackets};
 
-use super::error::{Problem, ScenarioErrors};
+use super::error::{ScenarioDiagnostic, ScenarioErrors};
 use super::source::Source;
 use super::splice::{self, TextReplacement};
 use super::{overrides, yaml};
@@ -83,14 +83,15 @@ fn without_grid(text: &str) -> String {
     format!("{}{with}{lines}{}", &text[..at.start], &text[at.end..])
 }
 
-fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
+fn matrix(grid: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Matrix {
     let mut matrix = Matrix {
         axes: Vec::new(),
         cells: vec![Cell { labels: Vec::new(), overrides: Vec::new(), places: Vec::new() }],
     };
     if grid.entries().is_empty() {
         problems.push(
-            Problem::at(grid.span.clone(), "`matrix` must contain at least one axis").help(EXAMPLE),
+            ScenarioDiagnostic::at(grid.span.clone(), "`matrix` must contain at least one axis")
+                .help(EXAMPLE),
         );
     }
     for (name, values) in grid.entries() {
@@ -98,7 +99,8 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
         let choices = choices(name, values, problems);
         if matrix.cells.len().saturating_mul(choices.len()) > MAX_CELLS {
             let what = "this matrix produces too many combinations";
-            problems.push(Problem::at(grid.span.clone(), what).help("the limit is 1_000"));
+            problems
+                .push(ScenarioDiagnostic::at(grid.span.clone(), what).help("the limit is 1_000"));
             return matrix;
         }
         let with = |cell: &Cell, choice: &Cell| Cell {
@@ -115,7 +117,7 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
 }
 
 /// The choices on an axis: either a list of values for one key, or named groups of overrides.
-fn choices(axis: &str, values: &Node, problems: &mut Vec<Problem>) -> Vec<Cell> {
+fn choices(axis: &str, values: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Vec<Cell> {
     let choices: Vec<Cell> = match &values.value {
         Value::List(values) => values.iter().map(|value| plain(axis, value)).collect(),
         Value::Map(named) => {
@@ -125,7 +127,7 @@ fn choices(axis: &str, values: &Node, problems: &mut Vec<Problem>) -> Vec<Cell> 
     };
     if choices.is_empty() {
         let what = format!("matrix axis `{axis}` must list at least one value");
-        problems.push(Problem::at(values.span.clone(), what).help(EXAMPLE));
+        problems.push(ScenarioDiagnostic::at(values.span.clone(), what).help(EXAMPLE));
     }
     choices
 }
@@ -135,12 +137,12 @@ fn plain(key: &str, value: &Node) -> Cell {
     Cell { overrides: vec![format!("{key}={value}")], labels: vec![value], places: vec![place] }
 }
 
-fn together(name: &Node, keys: &Node, problems: &mut Vec<Problem>) -> Cell {
+fn together(name: &Node, keys: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Cell {
     let label = name.text().unwrap_or_default();
     if !matches!(keys.value, Value::Map(_) | Value::Null) {
         let what = format!("`{label}` must set at least one key");
         let help = format!("list keys and their values, as in {label}: {{ network.loss: 5% }}");
-        problems.push(Problem::at(keys.span.clone(), what).help(help));
+        problems.push(ScenarioDiagnostic::at(keys.span.clone(), what).help(help));
     }
     let set = |(key, value): &(Node, Node)| {
         format!("{}={}", key.text().unwrap_or_default(), in_brackets(value))

@@ -3,7 +3,7 @@
 
 use sim_yaml::{Node, Value};
 
-use super::error::Problem;
+use super::error::ScenarioDiagnostic;
 use super::splice::{self, follow, plain, quoted};
 use super::swarm_all::{ALL, EXTENDS};
 use super::yaml;
@@ -11,15 +11,16 @@ use super::yaml;
 /// The reason why an override could not be applied.
 pub(super) enum OverrideError {
     /// The override is invalid.
-    Override(Problem),
+    Override(ScenarioDiagnostic),
     /// The scenario itself cannot be read.
-    Scenario(Problem),
+    Scenario(ScenarioDiagnostic),
 }
 
 /// Applies an override of the form `path=value` to a scenario's text, replacing or adding that value.
 pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
-    let refuse =
-        |what: &str, help: &str| Err(OverrideError::Override(Problem::new(what).help(help)));
+    let refuse = |what: &str, help: &str| {
+        Err(OverrideError::Override(ScenarioDiagnostic::new(what).help(help)))
+    };
     let form = "write path=value, as in --set network.loss=2%";
     let Some((path, value)) = given.split_once('=') else {
         return refuse("missing `=` in this override", form);

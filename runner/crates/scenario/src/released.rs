@@ -2,17 +2,17 @@
 
 use std::sync::OnceLock;
 
-use crate::BuiltIn;
+use crate::BuiltInScenarios;
 
-static SHIPPED: OnceLock<BuiltIn> = OnceLock::new();
+static SHIPPED: OnceLock<BuiltInScenarios> = OnceLock::new();
 
 /// Makes these scenarios available by name throughout the process, overriding those of any catalogue. Only the first
 /// call has an effect.
 pub fn ship(scenarios: &'static [(&'static str, &'static str)]) {
-    SHIPPED.get_or_init(|| BuiltIn::new(scenarios));
+    SHIPPED.get_or_init(|| BuiltInScenarios::new(scenarios));
 }
 
 /// The scenarios that were passed to [`ship`], or `fallback` if it was never called.
-pub fn shipped_or(fallback: BuiltIn) -> BuiltIn {
+pub fn shipped_or(fallback: BuiltInScenarios) -> BuiltInScenarios {
     SHIPPED.get().copied().unwrap_or(fallback)
 }

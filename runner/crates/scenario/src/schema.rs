@@ -14,7 +14,7 @@ use sim_core::units::{Bandwidth, ClockJump, Drift, InclusiveRange, Ppm, Rate};
 
 use super::de::{MapEntries, OneOrMore, Spanned};
 use super::fault_spec::FaultSpec;
-use super::seeds::Seeds;
+use super::seeds::SeedRange;
 
 /// An optional key, with its source position.
 pub(super) type OptionalField<T> = Option<Spanned<T>>;
@@ -397,7 +397,7 @@ pub(super) struct RunSpec {
     pub(super) chaos: OptionalField<Duration>,
     pub(super) calm: OptionalField<Duration>,
     pub(super) until: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) seeds: OptionalField<Seeds>,
+    pub(super) seeds: OptionalField<SeedRange>,
 }
 
 #[derive(Deserialize)]

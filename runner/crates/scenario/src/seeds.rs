@@ -7,7 +7,10 @@ use serde::de::{Deserialize, Deserializer, Error};
 
 /// A range of seeds, never empty.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Seeds(pub Range<u64>);
+pub struct SeedRange(pub Range<u64>);
+
+/// The former name of [`SeedRange`], kept for backward compatibility.
+pub use self::SeedRange as Seeds;
 
 /// A selection of seeds, as written in a scenario or on the command line.
 pub enum SeedSpec {
@@ -61,7 +64,7 @@ pub fn parse(text: &str) -> Result<SeedSpec, String> {
     Ok(SeedSpec::Range(from..to))
 }
 
-impl FromStr for Seeds {
+impl FromStr for SeedRange {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -78,7 +81,7 @@ impl FromStr for Seeds {
     }
 }
 
-impl<'de> Deserialize<'de> for Seeds {
+impl<'de> Deserialize<'de> for SeedRange {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
     }
@@ -92,10 +95,10 @@ mod tests {
 
     #[test]
     fn seeds_are_half_open_and_never_empty() {
-        assert_eq!("0..1_000".parse(), Ok(Seeds(0..1_000)));
-        assert_eq!("7".parse(), Ok(Seeds(0..7)));
-        assert_eq!(" 0 .. 9 ".parse(), Ok(Seeds(0..9)));
-        assert_eq!("0..18446744073709551615".parse(), Ok(Seeds(0..u64::MAX)));
+        assert_eq!("0..1_000".parse(), Ok(SeedRange(0..1_000)));
+        assert_eq!("7".parse(), Ok(SeedRange(0..7)));
+        assert_eq!(" 0 .. 9 ".parse(), Ok(SeedRange(0..9)));
+        assert_eq!("0..18446744073709551615".parse(), Ok(SeedRange(0..u64::MAX)));
         for text in [
             "0",
             "3..3",
@@ -111,7 +114,7 @@ mod tests {
             "1 000",
             "99999999999999999999",
         ] {
-            assert!(text.parse::<Seeds>().is_err(), "{text}");
+            assert!(text.parse::<SeedRange>().is_err(), "{text}");
         }
     }
 }

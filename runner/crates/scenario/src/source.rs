@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use serde::de::DeserializeOwned;
 use sim_yaml::Node;
 
-use super::error::{Problem, ScenarioErrors};
+use super::error::{ScenarioDiagnostic, ScenarioErrors};
 use super::splice::follow;
-use super::{BuiltIn, de, overrides, released, warnings, yaml};
+use super::{BuiltInScenarios, de, overrides, released, warnings, yaml};
 use sim_text::{paths, suggest};
 
 /// The source text of a scenario, with all overrides applied.
@@ -40,12 +40,15 @@ impl Source {
     /// # Errors
     /// Fails if the file cannot be read. The error suggests a fix.
     pub fn read(path: impl AsRef<Path>) -> Result<Self, ScenarioErrors> {
-        Self::find(path, released::shipped_or(BuiltIn::NONE))
+        Self::find(path, released::shipped_or(BuiltInScenarios::NONE))
     }
 
     /// Like [`read`](Self::read), but takes the built-in scenarios as an argument.
     #[doc(hidden)]
-    pub fn find(path: impl AsRef<Path>, built_in: BuiltIn) -> Result<Self, ScenarioErrors> {
+    pub fn find(
+        path: impl AsRef<Path>,
+        built_in: BuiltInScenarios,
+    ) -> Result<Self, ScenarioErrors> {
         let path = path.as_ref();
         let named = in_scenarios(path);
         let is_name = path.is_relative() && !path.exists() && named.is_file();
@@ -74,7 +77,7 @@ impl Source {
 
     /// Whether `path` names a file or a built-in scenario.
     #[doc(hidden)]
-    pub fn exists(path: &Path, built_in: BuiltIn) -> bool {
+    pub fn exists(path: &Path, built_in: BuiltInScenarios) -> bool {
         path.is_file() || built_in.find(path).is_some()
     }
 
@@ -187,7 +190,7 @@ impl Source {
         yaml::parse(&self.text).is_ok_and(|tree| follow(&tree, keys).is_some())
     }
 
-    pub(super) fn errors(&self, problems: Vec<Problem>) -> ScenarioErrors {
+    pub(super) fn errors(&self, problems: Vec<ScenarioDiagnostic>) -> ScenarioErrors {
         let path = paths::shown(&self.path);
         ScenarioErrors::new(&path, &self.text, problems).with_overrides(&self.overrides)
     }
@@ -212,13 +215,13 @@ fn name(path: &Path) -> String {
 }
 
 /// Reads a file, or a pipe created by the shell's process substitution.
-fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
+fn bytes(path: &Path, built_in: BuiltInScenarios) -> Result<Vec<u8>, ScenarioDiagnostic> {
     if path.is_dir() {
         return Err(directory(path));
     }
     if is_named_pipe(path) {
         let help = "reading from a pipe could block forever; write its contents to a file first";
-        return Err(Problem::new("expected a file, found a named pipe").help(help));
+        return Err(ScenarioDiagnostic::new("expected a file, found a named pipe").help(help));
     }
     let mut bytes = Vec::new();
     // Limit how much is read, because some files, such as /dev/zero, have no end.
@@ -226,7 +229,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
     match File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes)) {
         Ok(_) if bytes.len() as u64 == most => {
             let help = "the limit is 4 MB; is this the right file?";
-            Err(Problem::new("this file is too large").help(help))
+            Err(ScenarioDiagnostic::new("this file is too large").help(help))
         }
         Ok(_) => Ok(bytes),
         // A browser has no file system and reports `Unsupported`, so treat that as a missing file too.
@@ -235,11 +238,11 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
         }
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
             let help = "the file exists: ask its owner for read access";
-            Err(Problem::new("cannot read this file: permission denied").help(help))
+            Err(ScenarioDiagnostic::new("cannot read this file: permission denied").help(help))
         }
         Err(error) => {
             let help = "a scenario must be a readable YAML file";
-            Err(Problem::new(format!("cannot read this file: {error}")).help(help))
+            Err(ScenarioDiagnostic::new(format!("cannot read this file: {error}")).help(help))
         }
     }
 }
@@ -258,14 +261,14 @@ const fn is_named_pipe(_: &Path) -> bool {
     false
 }
 
-fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
+fn decode(bytes: Vec<u8>) -> Result<String, ScenarioDiagnostic> {
     let text = match bytes[..] {
         [0xff, 0xfe, ref units @ ..] => from_utf16(units, u16::from_le_bytes)?,
         [0xfe, 0xff, ref units @ ..] => from_utf16(units, u16::from_be_bytes)?,
         _ => String::from_utf8(bytes).map_err(|error| {
             let at = error.utf8_error().valid_up_to();
             let line = 1 + error.as_bytes()[..at].iter().filter(|&&byte| byte == b'\n').count();
-            Problem::new(format!("invalid UTF-8 at byte {at} (line {line})"))
+            ScenarioDiagnostic::new(format!("invalid UTF-8 at byte {at} (line {line})"))
                 .help("save the file as UTF-8")
         })?,
     };
@@ -273,21 +276,22 @@ fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
     // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as whitespace.
     let text = with_plain_lines(text.replace('\u{a0}', " "));
     if text.trim().is_empty() {
-        return Err(
-            Problem::new("this file is empty").help("start with a line such as `protocol: raft`")
-        );
+        return Err(ScenarioDiagnostic::new("this file is empty")
+            .help("start with a line such as `protocol: raft`"));
     }
     Ok(text)
 }
 
 /// Decodes UTF-16, which Windows PowerShell produces when output is redirected with `>`.
-fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
+fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, ScenarioDiagnostic> {
     let (pairs, rest) = bytes.as_chunks();
     let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
     let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
     text.ok_or_else(|| {
-        Problem::new("this file starts with a UTF-16 byte order mark, but is not valid UTF-16")
-            .help("save the file as UTF-8")
+        ScenarioDiagnostic::new(
+            "this file starts with a UTF-16 byte order mark, but is not valid UTF-16",
+        )
+        .help("save the file as UTF-8")
     })
 }
 
@@ -301,8 +305,8 @@ fn with_plain_lines(text: String) -> String {
     lines.collect::<Vec<_>>().join(CRLF)
 }
 
-fn directory(path: &Path) -> Problem {
-    let problem = Problem::new("expected a scenario file, found a folder");
+fn directory(path: &Path) -> ScenarioDiagnostic {
+    let problem = ScenarioDiagnostic::new("expected a scenario file, found a folder");
     match &entries(path, is_yaml)[..] {
         [] => problem.help("specify a file in this folder"),
         [.., one] => problem
@@ -311,14 +315,14 @@ fn directory(path: &Path) -> Problem {
 }
 
 /// Builds the error for a missing file, suggesting a similarly named file, built-in scenario or folder.
-fn missing(path: &Path, built_in: BuiltIn) -> Problem {
+fn missing(path: &Path, built_in: BuiltInScenarios) -> ScenarioDiagnostic {
     let folder = paths::folder_of(path);
     let name = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
     let near = entries(folder, is_yaml);
     let wanted = stem(&name(path).unwrap_or_default());
     let problem = match folder.is_dir() {
-        true => Problem::new("no such file"),
-        false => Problem::new(format!("the folder {} does not exist", folder.display())),
+        true => ScenarioDiagnostic::new("no such file"),
+        false => ScenarioDiagnostic::new(format!("the folder {} does not exist", folder.display())),
     };
     let stems: Vec<String> = near.iter().map(|name| stem(name)).collect();
     if let Some(meant) = suggest::closest(&wanted, stems.iter().map(String::as_str))
@@ -329,7 +333,7 @@ fn missing(path: &Path, built_in: BuiltIn) -> Problem {
     let typed = stem(&paths::shown(path));
     let typed = typed.trim_start_matches("./").trim_start_matches("scenarios/");
     if let Some(help) = built_in_beside(typed, built_in) {
-        return Problem::new("no such scenario").help(help);
+        return ScenarioDiagnostic::new("no such scenario").help(help);
     }
     if !folder.is_dir() {
         let above =
@@ -357,7 +361,7 @@ fn stem(name: &str) -> String {
 }
 
 /// Suggests the built-in scenario closest to a misspelt name, or lists those in the same folder.
-fn built_in_beside(typed: &str, built_in: BuiltIn) -> Option<String> {
+fn built_in_beside(typed: &str, built_in: BuiltInScenarios) -> Option<String> {
     let folder = |name: &str| name.rsplit_once('/').map(|(folder, _)| folder.to_owned());
     let wanted = folder(typed);
     let names = || built_in.names();

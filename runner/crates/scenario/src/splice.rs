@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use sim_yaml::{Node, Value};
 
-use super::error::Problem;
+use super::error::ScenarioDiagnostic;
 
 /// A byte range and its replacement text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,20 +29,23 @@ pub(super) fn set(
     tree: &Node,
     keys: &[&str],
     value: &str,
-) -> Result<TextReplacement, Problem> {
+) -> Result<TextReplacement, ScenarioDiagnostic> {
     let mut node = tree;
     let mut edge = extent(text, tree);
     for (depth, key) in keys.iter().enumerate() {
         let (above, rest) = (keys[..depth].join("."), &keys[depth..]);
         if node.borrowed {
             let what = format!("`{above}` is an alias for a value defined elsewhere");
-            return Err(Problem::new(what).help("edit the file instead"));
+            return Err(ScenarioDiagnostic::new(what).help("edit the file instead"));
         }
         match &node.value {
             Value::Map(entries) => match node.entry(key) {
                 Some((key, _)) if key.borrowed => {
-                    return Err(Problem::new(format!("`{}` comes from a merge key", rest[0]))
-                        .help("edit the file instead"));
+                    return Err(ScenarioDiagnostic::new(format!(
+                        "`{}` comes from a merge key",
+                        rest[0]
+                    ))
+                    .help("edit the file instead"));
                 }
                 Some((key, found)) => {
                     edge = value_of(text, key, found);
@@ -62,7 +65,7 @@ pub(super) fn set(
                         1 => "the only valid index is 0".into(),
                         many => format!("the valid indices are 0 to {}", many - 1),
                     };
-                    return Err(Problem::new(what).help(help));
+                    return Err(ScenarioDiagnostic::new(what).help(help));
                 }
             },
             Value::Null => {
@@ -71,9 +74,8 @@ pub(super) fn set(
             Value::Scalar { text, .. } => {
                 let what =
                     format!("cannot set a key inside `{above}`: its value, `{text}`, is not a map");
-                return Err(
-                    Problem::new(what).help(format!("override the whole value instead: {above}=…"))
-                );
+                return Err(ScenarioDiagnostic::new(what)
+                    .help(format!("override the whole value instead: {above}=…")));
             }
         }
     }

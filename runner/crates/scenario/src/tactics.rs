@@ -19,7 +19,7 @@ use sim_core::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
 use sim_core::world::{Endpoint, World};
 use sim_yaml::Node;
 
-use crate::Expect;
+use crate::ExpectedProperties;
 use crate::swarm_all::{at, percent, weight};
 
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
@@ -64,7 +64,7 @@ impl RunRandomiser {
     pub(crate) fn new(
         written: &Node,
         facts: &ProtocolMetadata,
-        expect: &Expect,
+        expect: &ExpectedProperties,
         spares_nodes: bool,
     ) -> Self {
         let model = &facts.fault_model;

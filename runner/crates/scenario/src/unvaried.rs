@@ -5,7 +5,7 @@ use sim_core::fault::{Fault, FaultCategory};
 use sim_text::words::many;
 use sim_yaml::Node;
 
-use crate::Outline;
+use crate::ScenarioSettings;
 use crate::tactics::RunRandomiser;
 
 /// The maximum number of unused request types to list by name. The protocol for external programs defines dozens, most
@@ -16,10 +16,12 @@ const MAX_LISTED: usize = 15;
 pub(crate) fn unvaried(
     tree: &Node,
     facts: &ProtocolMetadata,
-    outline: &Outline,
+    outline: &ScenarioSettings,
     tactics: Option<&RunRandomiser>,
 ) -> Vec<String> {
-    let Outline { swarm: Some(swarm), world, knobs, .. } = outline else { return Vec::new() };
+    let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
+        return Vec::new();
+    };
     let mut fixed = Vec::new();
     let size = swarm.node_count.first().copied().unwrap_or(world.nodes);
     if swarm.node_count.iter().all(|other| *other == size) {

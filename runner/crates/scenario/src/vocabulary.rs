@@ -31,7 +31,7 @@ pub const STALENESS: &str = "staleness";
 /// The names that a scenario can use with a protocol: its roles, messages, properties and so on, including built-in
 /// ones.
 #[derive(Clone, Default, Debug)]
-pub struct Vocabulary {
+pub struct ProtocolVocabulary {
     /// The name of the protocol.
     pub protocol: &'static str,
     /// The roles that a node can have, such as `leader`.
@@ -62,11 +62,14 @@ pub struct Vocabulary {
     pub eventually: Vec<&'static str>,
 }
 
+/// The former name of [`ProtocolVocabulary`], kept for backward compatibility.
+pub use self::ProtocolVocabulary as Vocabulary;
+
 /// The built-in properties that are checked in every run, even if the scenario does not list them.
 pub(crate) const ALWAYS_CHECKED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
 
-impl Vocabulary {
+impl ProtocolVocabulary {
     /// Returns the vocabulary of protocol `S`.
     #[must_use]
     pub fn of<S: Subject>() -> Self {

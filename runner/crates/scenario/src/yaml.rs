@@ -2,12 +2,12 @@
 
 use sim_yaml::Node;
 
-use super::error::Problem;
+use super::error::ScenarioDiagnostic;
 use super::quantities;
-use super::remedy::SuggestedFix;
+use super::suggestion::SuggestedFix;
 
 /// Parses one document and normalises the quantities in it.
-pub(super) fn parse(text: &str) -> Result<Node, Problem> {
+pub(super) fn parse(text: &str) -> Result<Node, ScenarioDiagnostic> {
     match sim_yaml::read(text) {
         Ok(mut tree) => {
             quantities::normalise(&mut tree);
@@ -15,7 +15,7 @@ pub(super) fn parse(text: &str) -> Result<Node, Problem> {
         }
         Err(wrong) => {
             let suggestion = SuggestedFix::of_text(wrong.help, wrong.correction);
-            Err(Problem::at(wrong.span, wrong.error).help(suggestion))
+            Err(ScenarioDiagnostic::at(wrong.span, wrong.error).help(suggestion))
         }
     }
 }

@@ -8,13 +8,13 @@ use sim_record::run::stopwatch::Stopwatch;
 
 /// An optional wall-clock time limit for one or more sweeps.
 #[derive(Clone, Copy)]
-pub struct Budget {
+pub struct TimeBudget {
     clock: Stopwatch,
     from: Duration,
     until: Option<Duration>,
 }
 
-impl Budget {
+impl TimeBudget {
     /// How long a sweep may exceed its budget to finish its first seed, without which it has no result.
     pub const GRACE: Duration = Duration::from_secs(5);
 
@@ -110,11 +110,11 @@ mod tests {
     #[test]
     fn sweeps_share_the_remaining_time() {
         let hours = |hours: u64| Duration::from_secs(hours * 3_600);
-        let budget = Budget::new(Some(hours(8)));
+        let budget = TimeBudget::new(Some(hours(8)));
         let share = budget.share(4).left().expect("the budget has a limit");
         assert!(share <= hours(2) && share > hours(1), "{share}");
         assert!(budget.share(0).left() > Some(hours(7)), "the last one gets the rest");
-        assert!(!budget.is_over() && Budget::new(Some(Duration::ZERO)).is_over());
-        assert!(!Budget::new(None).share(3).is_over(), "an unlimited budget never runs out");
+        assert!(!budget.is_over() && TimeBudget::new(Some(Duration::ZERO)).is_over());
+        assert!(!TimeBudget::new(None).share(3).is_over(), "an unlimited budget never runs out");
     }
 }

@@ -21,7 +21,7 @@ pub use self::RunDivergence as Parting;
 /// interrupts them.
 pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergence> {
     let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
-    let (first, second) = watch::in_time(twice)?;
+    let (first, second) = watch::unless_interrupted(twice)?;
     let longest = first.len().max(second.len());
     let event = (0..longest).find(|&event| {
         let fingerprint = |run: &[(u64, String)]| run.get(event).map(|entry| entry.0);

@@ -6,9 +6,9 @@
 
 mod counterfactual;
 mod divergence;
+mod event_summary;
 mod evidence;
 mod failure_curve;
-mod link;
 mod passing;
 mod recorded;
 mod violation_time;
@@ -21,14 +21,14 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::progress::Spinner;
-use sim_record::chronicle::{EventId, EventKind, RunTrace};
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::variation::{Decision, Variation};
+use sim_record::run_trace::{EventId, EventKind, RunTrace};
+use sim_record::variation::{RandomDecision, RunVariation};
 
+pub use self::event_summary::EventSummary;
 use self::evidence::EvidenceSelector;
-pub use self::evidence::{StateAboutPeer, Step};
-pub use self::link::EventSummary;
+pub use self::evidence::{EvidenceStep, StateAboutPeer};
 use self::passing::PassingRuns;
 use self::recorded::RecordedRun;
 use self::workers::VariationRunner;
@@ -70,7 +70,7 @@ pub struct Explanation {
     /// at which the run could end and still violate it.
     pub broken_ns: u64,
     /// The steps most relevant to the violation, in chronological order.
-    pub evidence: Vec<Step>,
+    pub evidence: Vec<EvidenceStep>,
     /// The first step that behaves differently with the bug switched off, if such a version is available for
     /// comparison.
     pub first_difference: Option<EventSummary>,
@@ -82,7 +82,7 @@ pub struct Explanation {
     /// The closest run that differs in one decision and passes, or at least fails later.
     pub sibling: Option<Counterfactual>,
     /// How likely the violation was at different points in the run.
-    pub futures: Option<FailureCurve>,
+    pub futures: Option<FailureRateCurve>,
     /// Whether the analysis finished without running out of time or being interrupted.
     pub is_complete: bool,
 }
@@ -126,7 +126,7 @@ pub struct Divergence {
 /// The failure rate over time. Each point replays the run up to some time, continues it with fresh random choices, and
 /// counts the continuations that still fail.
 #[derive(Clone, Debug, Serialize)]
-pub struct FailureCurve {
+pub struct FailureRateCurve {
     /// The number of reruns with fresh random choices that were made for each point.
     pub of_each: u64,
     /// A rerun counts as failing if it violates the property by this time.
@@ -137,7 +137,7 @@ pub struct FailureCurve {
     pub lost: Option<SteepestRiseInterval>,
 }
 
-impl FailureCurve {
+impl FailureRateCurve {
     /// Whether every rerun fails, which means that the violation does not depend on random choices.
     pub fn all_fail(&self) -> bool {
         self.points.iter().all(|point| point.failing == self.of_each)
@@ -156,7 +156,7 @@ pub struct FailureRateSample {
 /// The interval between two adjacent points in which the failure rate rises most.
 #[derive(Clone, Debug, Serialize)]
 pub struct SteepestRiseInterval {
-    /// The index in [`FailureCurve::points`] of the point at which the interval ends.
+    /// The index in [`FailureRateCurve::points`] of the point at which the interval ends.
     pub point: usize,
     /// The events in this interval that may have caused the violation.
     pub events: Vec<EventSummary>,
@@ -171,14 +171,14 @@ struct FailingRun<'a> {
     /// All events that the violation may depend on.
     past: BTreeSet<EventId>,
     /// The random decisions of the run, in the order in which they were made.
-    decisions: Vec<Decision>,
+    decisions: Vec<RandomDecision>,
     /// When the violation happened.
     violated_at: Time,
 }
 
 impl FailingRun<'_> {
     /// The decisions that the violation may depend on.
-    fn relevant_decisions(&self) -> impl DoubleEndedIterator<Item = &Decision> {
+    fn relevant_decisions(&self) -> impl DoubleEndedIterator<Item = &RandomDecision> {
         let numbers: BTreeSet<u64> =
             self.past.iter().map(|id| self.run.event(*id).number).collect();
         self.decisions.iter().filter(move |decision| numbers.contains(&decision.event))
@@ -216,9 +216,9 @@ pub fn explain(
     let past = run.past_of_violation();
     let evidence = EvidenceSelector::of(&run, &lines, &past);
     let difference = options.control.and_then(|control| {
-        let until_violation = Variation {
+        let until_violation = RunVariation {
             until: Some(seen.saturating_add(Duration::from_nanos(1))),
-            ..Variation::default()
+            ..RunVariation::default()
         };
         let (other, _) = control.chronicle_with_lines(seed, &until_violation, has_states);
         divergence::first_difference(&run, &other)
@@ -239,7 +239,7 @@ pub fn explain(
     let violated_at = violation_time::violated_at(&workers, &run, seen);
     explanation.broken_ns = violated_at.as_nanos();
     explanation.faults = faults(&run, violated_at);
-    let decisions = scenario.decisions(seed, &Variation::default());
+    let decisions = scenario.decisions(seed, &RunVariation::default());
     let case = FailingRun { workers, run: &run, past, decisions, violated_at };
     // Record a few passing seeds first, because the search for a preventing change may use up the remaining time.
     if has_states {

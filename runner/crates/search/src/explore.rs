@@ -6,9 +6,9 @@ use std::thread;
 use sim_core::explore::Workers;
 
 /// Distributes the work of an exhaustive search over this many threads.
-pub struct Threads(pub usize);
+pub struct WorkerThreads(pub usize);
 
-impl Workers for Threads {
+impl Workers for WorkerThreads {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let threads = self.0.min(work.len());
         if threads < 2 {
@@ -43,7 +43,8 @@ mod tests {
     #[test]
     fn results_come_in_the_order_of_the_work() {
         for threads in 1..5 {
-            let squares = Threads(threads).share((0..100).collect(), |number: u64| number * number);
+            let squares =
+                WorkerThreads(threads).share((0..100).collect(), |number: u64| number * number);
             assert_eq!(squares, (0..100).map(|number| number * number).collect::<Vec<_>>());
         }
     }

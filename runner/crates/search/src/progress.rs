@@ -6,8 +6,8 @@ use std::io::{self, IsTerminal, Write};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use sim_core::Duration;
 
-use crate::budget::Budget;
-use crate::sweep::{RunningSeed, SweepEvent, taking_long};
+use crate::budget::TimeBudget;
+use crate::sweep::{RunningSeed, SweepEvent, describe_slow_seeds};
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
 use sim_record::summary::Summary;
 use sim_text::durations::spent;
@@ -72,15 +72,15 @@ impl StatusLine {
 }
 
 /// Shows the progress of a sweep.
-pub struct Progress {
+pub struct SweepProgress {
     line: StatusLine,
     what: String,
-    budget: Budget,
+    budget: TimeBudget,
 }
 
-impl Progress {
+impl SweepProgress {
     /// Creates the progress display for a sweep of `seeds` seeds. `what` labels the work, such as `run` or `run again`.
-    pub fn new(what: impl Into<String>, seeds: u64, is_quiet: bool, budget: Budget) -> Self {
+    pub fn new(what: impl Into<String>, seeds: u64, is_quiet: bool, budget: TimeBudget) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(seeds), is_quiet), what: what.into(), budget }
     }
 
@@ -98,7 +98,7 @@ impl Progress {
         let Some(now) = self.line.due() else { return };
         let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);
         let failed = failed(summary);
-        let long = taking_long(under_way);
+        let long = describe_slow_seeds(under_way);
         let speed = grouped(speed_up(summary.simulated_ns, now));
         // The remaining time can only be estimated once a seed has finished.
         let estimate = all.filter(|_| summary.ran > 0).map(|all| left(now, summary.ran, all));

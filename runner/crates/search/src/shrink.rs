@@ -14,6 +14,7 @@
 mod budget;
 mod coarse;
 mod control;
+mod crash_steps;
 mod draft;
 mod header;
 mod lists;
@@ -22,7 +23,6 @@ mod nodes;
 mod oracle;
 mod pins;
 mod preconditions;
-mod recount;
 mod recovery;
 mod requests;
 mod search;
@@ -52,8 +52,8 @@ use self::preconditions::Preconditions;
 use self::search::Shrinker;
 use self::signature::{FailureMatcher, MatchStrictness};
 
-pub use self::control::{Control, ControlResult};
-pub use self::header::{Origin, ScenarioHeader};
+pub use self::control::{ReferenceImplementation, ReferenceRunResult};
+pub use self::header::{FailureOrigin, ScenarioHeader};
 pub use self::size::CounterexampleSize;
 
 /// The run to shrink, and the resources that the search may use.
@@ -71,7 +71,7 @@ pub struct ShrinkOptions<'a> {
     /// Whether the faults were generated from the seed rather than written by the user.
     pub has_drawn_faults: bool,
     /// The correct implementation that must pass the result.
-    pub control: &'a Control,
+    pub control: &'a ReferenceImplementation,
     /// The number of threads.
     pub jobs: usize,
     /// Whether the shrunk scenario must pass when its faults are removed, provided that the original does.
@@ -85,14 +85,14 @@ pub struct ShrinkOptions<'a> {
     /// The progress indicator.
     pub progress: &'a Spinner,
     /// Receives the best result so far while the search runs.
-    pub known: &'a BestSoFar,
+    pub known: &'a SharedBestResult,
 }
 
 /// The best result so far, which a caller can take without waiting for the search to end.
 #[derive(Default)]
-pub struct BestSoFar(Mutex<Option<ShrinkResult>>);
+pub struct SharedBestResult(Mutex<Option<ShrinkResult>>);
 
-impl BestSoFar {
+impl SharedBestResult {
     /// Takes the smallest scenario so far.
     pub fn take(&self) -> Option<ShrinkResult> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
@@ -114,7 +114,7 @@ pub struct ShrinkResult {
     /// choices, or there was no time to count.
     pub failing_seeds: Option<u64>,
     /// The result of running the shrunk scenario against a correct implementation (the control).
-    pub control: ControlResult,
+    pub control: ReferenceRunResult,
     /// Whether the clients still generate random requests, because a script cannot express them.
     pub has_unwritten_requests: bool,
 }
@@ -138,7 +138,7 @@ struct Counterexample {
     outcome: Outcome,
     size: CounterexampleSize,
     /// Whether the scenario failed on every seed that was tried.
-    needs_no_chance: bool,
+    fails_on_every_seed: bool,
 }
 
 /// Why a search ended.
@@ -193,7 +193,7 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
             pin_random_choices(&mut search);
         }
         let found = Counterexample::of(&search);
-        let is_small = found.needs_no_chance && found.size.is_small();
+        let is_small = found.fails_on_every_seed && found.size.is_small();
         search.smallest = Some(search.smaller_of(found));
         if is_small {
             break;
@@ -278,12 +278,13 @@ impl<'a> Shrinker<'a> {
         search.publish();
         if let Some((correct, outcome)) = oracle.without_irrelevant_flaw(&search.best) {
             (search.best, search.outcome) = (correct, outcome);
-            search.oracle.control = &Control::None;
+            search.oracle.control = &ReferenceImplementation::None;
         }
-        if *options.control == Control::BuiltInSolution
-            && let ControlResult::Failed(_) = oracle.try_control(&search.best, 1, &deadline)
+        if *options.control == ReferenceImplementation::BuiltInSolution
+            && let ReferenceRunResult::Failed(_) = oracle.try_control(&search.best, 1, &deadline)
         {
-            (search.oracle.control, search.is_control_unsuitable) = (&Control::None, true);
+            (search.oracle.control, search.is_control_unsuitable) =
+                (&ReferenceImplementation::None, true);
         }
         let oracle = search.oracle;
         search.oracle.fault_free_attempts = oracle.fault_free_attempts(&search.best);
@@ -317,8 +318,8 @@ impl<'a> Shrinker<'a> {
             ending: StopReason::Interrupted,
             failing_seeds: None,
             control: match self.oracle.control {
-                Control::None => ControlResult::Absent,
-                _ => ControlResult::Passed(0),
+                ReferenceImplementation::None => ReferenceRunResult::Absent,
+                _ => ReferenceRunResult::Passed(0),
             },
             has_unwritten_requests: false,
         };
@@ -340,11 +341,11 @@ impl<'a> Shrinker<'a> {
         self.progress.over();
         let found = Counterexample { draft: self.as_regression_test(found.draft), ..found };
         let control = match self.is_control_unsuitable {
-            true => ControlResult::Unsuitable,
+            true => ReferenceRunResult::Unsuitable,
             false => self.oracle.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
         };
         // Skip sampling other seeds for real servers, where it would take as long as the search itself.
-        let failing_seeds = match found.needs_no_chance || servers::are_used_by(&found.draft) {
+        let failing_seeds = match found.fails_on_every_seed || servers::are_used_by(&found.draft) {
             true => None,
             false => self.oracle.failing_seeds(&found.draft, SAMPLE, &self.deadline),
         };
@@ -369,7 +370,7 @@ impl<'a> Shrinker<'a> {
     fn as_regression_test(&self, draft: CandidateScenario) -> CandidateScenario {
         let is_applied = || {
             let result = self.oracle.try_control(&draft, 1, &self.deadline);
-            self.oracle.control.is_same_code() && result == ControlResult::Passed(1)
+            self.oracle.control.is_same_code() && result == ReferenceRunResult::Passed(1)
         };
         let has_trap = draft.list("faults").iter().any(|fault| fault.get("when").is_some());
         let depends_on_events = has_trap || draft.has("schedule");
@@ -382,7 +383,7 @@ impl<'a> Shrinker<'a> {
     fn rounded(&mut self, found: Counterexample) -> Counterexample {
         self.oracle.deadline = self.deadline.after_percent(ROUNDING_ENDS);
         self.budget.release_reserve(self.oracle.deadline);
-        self.seeds = if found.needs_no_chance { pins::EVERY } else { SeedPolicy::Own };
+        self.seeds = if found.fails_on_every_seed { pins::EVERY } else { SeedPolicy::Own };
         (self.best, self.outcome) = (found.draft.clone(), found.outcome.clone());
         recovery::leave_time(self);
         self.try_candidate(times::with_whole_milliseconds(&self.best));
@@ -404,13 +405,13 @@ impl Counterexample {
             draft: draft.clone(),
             outcome: outcome.clone(),
             size: CounterexampleSize::of(draft, outcome),
-            needs_no_chance: matches!(seeds, SeedPolicy::Every(_)),
+            fails_on_every_seed: matches!(seeds, SeedPolicy::Every(_)),
         }
     }
 
     /// A sort key in which lower is better. Scenarios that fail on every seed come first, and ties are ordered by size.
     const fn weight(&self) -> (bool, u64) {
-        (!self.needs_no_chance, self.size.weight())
+        (!self.fails_on_every_seed, self.size.weight())
     }
 }
 
@@ -431,8 +432,8 @@ impl ShrinkResult {
     }
 
     /// Whether the shrunk scenario failed on every seed that was tried.
-    pub const fn needs_no_chance(&self) -> bool {
-        self.found.needs_no_chance
+    pub const fn fails_on_every_seed(&self) -> bool {
+        self.found.fails_on_every_seed
     }
 
     /// Whether the shrunk run is enough of an improvement to be shown instead of the original.

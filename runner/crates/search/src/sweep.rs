@@ -13,10 +13,10 @@ use std::thread;
 
 use sim_core::{Duration, Time};
 
-use crate::budget::Budget;
+use crate::budget::TimeBudget;
 use crate::unfinished::UnfinishedSeeds;
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
+use sim_record::run::prepared::{PreparedScenario, Worker, WorkerOptions};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
 use sim_record::run::watch::{self, ProgressInterval, RunProgress};
@@ -26,7 +26,7 @@ use sim_text::durations::rough;
 use sim_text::words::{listed, many};
 
 /// The settings of a sweep.
-pub struct Plan<'a> {
+pub struct SweepSettings<'a> {
     /// The seeds to run.
     pub seeds: Range<u64>,
     /// The number of threads.
@@ -36,10 +36,13 @@ pub struct Plan<'a> {
     /// The number of failing seeds to remember for each property.
     pub remembered: usize,
     /// Additional data to record for each run.
-    pub notes: Notes,
+    pub notes: WorkerOptions,
     /// Set by the caller to stop the sweep.
     pub stop: &'a AtomicBool,
 }
+
+/// The former name of [`SweepSettings`], kept for backward compatibility.
+pub use self::SweepSettings as Plan;
 
 /// Whether a sweep's summary is broken down by simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -71,7 +74,7 @@ const LONG: Duration = Duration::from_secs(1);
 /// first one that did not run.
 pub fn sweep(
     scenario: &dyn PreparedScenario,
-    plan: &Plan<'_>,
+    plan: &SweepSettings<'_>,
     mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
 ) -> Summary {
     watched(scenario, plan, SummaryDetail::Totals, |summary, event| match event {
@@ -107,7 +110,7 @@ pub struct RunningSeed {
 /// Describes the slow seeds, as in `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Returns an empty string if
 /// there are none.
 #[doc(hidden)]
-pub fn taking_long(under_way: &[RunningSeed]) -> String {
+pub fn describe_slow_seeds(under_way: &[RunningSeed]) -> String {
     const NAMED: usize = 8;
     let long: Vec<&RunningSeed> =
         under_way.iter().filter(|running| running.elapsed >= LONG).collect();
@@ -135,7 +138,7 @@ pub fn taking_long(under_way: &[RunningSeed]) -> String {
 #[doc(hidden)]
 pub fn watched(
     scenario: &dyn PreparedScenario,
-    plan: &Plan<'_>,
+    plan: &SweepSettings<'_>,
     detail: SummaryDetail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
@@ -143,12 +146,12 @@ pub fn watched(
 }
 
 /// Runs a sweep until its budget runs out, and then stops the seeds that are still running. The first seed gets an
-/// extra [`Budget::GRACE`]. The summary covers all seeds before the first one that did not finish.
+/// extra [`TimeBudget::GRACE`]. The summary covers all seeds before the first one that did not finish.
 #[doc(hidden)]
 pub fn within(
-    budget: Budget,
+    budget: TimeBudget,
     scenario: &dyn PreparedScenario,
-    plan: &Plan<'_>,
+    plan: &SweepSettings<'_>,
     detail: SummaryDetail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
 ) -> (Summary, UnfinishedSeeds) {
@@ -226,7 +229,7 @@ fn collect_outcomes(
             }
             reported = now;
             let under_way = work.under_way();
-            signals::set_slow_seeds(taking_long(&under_way));
+            signals::set_slow_seeds(describe_slow_seeds(&under_way));
             if plan.stop.load(Ordering::Relaxed) {
                 let since = *interrupted_at.get_or_insert(now);
                 if now >= since.saturating_add(signals::GRACE) {
@@ -243,7 +246,7 @@ fn collect_outcomes(
 
 /// The data that the threads of a sweep share.
 struct SharedSweepState<'a> {
-    plan: &'a Plan<'a>,
+    plan: &'a SweepSettings<'a>,
     detail: SummaryDetail,
     clock: Stopwatch,
     /// The current seed and progress of each thread.
@@ -300,7 +303,7 @@ struct OutcomeBatch {
 }
 
 impl<'a> SharedSweepState<'a> {
-    fn new(plan: &'a Plan<'a>, detail: SummaryDetail, has_budget: bool) -> Self {
+    fn new(plan: &'a SweepSettings<'a>, detail: SummaryDetail, has_budget: bool) -> Self {
         let idle = |_| ThreadStatus {
             seed: AtomicU64::new(ThreadStatus::NONE),
             since: AtomicU64::new(0),

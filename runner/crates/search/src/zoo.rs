@@ -17,17 +17,17 @@ use sim_core::subject::Flaw;
 
 use crate::progress::TaskProgress;
 use crate::threads::in_parallel;
-use sim_record::run::catalogue::{Catalogue, Entry};
+use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_text::{paths, suggest};
 
-pub use replies::{ReplySwapTarget, SwapResult, swap, swaps};
-pub use search::{Detection, SearchResult};
-pub use strategy::Strategy;
+pub use replies::{ReplySwapResult, ReplySwapTarget, swap, swaps};
+pub use search::{DetectedViolation, SearchResult};
+pub use strategy::SearchStrategy;
 
 /// The options of `sim zoo`: how many times to search for each known bug, and how many seeds to try.
-pub struct ZooOptions<'a> {
+pub struct FlawSearchOptions<'a> {
     /// The number of searches per bug with the scenario that was written to expose it.
     pub searches: u64,
     /// The number of searches per bug and strategy with a generic random-fault scenario.
@@ -50,17 +50,17 @@ pub struct FlawSearchTarget {
     flawed: Box<dyn PreparedScenario>,
     correct: Box<dyn PreparedScenario>,
     /// The generic random-fault scenario for each strategy. Empty if no such scenario can trigger the bug.
-    swarms: Vec<(Strategy, Box<dyn PreparedScenario>)>,
+    swarms: Vec<(SearchStrategy, Box<dyn PreparedScenario>)>,
 }
 
 /// The results of all searches for one known bug.
-pub struct FlawResult {
+pub struct FlawSearchResults {
     /// The bug that was searched for.
     pub flaw: &'static Flaw,
     /// The results of the searches with the bug's dedicated scenario.
     pub hunts: Vec<SearchResult>,
     /// The results of the searches with a generic random-fault scenario, if any were run.
-    pub swarms: Vec<(Strategy, SearchResult)>,
+    pub swarms: Vec<(SearchStrategy, SearchResult)>,
 }
 
 /// Selects flaws by flaw name or protocol name, and compiles their scenarios. An empty `names` selects all flaws.
@@ -72,7 +72,7 @@ pub fn targets(
     let all = catalogue.entries();
     let all = all.flat_map(|entry| entry.flaws().iter().map(move |flaw| (entry.name(), flaw)));
     let all: Vec<(&'static str, &'static Flaw)> = all.collect();
-    let protocols = catalogue.entries().map(Entry::name);
+    let protocols = catalogue.entries().map(CatalogueEntry::name);
     let known: Vec<&str> = all.iter().map(|(_, flaw)| flaw.name).chain(protocols).collect();
     if let Some(name) = names.iter().find(|name| !known.contains(&name.as_str())) {
         bail!(
@@ -105,7 +105,7 @@ impl FlawSearchTarget {
         let about = || format!("cannot search for the flaw {}", flaw.name);
         let swarms = flaw.swarm.iter().flat_map(|swarm| {
             let (path, flawed) = (path_of(folder, swarm), &flawed);
-            Strategy::ALL.map(|strategy| {
+            SearchStrategy::ALL.map(|strategy| {
                 let overrides = strategy.overrides().map(String::from);
                 let overrides: Vec<String> =
                     overrides.into_iter().chain([flawed.clone()]).collect();
@@ -141,12 +141,12 @@ fn path_of(folder: &Path, name: &str) -> PathBuf {
 
 /// Identifies one search by the index of its bug, its strategy (`None` for the bug's dedicated scenario) and its
 /// repetition number.
-type SearchTask = (usize, Option<Strategy>, u64);
+type SearchTask = (usize, Option<SearchStrategy>, u64);
 
 /// Runs the searches for known bugs in parallel, and collects their results.
 pub struct FlawSearcher<'a> {
     targets: &'a [FlawSearchTarget],
-    options: &'a ZooOptions<'a>,
+    options: &'a FlawSearchOptions<'a>,
     tasks: Vec<SearchTask>,
     done: Mutex<Vec<(SearchTask, SearchResult)>>,
     progress: Mutex<TaskProgress>,
@@ -154,7 +154,7 @@ pub struct FlawSearcher<'a> {
 
 impl<'a> FlawSearcher<'a> {
     /// Plans all searches for these flaws.
-    pub fn new(targets: &'a [FlawSearchTarget], options: &'a ZooOptions<'a>) -> Self {
+    pub fn new(targets: &'a [FlawSearchTarget], options: &'a FlawSearchOptions<'a>) -> Self {
         let tasks = targets.iter().enumerate().flat_map(|(place, target)| {
             let own = (0..options.searches).map(move |nth| (place, None, nth));
             let swarms = target.swarms.iter().flat_map(move |(strategy, _)| {
@@ -181,11 +181,12 @@ impl<'a> FlawSearcher<'a> {
     }
 
     /// Returns the results so far in flaw order, omitting flaws for which no search has finished.
-    pub fn results(&self) -> Vec<FlawResult> {
+    pub fn results(&self) -> Vec<FlawSearchResults> {
         locked(&self.progress).over();
         let mut done = locked(&self.done).clone();
         done.sort_by_key(|&(task, _)| task);
-        let mut results: Vec<FlawResult> = self.targets.iter().map(FlawResult::nothing).collect();
+        let mut results: Vec<FlawSearchResults> =
+            self.targets.iter().map(FlawSearchResults::nothing).collect();
         for ((place, strategy, _), search) in done {
             let results = &mut results[place];
             match strategy {
@@ -206,9 +207,9 @@ impl FlawSearchTarget {
     /// Runs the `nth` search, which has its own range of seeds. Returns `None` if it was interrupted.
     fn search(
         &self,
-        strategy: Option<Strategy>,
+        strategy: Option<SearchStrategy>,
         nth: u64,
-        options: &ZooOptions<'_>,
+        options: &FlawSearchOptions<'_>,
     ) -> Option<SearchResult> {
         let swarm = self.swarms.iter().find(|(known, _)| Some(*known) == strategy);
         let (flawed, correct, most) = match swarm {
@@ -223,13 +224,13 @@ impl FlawSearchTarget {
 /// The offset between the first seeds of consecutive searches, which keeps their seed ranges apart.
 const SEED_STRIDE: u64 = 1_000_000;
 
-impl FlawResult {
+impl FlawSearchResults {
     fn nothing(target: &FlawSearchTarget) -> Self {
         Self { flaw: target.flaw, hunts: Vec::new(), swarms: Vec::new() }
     }
 
     /// The violations found with the bug's dedicated scenario.
-    pub fn finds(&self) -> impl Iterator<Item = &Detection> {
+    pub fn finds(&self) -> impl Iterator<Item = &DetectedViolation> {
         self.hunts.iter().filter_map(|search| search.found.as_ref())
     }
 
@@ -259,7 +260,7 @@ impl FlawResult {
                     "{name} was not found by {scenario} in {} seeds starting at {from}",
                     search.seeds
                 )),
-                Some(Detection { property, seed, .. })
+                Some(DetectedViolation { property, seed, .. })
                     if property != breaks
                         && !or_breaks.contains(property)
                         && !EARLY_WARNINGS.contains(property) =>
@@ -308,13 +309,13 @@ mod tests {
     };
 
     fn found(property: &'static str, triggered: u64) -> SearchResult {
-        let found = Some(Detection { seed: 3, property });
+        let found = Some(DetectedViolation { seed: 3, property });
         let (seeds, simulated_ns, events, innocent_failed) = (4, 0, 0, None);
         SearchResult { from: 0, seeds, simulated_ns, events, found, triggered, innocent_failed }
     }
 
     fn wrong(hunts: Vec<SearchResult>) -> String {
-        FlawResult { flaw: &FLAW, hunts, swarms: Vec::new() }.wrong().join("; ")
+        FlawSearchResults { flaw: &FLAW, hunts, swarms: Vec::new() }.wrong().join("; ")
     }
 
     #[test]

@@ -9,9 +9,9 @@ use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use crate::terminal::{BAD, DOUBTFUL};
-use sim_record::chronicle::RunTrace;
+use sim_record::run_trace::RunTrace;
 use sim_search::explain::{
-    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureCurve,
+    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve,
 };
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, clipped, wrapped};
@@ -236,7 +236,7 @@ fn decisive_step_section(explanation: &Explanation, about: &ExplanationContext<'
         lines.extend(paragraph(about.incomplete_reason()));
         return lines;
     };
-    let FailureCurve { of_each, until_ns, points, lost } = futures;
+    let FailureRateCurve { of_each, until_ns, points, lost } = futures;
     lines.extend(paragraph(&format!(
         "From each point in time below, the run was continued {of_each} times with new random \
          values. The bars show how many of these runs violate the property by {}:",

@@ -15,7 +15,7 @@ use std::io;
 use serde::Serialize;
 
 use crate::document::HtmlDocument;
-use sim_record::chronicle::{Excerpt, RunTrace};
+use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
 
 /// The metadata shown alongside a run.
 #[derive(Serialize)]
@@ -38,7 +38,7 @@ pub struct RunMetadata<'a> {
     pub(crate) play: Option<InteractiveState>,
     /// The part of the run that is included.
     #[serde(skip)]
-    pub(crate) excerpt: Excerpt,
+    pub(crate) excerpt: TraceCaptureOptions,
 }
 
 /// The state of an interactive timeline.

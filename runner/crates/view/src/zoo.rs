@@ -3,7 +3,9 @@
 use anstyle::Style;
 
 use crate::terminal::BAD;
-use sim_search::zoo::{FlawResult, SearchResult, Strategy, SwapResult, ZooOptions};
+use sim_search::zoo::{
+    FlawSearchOptions, FlawSearchResults, ReplySwapResult, SearchResult, SearchStrategy,
+};
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
@@ -16,7 +18,7 @@ struct FlawStatistics {
     events: String,
     triggered: String,
     /// For each search strategy, the median number of seeds needed with randomly generated faults.
-    swarms: [String; Strategy::ALL.len()],
+    swarms: [String; SearchStrategy::ALL.len()],
 }
 
 /// Sorts the searches by how many seeds they needed, and returns the one at the given percentile. Returns `None` if
@@ -37,7 +39,7 @@ fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
 }
 
 impl FlawStatistics {
-    fn of(results: &FlawResult, options: &ZooOptions<'_>) -> Self {
+    fn of(results: &FlawSearchResults, options: &FlawSearchOptions<'_>) -> Self {
         let seeds =
             |searches: &[&SearchResult], percent, most| match at_percentile(searches, percent) {
                 _ if searches.is_empty() => String::from("–"),
@@ -58,14 +60,17 @@ impl FlawStatistics {
                 .map_or_else(String::new, rough),
             events: median(hunts.iter().map(|hunt| hunt.events)).map_or_else(String::new, grouped),
             triggered: format!("{} of {}", grouped(triggered), grouped(of)),
-            swarms: Strategy::ALL.map(by),
+            swarms: SearchStrategy::ALL.map(by),
         }
     }
 }
 
 /// Formats the terminal report, which has two lines per flaw: its statistics, and then the violated property and the
 /// scenario. Any results with randomly generated faults follow in a second table.
-pub fn terminal_report(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
+pub fn terminal_report(
+    results: &[FlawSearchResults],
+    options: &FlawSearchOptions<'_>,
+) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
         let figures = FlawStatistics::of(one, options);
@@ -96,9 +101,9 @@ pub fn terminal_report(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<
 
 /// Formats a table of the seeds that each strategy needed to find each flaw with randomly generated faults. Returns
 /// nothing if no such searches were run.
-fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
+fn by_strategy(results: &[FlawSearchResults], options: &FlawSearchOptions<'_>) -> Vec<String> {
     let row = |first: &str, [one, other]: [String; 2]| [first.into(), one.into(), other.into()];
-    let names = Strategy::ALL.map(|strategy| strategy.name().to_owned());
+    let names = SearchStrategy::ALL.map(|strategy| strategy.name().to_owned());
     let mut rows = vec![row("seeds needed with random faults", names)];
     let searched = results.iter().filter(|one| !one.swarms.is_empty());
     rows.extend(searched.map(|one| row(one.flaw.name, FlawStatistics::of(one, options).swarms)));
@@ -107,7 +112,7 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
 
 /// Shows, for each request type, how many replies were deliberately replaced with wrong ones, and how many of those the
 /// checkers detected.
-pub fn replies(swapped: &[SwapResult]) -> Vec<String> {
+pub fn replies(swapped: &[ReplySwapResult]) -> Vec<String> {
     let mut rows = vec![["replies to", "swapped", "detected", "by"].map(Cell::from)];
     for one in swapped {
         let style = if one.wrong().is_none() { Style::new() } else { BAD };
@@ -119,7 +124,7 @@ pub fn replies(swapped: &[SwapResult]) -> Vec<String> {
 }
 
 /// Formats the results as a Markdown document.
-pub fn markdown(results: &[FlawResult], options: &ZooOptions<'_>) -> String {
+pub fn markdown(results: &[FlawSearchResults], options: &FlawSearchOptions<'_>) -> String {
     let mut text = heading(options);
     for one in results {
         let figures = FlawStatistics::of(one, options);
@@ -149,7 +154,7 @@ pub fn markdown(results: &[FlawResult], options: &ZooOptions<'_>) -> String {
     text
 }
 
-fn heading(options: &ZooOptions<'_>) -> String {
+fn heading(options: &FlawSearchOptions<'_>) -> String {
     let (searches, swarms) = (options.searches, options.swarm_searches);
     let (most, swarm_most) = (grouped(options.most), grouped(options.swarm_most));
     format!(
@@ -180,10 +185,10 @@ Each search starts at a different seed and stops at the first violation. The res
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_search::zoo::Detection;
+    use sim_search::zoo::DetectedViolation;
 
     fn took(seeds: u64, found: bool) -> SearchResult {
-        let found = found.then_some(Detection { seed: 7, property: "x" });
+        let found = found.then_some(DetectedViolation { seed: 7, property: "x" });
         let (from, simulated_ns, events) = (0, 0, 0);
         SearchResult {
             from,

@@ -6,10 +6,10 @@ use std::sync::atomic::AtomicBool;
 
 use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, PreparedScenario};
-use sim_record::story_options::StoryOptions;
+use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::text_trace_options::TextTraceOptions;
 use sim_scenario::{ScenarioErrors, Source};
-use sim_search::sweep::{Plan, sweep};
+use sim_search::sweep::{SweepSettings, sweep};
 use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, VerdictKind};
 
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
@@ -50,12 +50,12 @@ fn failure(
 }
 
 fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
-    let plan = Plan {
+    let plan = SweepSettings {
         seeds: scenario.seeds(),
         jobs: threads(None),
         fail_fast: false,
         remembered: 1,
-        notes: Notes { signatures: true, coverage: false },
+        notes: WorkerOptions { signatures: true, coverage: false },
         stop: &AtomicBool::new(false),
     };
     let mut first = None;
@@ -83,7 +83,7 @@ fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
         let mut story = Vec::new();
-        let told = scenario.replay(shown.seed, None, &StoryOptions::default(), &mut story);
+        let told = scenario.replay(shown.seed, None, &TextTraceOptions::default(), &mut story);
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }

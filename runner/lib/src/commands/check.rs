@@ -16,10 +16,10 @@ use serde_json::{Value as Json, json};
 use sim_histories::{HistoryError, Verdict};
 
 use crate::commands::args::CheckArgs;
-use sim_record::checklist::{Checklist, Status};
+use sim_record::checklist::{CheckStatus, Checklist};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
-use sim_scenario::{Problem, ScenarioErrors};
+use sim_scenario::{ScenarioDiagnostic, ScenarioErrors};
 use sim_text::files;
 use sim_text::paths::shown;
 use sim_view::check_report;
@@ -78,10 +78,10 @@ fn history(
         })?;
     }
     let status = match &judged.verdict {
-        Verdict::Holds => Status::Held,
-        Verdict::Violated(_) => Status::Violated,
+        Verdict::Holds => CheckStatus::Held,
+        Verdict::Violated(_) => CheckStatus::Violated,
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            Status::NotChecked("the history is undecided".into())
+            CheckStatus::NotChecked("the history is undecided".into())
         }
     };
     let code = Checklist::of_results([("the history", status)]).conclusion().exit_code();
@@ -172,16 +172,17 @@ impl CheckError {
         let Self { name, error } = self;
         match error {
             HistoryError::File(error) => {
-                let problem = Problem::new(format!("cannot read the file: {error}"));
+                let problem = ScenarioDiagnostic::new(format!("cannot read the file: {error}"));
                 ScenarioErrors::file(&name, problem.help("pass a file, or - for standard input"))
             }
             HistoryError::Whole { what, help } => {
-                ScenarioErrors::file(&name, Problem::new(what).help(help))
+                ScenarioErrors::file(&name, ScenarioDiagnostic::new(what).help(help))
             }
             HistoryError::Text { number, text, span, what, help } => {
                 // Pad with empty lines so that the reported line number is correct.
                 let before = usize::try_from(number - 1).unwrap_or(0);
-                let problem = Problem::at(span.start + before..span.end + before, what).help(help);
+                let problem =
+                    ScenarioDiagnostic::at(span.start + before..span.end + before, what).help(help);
                 let text = format!("{}{text}", "\n".repeat(before));
                 ScenarioErrors::new(&name, &text, vec![problem])
             }

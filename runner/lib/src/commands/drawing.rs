@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::Context as _;
 
-use sim_record::chronicle::RunTrace;
+use sim_record::run_trace::RunTrace;
 use sim_search::explain::Explanation;
 use sim_text::files;
 use sim_text::words::many;

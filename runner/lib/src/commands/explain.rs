@@ -11,14 +11,16 @@ use sim_core::Duration;
 use super::failing::{self, FailingRun};
 use super::{drawing, shrink, threads};
 use crate::commands::args::{ExplainArgs, OutputFormat};
-use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run_trace::TraceCaptureOptions;
 use sim_scenario::Source;
 use sim_search::explain::{self, ExplainOptions, Explanation};
 use sim_search::progress::Spinner;
-use sim_search::shrink::{BestSoFar, Control, ControlResult, ShrinkOptions, StopReason};
+use sim_search::shrink::{
+    ReferenceImplementation, ReferenceRunResult, SharedBestResult, ShrinkOptions, StopReason,
+};
 use sim_text::{files, paths};
 use sim_view::explanation;
 use sim_view::invocation::SimCommandLine;
@@ -79,7 +81,7 @@ pub(super) fn explain(
         stop,
         progress: &progress,
     };
-    let (source, excerpt) = (&run.source, &Excerpt::default());
+    let (source, excerpt) = (&run.source, &TraceCaptureOptions::default());
     let origin = RunOrigin { catalogue, path, source, scenario: &*scenario, excerpt };
     // The latest partial explanation, and the result of writing its HTML timeline.
     let known: Mutex<Option<(Explanation, anyhow::Result<Option<String>>)>> = Mutex::default();
@@ -137,7 +139,7 @@ fn shrink_first(
     catalogue: &Catalogue,
     args: &ExplainArgs,
     run: &FailingRun,
-    control: &Control,
+    control: &ReferenceImplementation,
     progress: &Spinner,
 ) -> anyhow::Result<Option<(FailingRun, PathBuf)>> {
     let _ends = signals::exit_on_signal(format!("seed {}", run.seed));
@@ -150,10 +152,10 @@ fn shrink_first(
             control,
             signals::install_handlers(),
             progress,
-            &BestSoFar::default(),
+            &SharedBestResult::default(),
         )
     });
-    let is_fair = !matches!(shrunk.control, ControlResult::Failed(_));
+    let is_fair = !matches!(shrunk.control, ReferenceRunResult::Failed(_));
     if shrunk.ending == StopReason::Interrupted || !is_fair || !shrunk.is_much_smaller() {
         return Ok(None);
     }

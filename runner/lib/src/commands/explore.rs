@@ -24,11 +24,13 @@ use sim_record::run::memory::used;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::per_second;
 use sim_record::run::{panics, signals};
-use sim_record::story_options::StoryOptions;
+use sim_record::text_trace_options::TextTraceOptions;
 use sim_scenario::Source;
-use sim_search::explore::Threads;
+use sim_search::explore::WorkerThreads;
 use sim_search::progress::{Spinner, StatusLine};
-use sim_search::shrink::{self, BestSoFar, Control, Origin, ScenarioHeader, ShrinkOptions};
+use sim_search::shrink::{
+    self, FailureOrigin, ReferenceImplementation, ScenarioHeader, SharedBestResult, ShrinkOptions,
+};
 use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
@@ -123,7 +125,7 @@ fn search(
     // The search's own accounting omits heap data inside protocol states, so also watch the process's memory.
     let (before, mut is_full) = (used(), false);
     let run = || {
-        exploration.explore(limits, &Threads(jobs), |at| {
+        exploration.explore(limits, &WorkerThreads(jobs), |at| {
             line.update(|elapsed| progress(at, elapsed));
             is_full = used().saturating_sub(before) as u64 > limits.memory;
             if is_full || stop.load(Ordering::Relaxed) {
@@ -184,7 +186,7 @@ impl CounterexampleWriter<'_> {
         let tidied = shrink::tidy(&ShrinkOptions {
             catalogue: self.catalogue,
             has_drawn_faults: false,
-            control: &Control::of_scenario(&text),
+            control: &ReferenceImplementation::of_scenario(&text),
             text,
             seed: 0,
             outcome,
@@ -195,7 +197,7 @@ impl CounterexampleWriter<'_> {
             runs: u64::MAX,
             stop: signals::install_handlers(),
             progress: &Spinner::new(self.args.quiet, "initial run"),
-            known: &BestSoFar::default(),
+            known: &SharedBestResult::default(),
         });
         let Verdict::Violated(violation) = &tidied.outcome().verdict else {
             unreachable!("the shrinker only keeps runs that violate the property")
@@ -207,7 +209,7 @@ impl CounterexampleWriter<'_> {
             flaw,
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
-            origin: Origin::Search { steps },
+            origin: FailureOrigin::Search { steps },
             replay: &SimCommandLine::installed().replay(&paths::anywhere(&path), seed, &[]),
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
@@ -215,11 +217,11 @@ impl CounterexampleWriter<'_> {
         files::write_atomically(&path, &format!("{}{text}", opening.comment(&tidied)))?;
         let written = self.catalogue.prepare(&Source::read(&path)?)?;
         let width = columns().unwrap_or(WIDTH);
-        let options = StoryOptions {
+        let options = TextTraceOptions {
             everything: true,
             color: out.is_colored(),
             width,
-            ..StoryOptions::default()
+            ..TextTraceOptions::default()
         };
         written.replay(seed, None, &options, out)?;
         let replay = SimCommandLine::of_this_process().replay(&shown, seed, &[]);

@@ -9,12 +9,12 @@ use super::{INCONCLUSIVE, apply_overrides, prepare, seed_or_only};
 use crate::commands::args;
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::kept::{self, SavedFailure};
-use sim_record::run::prepared::Notes;
+use sim_record::run::prepared::WorkerOptions;
+use sim_record::run::saved_failure::{self, SavedFailure};
 use sim_record::run::signals;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
-use sim_search::shrink::{BestSoFar, Control, ShrinkOptions};
+use sim_search::shrink::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{ColorMode, print_error};
@@ -44,14 +44,14 @@ pub(super) fn find_run(
     seed: Option<u64>,
 ) -> anyhow::Result<Option<FailingRun>> {
     let path = scenario.path();
-    if !kept::is_saved_failure(path) {
+    if !saved_failure::is_saved_failure(path) {
         let (source, prepared) = prepare(catalogue, scenario)?;
         let seed = seed_or_only(seed, &*prepared)?;
         let _ends = signals::exit_on_signal(format!("seed {seed}"));
         let text = prepared.as_scenario(&source.text, seed, None);
         return FailingRun::of(catalogue, source, seed, text);
     }
-    let kept = kept::read(path)?;
+    let kept = saved_failure::read(path)?;
     let changed = apply_overrides(kept.source.clone(), &scenario.changes)?;
     let seed = seed.unwrap_or(kept.seed);
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
@@ -95,7 +95,7 @@ pub(super) fn report_none(
 ) -> u8 {
     let path = paths::shown(scenario.path());
     let text = match seed {
-        Some(seed) if kept::is_saved_failure(scenario.path()) => format!(
+        Some(seed) if saved_failure::is_saved_failure(scenario.path()) => format!(
             "seed {seed} of {path} does not fail; omit --seed to use the seed of the saved \
              failure"
         ),
@@ -122,9 +122,9 @@ impl FailingRun {
         &self,
         catalogue: &Catalogue,
         args: &args::ControlArgs,
-    ) -> anyhow::Result<Control> {
+    ) -> anyhow::Result<ReferenceImplementation> {
         let control = args.of(&self.text);
-        if let Control::Overrides(overrides) = &control {
+        if let ReferenceImplementation::Overrides(overrides) = &control {
             let source = Source::new(self.source.path.clone(), self.text.clone());
             let prepared =
                 source.with_overrides(overrides).and_then(|source| catalogue.prepare(&source));
@@ -145,10 +145,10 @@ impl FailingRun {
     pub(super) fn shrink_options<'a>(
         &self,
         catalogue: &'a Catalogue,
-        control: &'a Control,
+        control: &'a ReferenceImplementation,
         stop: &'a AtomicBool,
         progress: &'a Spinner,
-        known: &'a BestSoFar,
+        known: &'a SharedBestResult,
     ) -> ShrinkOptions<'a> {
         ShrinkOptions {
             catalogue,
@@ -177,7 +177,7 @@ impl FailingRun {
     ) -> anyhow::Result<Option<Self>> {
         let explicit = Source::new(source.path.clone(), text);
         let scenario = catalogue.prepare(&explicit)?;
-        let notes = Notes { signatures: true, ..Notes::default() };
+        let notes = WorkerOptions { signatures: true, ..WorkerOptions::default() };
         let outcome = scenario.worker_noting(notes).run(seed);
         let Verdict::Violated(violation) = &outcome.verdict else { return Ok(None) };
         let property = violation.property;

@@ -13,7 +13,7 @@ use sim_core::check::builtin;
 use sim_core::subject::Point;
 
 use crate::commands::args::{ListArgs, ListTopic};
-use sim_record::run::catalogue::{Catalogue, Entry};
+use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_scenario::vocabulary::COMMON;
 use sim_scenario::{Source, files_below, protocol_of};
 use sim_text::paths::shown;
@@ -52,7 +52,7 @@ struct ListFormatter<'a> {
 }
 
 impl ListFormatter<'_> {
-    fn entries(&self) -> impl Iterator<Item = &dyn Entry> {
+    fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
         self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
     }
 
@@ -195,7 +195,10 @@ impl ListFormatter<'_> {
     }
 
     /// Formats the tables that `blocks` returns for each protocol, skipping empty ones.
-    fn protocol_tables(&self, blocks: impl Fn(&dyn Entry) -> Vec<TitledTable>) -> Vec<String> {
+    fn protocol_tables(
+        &self,
+        blocks: impl Fn(&dyn CatalogueEntry) -> Vec<TitledTable>,
+    ) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries() {
             for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
@@ -209,7 +212,7 @@ impl ListFormatter<'_> {
     /// The local scenario files, and the built-in scenarios that they do not shadow. Built-in scenarios are omitted if
     /// their protocol is not in this build.
     fn scenarios(&self) -> [Vec<PathBuf>; 2] {
-        let known: Vec<&str> = self.catalogue.entries().map(Entry::name).collect();
+        let known: Vec<&str> = self.catalogue.entries().map(CatalogueEntry::name).collect();
         let files = files_below(Path::new(FOLDER)).unwrap_or_default();
         let is_a_file = |name: &str| Path::new(FOLDER).join(format!("{name}.yaml")).exists();
         let can_run = |name: &str, text: &str| match name.split_once('/') {

@@ -14,7 +14,7 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
 use sim_scenario::{Matrix, Source};
 use sim_search::progress::{TaskProgress, so_far};
-use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, taking_long, within};
+use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, describe_slow_seeds, within};
 use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
 use sim_text::words::{listed, many};
@@ -138,7 +138,7 @@ pub(super) fn run(
 
 /// Formats the progress message for the current matrix cell: its labels, its finished seeds, and any slow seeds.
 fn about(labels: &str, summary: &Summary, running: &[RunningSeed]) -> String {
-    let long = taking_long(running);
+    let long = describe_slow_seeds(running);
     let long = if long.is_empty() { long } else { format!(", still running {long}") };
     format!("now running ({labels}): {}{long}", so_far(summary))
 }

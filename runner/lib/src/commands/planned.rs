@@ -11,7 +11,7 @@ use super::{apply_overrides, report_error};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
-use sim_scenario::{BuiltIn, Matrix, ScenarioErrors, Source, files_below};
+use sim_scenario::{BuiltInScenarios, Matrix, ScenarioErrors, Source, files_below};
 use sim_text::paths;
 use sim_view::terminal::ColorMode;
 
@@ -100,7 +100,7 @@ pub(super) fn all(
 }
 
 /// Expands a path into scenario files, each with the folder that its name is relative to.
-fn files(path: &Path, built_in: BuiltIn) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
+fn files(path: &Path, built_in: BuiltInScenarios) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
     if path.is_dir() {
         let files = files_below(path).with_context(|| format!("cannot read {}", path.display()))?;
         if files.is_empty() {

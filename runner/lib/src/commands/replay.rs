@@ -12,12 +12,12 @@ use sim_core::{Duration, Time};
 use super::{apply_overrides, drawing, prepare};
 use crate::commands::args::{ReplayArgs, ScenarioArgs};
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::recording::{Event, Recording, ReplayDivergence, ReplayResult};
+use sim_record::recording::{EventLogEntry, Recording, ReplayDivergence, ReplayResult};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::kept::{self, SavedFailure};
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::saved_failure::{self, SavedFailure};
 use sim_record::run::signals;
-use sim_record::story_options::{StateFilter, StoryOptions};
+use sim_record::text_trace_options::{StateFilter, TextTraceOptions};
 use sim_scenario::Source;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 use sim_text::{PROGRAM, files, inputs};
@@ -116,7 +116,7 @@ fn interactive(_: &Catalogue, _: &ReplayTarget, _: bool) -> anyhow::Result<u8> {
 /// Lets the user step through the run.
 #[cfg(feature = "debugger")]
 fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> anyhow::Result<u8> {
-    use sim_record::run::played::EditableRun;
+    use sim_record::run::editable::EditableRun;
     use sim_view::debugger::{self, DebuggerOptions, ExitReason};
 
     ensure_reproducible_from_seed(run)?;
@@ -137,12 +137,12 @@ pub(super) fn find_run(
     default_seed: impl Fn(&dyn PreparedScenario) -> anyhow::Result<u64>,
 ) -> anyhow::Result<ReplayTarget> {
     let path = given.path();
-    if !kept::is_saved_failure(path) {
+    if !saved_failure::is_saved_failure(path) {
         let (source, scenario) = prepare(catalogue, given)?;
         let seed = seed.map_or_else(|| default_seed(&*scenario), Ok)?;
         return Ok(ReplayTarget { scenario, source, seed, kept: None });
     }
-    let kept = kept::read(path)?;
+    let kept = saved_failure::read(path)?;
     let changed = apply_overrides(kept.source.clone(), &given.changes)?;
     let seed = seed.unwrap_or(kept.seed);
     // With a different seed or overrides, the run is expected to differ from the saved one.
@@ -192,8 +192,8 @@ fn retrace(run: &ReplayTarget, recording: &Recording) -> anyhow::Result<ReplayRe
     retraced.map_err(anyhow::Error::msg).context("the file is corrupt")
 }
 
-fn options(args: &ReplayArgs, out: &BufferedStdout) -> StoryOptions {
-    StoryOptions {
+fn options(args: &ReplayArgs, out: &BufferedStdout) -> TextTraceOptions {
+    TextTraceOptions {
         from: args.from.map(at),
         until: args.until.map(at),
         nodes: args.nodes.clone(),
@@ -245,7 +245,7 @@ fn write_timeline(
 /// Writes the text trace. Returns the outcome and any difference from the saved run.
 fn print_trace(
     run: &ReplayTarget,
-    options: StoryOptions,
+    options: TextTraceOptions,
     out: &mut dyn io::Write,
 ) -> anyhow::Result<(Outcome, Option<String>)> {
     match &run.kept {
@@ -258,7 +258,7 @@ fn print_trace(
 fn print_saved_failure(
     run: &ReplayTarget,
     kept: &SavedFailure,
-    mut options: StoryOptions,
+    mut options: TextTraceOptions,
     out: &mut dyn io::Write,
 ) -> anyhow::Result<(Outcome, Option<String>)> {
     let Some((_, recording)) = &kept.run else {
@@ -331,7 +331,7 @@ fn not_the_same(kept: &SavedFailure) -> String {
 
 /// Describes a divergence: `The runs diverge at event 17. Saved: at 21.3ms, A timer Election. Now: the run had ended.`
 fn describe_divergence(departure: &ReplayDivergence) -> String {
-    let describe = |event: &Option<Event>| match event {
+    let describe = |event: &Option<EventLogEntry>| match event {
         Some(event) => format!("at {}, {}.", event.time, event.label),
         None => String::from("the run had ended."),
     };

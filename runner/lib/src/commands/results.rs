@@ -15,11 +15,11 @@ use anyhow::Context as _;
 use serde::Serialize;
 use sim_core::Duration;
 
-use sim_record::file_parts::{BuildInfo, Violation};
+use sim_record::file_parts::{BuildInfo, StoredViolation};
 use sim_record::recording::Recording;
-use sim_record::run::image::FileHashes;
-use sim_record::run::kept::{self, SavedFailureFile};
+use sim_record::run::file_hashes::FileHashes;
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::saved_failure::{self, SavedFailureFile};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
@@ -114,11 +114,11 @@ fn saved_failure_file(
 ) -> SavedFailureFile {
     let lines = |text: &str| text.lines().map(String::from).collect();
     SavedFailureFile {
-        schema: kept::SCHEMA,
+        schema: saved_failure::SCHEMA,
         build: BuildInfo::this(),
         property: property.into(),
         expected: report.summary.is_lesson(property),
-        violation: Violation::new(failure),
+        violation: StoredViolation::new(failure),
         scenario: report.scenario(),
         replay: report.replay_anywhere(failure.seed),
         text: lines(&sim_scenario::pinned(report.text)),

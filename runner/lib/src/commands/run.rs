@@ -13,15 +13,15 @@ use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, PreparedScenario};
+use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::{panics, signals};
 use sim_record::summary::Summary;
 use sim_scenario::Source;
-use sim_search::budget::Budget;
+use sim_search::budget::TimeBudget;
 use sim_search::determinism::parting;
-use sim_search::progress::Progress;
+use sim_search::progress::SweepProgress;
 use sim_search::sweep::{
-    Plan, RunningSeed, SummaryDetail, SweepEvent, taking_long, watched, within,
+    RunningSeed, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, watched, within,
 };
 use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
@@ -58,7 +58,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
     }
     let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len())?;
     reports.announce()?;
-    let (stop, budget) = (signals::install_handlers(), Budget::new(args.budget));
+    let (stop, budget) = (signals::install_handlers(), TimeBudget::new(args.budget));
     let invocation = SimCommandLine::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
@@ -89,7 +89,7 @@ pub(super) struct ScenarioJob<'a> {
     pub(super) color: ColorMode,
     pub(super) planned: &'a PlannedScenario,
     pub(super) reports: &'a ReportWriter<'a>,
-    pub(super) budget: Budget,
+    pub(super) budget: TimeBudget,
     pub(super) stop: &'static AtomicBool,
     pub(super) invocation: &'a SimCommandLine,
 }
@@ -133,7 +133,7 @@ pub(super) fn install_panic_hint(invocation: &SimCommandLine, source: &Source) {
 struct SweepRunner<'a> {
     task: &'a ScenarioJob<'a>,
     scenario: &'a dyn PreparedScenario,
-    plan: Plan<'a>,
+    plan: SweepSettings<'a>,
     /// The scenario's path, as displayed in reports.
     path: String,
     /// The maximum number of seeds to rerun for the determinism check.
@@ -151,7 +151,7 @@ impl SweepRunner<'_> {
             false => format!("of {} ({}) run", source.name, reports.place()),
         };
         let seeds = self.plan.seeds.end - self.plan.seeds.start;
-        let mut progress = Progress::new(what, seeds, args.quiet, budget);
+        let mut progress = SweepProgress::new(what, seeds, args.quiet, budget);
         let (mut fingerprints, mut so_far) = (Vec::new(), SaveThrottle::default());
         let (plan, detail) = (&self.plan, reports.detail());
         let (summary, unfinished) =
@@ -187,10 +187,10 @@ impl SweepRunner<'_> {
         swept: &SweepResult<'_>,
     ) -> DeterminismResult {
         let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
-        let (seeds, notes) = (from..from + count, Notes::default());
-        let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
+        let (seeds, notes) = (from..from + count, WorkerOptions::default());
+        let plan = SweepSettings { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
         let is_quiet = self.task.args.quiet;
-        let mut progress = Progress::new("rerun", count, is_quiet, Budget::new(None));
+        let mut progress = SweepProgress::new("rerun", count, is_quiet, TimeBudget::new(None));
         let (mut first_pass, mut differs) = (fingerprints.iter(), None);
         let again = watched(self.scenario, &plan, SummaryDetail::Totals, |summary, event| {
             progress.update(summary, &event);
@@ -276,7 +276,7 @@ struct SweepResult<'a> {
 
 /// Describes the seeds that an interrupted sweep did not wait for.
 pub(super) fn describe_overdue(overdue: &[RunningSeed]) -> Option<String> {
-    let seeds = taking_long(overdue);
+    let seeds = describe_slow_seeds(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
 }
 
@@ -296,7 +296,7 @@ pub(super) fn account_for_unfinished(
     {
         let why = format!(
             "the first seed did not finish within the budget and a further {}, so raise --budget",
-            Budget::GRACE
+            TimeBudget::GRACE
         );
         *ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![why]);
     }
@@ -316,13 +316,13 @@ pub(super) fn plan<'a>(
     args: &RunArgs,
     scenario: &dyn PreparedScenario,
     stop: &'a AtomicBool,
-) -> Plan<'a> {
-    Plan {
+) -> SweepSettings<'a> {
+    SweepSettings {
         seeds: seeds(args, scenario),
         jobs: threads(args.jobs),
         fail_fast: args.fail_fast,
         remembered: args.max_failures.max(MAX_LISTED_SEEDS),
-        notes: Notes { signatures: true, coverage: args.coverage },
+        notes: WorkerOptions { signatures: true, coverage: args.coverage },
         stop,
     }
 }

@@ -8,14 +8,14 @@ use crate::commands::args::RunArgs;
 use crate::commands::results;
 use sim_record::file_parts::BuildInfo;
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::run::shards::{Shard, SweepParameters, Writer, program};
+use sim_record::run::shards::{Shard, ShardWriter, SweepParameters, program};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
-use sim_record::summary::part::ShardSummary;
+use sim_record::summary::shard::ShardSummary;
 use sim_scenario::Source;
-use sim_search::budget::Budget;
-use sim_search::progress::Progress;
-use sim_search::sweep::{Plan, RunningSeed, SummaryDetail, SweepEvent, watched};
+use sim_search::budget::TimeBudget;
+use sim_search::progress::SweepProgress;
+use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, SweepSettings, watched};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
@@ -34,9 +34,9 @@ pub(super) fn run(
     let path = paths::shown(&source.path);
     let invocation = SimCommandLine::of_this_process();
     install_panic_hint(&invocation, source);
-    let plan = Plan { seeds: shard.seeds(&whole.seeds), ..whole };
+    let plan = SweepSettings { seeds: shard.seeds(&whole.seeds), ..whole };
     let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
-    let mut writer = Writer::new(&folder, shard)?;
+    let mut writer = ShardWriter::new(&folder, shard)?;
     let program = program();
     let interrupted = |summary: &Summary, overdue: &[RunningSeed]| {
         let mut ending = FinalVerdict::of(summary, None, true);
@@ -46,7 +46,7 @@ pub(super) fn run(
         Ok(ending.word.exit_code())
     };
     let seeds = plan.seeds.end - plan.seeds.start;
-    let mut progress = Progress::new("run", seeds, args.quiet, Budget::new(None));
+    let mut progress = SweepProgress::new("run", seeds, args.quiet, TimeBudget::new(None));
     // Always collect time series, because `sim merge` may later be asked for an HTML report, which needs them.
     let summary = watched(scenario, &plan, SummaryDetail::OverTime, |summary, event| {
         progress.update(summary, &event);

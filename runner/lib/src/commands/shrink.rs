@@ -13,12 +13,12 @@ use sim_record::anomaly;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::run::{kept, signals, watch};
+use sim_record::run::{saved_failure, signals, watch};
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{
-    self, BestSoFar, Control, ControlResult, Origin, ScenarioHeader, ShrinkOptions, ShrinkResult,
-    StopReason,
+    self, FailureOrigin, ReferenceImplementation, ReferenceRunResult, ScenarioHeader,
+    SharedBestResult, ShrinkOptions, ShrinkResult, StopReason,
 };
 use sim_text::durations::spent;
 use sim_text::table::{Cell, aligned};
@@ -47,7 +47,7 @@ pub(super) fn shrink(
     let control = run.control(catalogue, &args.control)?;
     let stop = signals::install_handlers();
     let jobs = threads(args.jobs);
-    let (known, progress) = (BestSoFar::default(), Spinner::new(args.quiet, "initial run"));
+    let (known, progress) = (SharedBestResult::default(), Spinner::new(args.quiet, "initial run"));
     let left = args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos());
     let options = ShrinkOptions {
         jobs,
@@ -61,7 +61,7 @@ pub(super) fn shrink(
         // Skip the verification run if the search was interrupted.
         let mut written = None;
         if shrunk.ending != StopReason::Interrupted {
-            let checked = watch::in_time(|| check(catalogue, &run, shrunk, &path));
+            let checked = watch::unless_interrupted(|| check(catalogue, &run, shrunk, &path));
             written = checked.transpose()?;
         }
         let shown = paths::shown(&path);
@@ -87,7 +87,7 @@ pub(super) fn shrink(
 
 /// Returns the default output path for the shrunk scenario. `path` is the input file that the user named.
 pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
-    if kept::is_saved_failure(path) {
+    if saved_failure::is_saved_failure(path) {
         return path.with_extension("yaml");
     }
     results::failures_folder(Path::new("results"), &run.source.name)
@@ -111,7 +111,7 @@ pub(super) fn write(
         flaw: run.flaw.filter(|_| shrunk.has_flaw()),
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
-        origin: Origin::Seed(run.seed),
+        origin: FailureOrigin::Seed(run.seed),
         replay: &SimCommandLine::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
@@ -144,25 +144,32 @@ fn last_input(run: &FailingRun) -> Option<&str> {
 }
 
 /// Describes the result of running the correct implementation (the control) on the shrunk scenario.
-pub(super) fn control_report(control: &Control, result: &ControlResult) -> String {
+pub(super) fn control_report(
+    control: &ReferenceImplementation,
+    result: &ReferenceRunResult,
+) -> String {
     let with = match control {
-        Control::BuiltInSolution => "with the built-in solution".into(),
-        Control::Overrides(overrides) => format!("with {}", overrides.join(" and ")),
-        Control::WithoutFlaw | Control::None => "without the flaw".into(),
+        ReferenceImplementation::BuiltInSolution => "with the built-in solution".into(),
+        ReferenceImplementation::Overrides(overrides) => {
+            format!("with {}", overrides.join(" and "))
+        }
+        ReferenceImplementation::WithoutFlaw | ReferenceImplementation::None => {
+            "without the flaw".into()
+        }
     };
     let advice = "no correct implementation has run this scenario. To check that one passes it, \
                   use --control-set, or --control-program if the nodes are programs";
     match result {
-        ControlResult::Absent => format!("none: {advice}"),
-        ControlResult::Unsuitable => {
+        ReferenceRunResult::Absent => format!("none: {advice}"),
+        ReferenceRunResult::Unsuitable => {
             format!("none: the built-in solution does not pass the original run, so {advice}")
         }
-        ControlResult::Passed(0) => format!("there was no time for a final run {with}"),
-        ControlResult::Passed(seeds) => format!("passes on {} {with}", many(*seeds, "seed")),
-        ControlResult::Inconclusive(why) => {
+        ReferenceRunResult::Passed(0) => format!("there was no time for a final run {with}"),
+        ReferenceRunResult::Passed(seeds) => format!("passes on {} {with}", many(*seeds, "seed")),
+        ReferenceRunResult::Inconclusive(why) => {
             format!("violates nothing {with}, but that run is inconclusive: {why}")
         }
-        ControlResult::Failed(seed) => format!(
+        ReferenceRunResult::Failed(seed) => format!(
             "seed {seed} does not pass {with} either, so this scenario may not show the bug"
         ),
     }
@@ -170,7 +177,7 @@ pub(super) fn control_report(control: &Control, result: &ControlResult) -> Strin
 
 fn summary(
     run: &FailingRun,
-    (shrunk, control): (&ShrinkResult, &Control),
+    (shrunk, control): (&ShrinkResult, &ReferenceImplementation),
     written: Option<&FailingRun>,
     jobs: usize,
     (file, replay): (&str, &str),
@@ -190,7 +197,7 @@ fn summary(
     let threads = many(jobs as u64, "thread");
     lines.push(format!("tried       {runs} in {elapsed} on {threads}"));
     let seeds = match shrunk.failing_seeds {
-        _ if shrunk.needs_no_chance() => String::from("every seed fails"),
+        _ if shrunk.fails_on_every_seed() => String::from("every seed fails"),
         None => String::from("this seed fails"),
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };

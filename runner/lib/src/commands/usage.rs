@@ -5,11 +5,11 @@ use std::path::Path;
 use clap::Error;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
-use sim_scenario::BuiltIn;
+use sim_scenario::BuiltInScenarios;
 use sim_view::invocation::SimCommandLine;
 
 /// The introduction that is printed when there are no arguments.
-pub(crate) fn first_steps(built_in: BuiltIn) -> String {
+pub(crate) fn first_steps(built_in: BuiltInScenarios) -> String {
     let steps = match built_in.names().any(|name| name == "partition") {
         true => [
             ("Test Raft under a partition and a crash", "run partition --seeds 100"),
@@ -32,14 +32,14 @@ pub(crate) fn first_steps(built_in: BuiltIn) -> String {
 }
 
 /// Extends a usage error with a suggestion for the command that the user probably meant.
-pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
+pub(crate) fn with_tip(mut error: Error, built_in: BuiltInScenarios) -> Error {
     if let Some(tip) = tip(&error, built_in) {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     error
 }
 
-fn tip(error: &Error, built_in: BuiltIn) -> Option<String> {
+fn tip(error: &Error, built_in: BuiltInScenarios) -> Option<String> {
     let sim = SimCommandLine::of_this_process();
     match (
         error.kind(),

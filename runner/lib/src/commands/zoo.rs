@@ -9,7 +9,7 @@ use super::{INCONCLUSIVE, threads};
 use crate::commands::args::ZooArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
-use sim_search::zoo::{self, FlawResult, FlawSearcher, SwapResult, ZooOptions};
+use sim_search::zoo::{self, FlawSearchOptions, FlawSearchResults, FlawSearcher, ReplySwapResult};
 use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
@@ -29,7 +29,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> an
     if let Some(file) = &file {
         files::ensure_file_writable(file)?;
     }
-    let options = ZooOptions {
+    let options = FlawSearchOptions {
         searches: args.searches.unwrap_or(if args.fast { 8 } else { 20 }),
         swarm_searches: if args.fast { 0 } else { 9 },
         most: 10_000,
@@ -53,9 +53,9 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> an
 
 /// Prints the results, and writes them to a file if they are complete; returns the exit code.
 fn show(
-    results: &[FlawResult],
-    swapped: &[SwapResult],
-    options: &ZooOptions<'_>,
+    results: &[FlawSearchResults],
+    swapped: &[ReplySwapResult],
+    options: &FlawSearchOptions<'_>,
     file: Option<&Path>,
     color: ColorMode,
 ) -> anyhow::Result<u8> {
@@ -69,8 +69,9 @@ fn show(
         out.print(sim_view::zoo::replies(swapped))?;
         writeln!(out)?;
     }
-    let wrong = results.iter().flat_map(FlawResult::wrong);
-    let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(SwapResult::wrong)).collect();
+    let wrong = results.iter().flat_map(FlawSearchResults::wrong);
+    let wrong: Vec<String> =
+        wrong.chain(swapped.iter().filter_map(ReplySwapResult::wrong)).collect();
     out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
         files::write_atomically(file, &sim_view::zoo::markdown(results, options))?;

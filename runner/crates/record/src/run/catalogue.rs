@@ -8,21 +8,21 @@ use sim_core::subject::{Flaw, Point};
 use sim_histories::{Model, Specification};
 
 use crate::run::prepared::PreparedScenario;
-use crate::run::runs::RunnableScenario;
-use sim_scenario::{BuiltIn, ParsedScenario, ScenarioErrors, Source};
+use crate::run::runnable::RunnableScenario;
+use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, Source};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
 pub struct Catalogue {
     entries: Vec<RegisteredProtocol>,
     models: Vec<Model>,
-    scenarios: BuiltIn,
+    scenarios: BuiltInScenarios,
 }
 
 impl Catalogue {
     /// Creates a catalogue that contains no protocols.
     #[must_use]
     pub const fn empty() -> Self {
-        Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltIn::NONE }
+        Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltInScenarios::NONE }
     }
 
     /// Adds a protocol. The engine is instantiated for it in the calling crate.
@@ -48,13 +48,13 @@ impl Catalogue {
     /// Sets the scenarios that can be run by name without a file.
     #[must_use]
     #[doc(hidden)]
-    pub fn with_scenarios(self, scenarios: BuiltIn) -> Self {
+    pub fn with_scenarios(self, scenarios: BuiltInScenarios) -> Self {
         Self { scenarios, ..self }
     }
 
     /// The scenarios that can be run by name without a file.
     #[doc(hidden)]
-    pub fn scenarios(&self) -> BuiltIn {
+    pub fn scenarios(&self) -> BuiltInScenarios {
         sim_scenario::released::shipped_or(self.scenarios)
     }
 
@@ -71,13 +71,13 @@ impl Catalogue {
     }
 
     /// Every protocol, in the order in which it was added.
-    pub fn entries(&self) -> impl Iterator<Item = &dyn Entry> {
-        self.entries.iter().map(|entry| entry as &dyn Entry)
+    pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
+        self.entries.iter().map(|entry| entry as &dyn CatalogueEntry)
     }
 
     /// Looks up the protocol that a scenario uses.
     #[doc(hidden)]
-    pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn Entry> {
+    pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn CatalogueEntry> {
         self.entries().find(|entry| entry.name() == scenario.protocol())
     }
 
@@ -94,7 +94,10 @@ impl Catalogue {
     pub fn json_schema(&self) -> Value {
         let protocols = self.entries().map(|entry| [entry.name(), entry.promise()]);
         let protocols: Vec<[&str; 2]> = protocols.collect();
-        sim_scenario::json_schema::of_scenarios(&protocols, self.entries().map(Entry::json_schema))
+        sim_scenario::json_schema::of_scenarios(
+            &protocols,
+            self.entries().map(CatalogueEntry::json_schema),
+        )
     }
 
     /// Reads a scenario, and prepares it to run.
@@ -118,7 +121,7 @@ impl FromIterator<Box<dyn Engine>> for Catalogue {
 }
 
 /// A protocol in the catalogue, which can describe its features and compile scenarios.
-pub trait Entry: Send + Sync {
+pub trait CatalogueEntry: Send + Sync {
     /// The name that scenarios use for the protocol.
     fn name(&self) -> &'static str;
     /// A one-line summary of the protocol's guarantee.
@@ -159,6 +162,9 @@ pub trait Entry: Send + Sync {
     fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
 }
 
+/// The former name of [`CatalogueEntry`], kept for backward compatibility.
+pub use self::CatalogueEntry as Entry;
+
 /// A protocol's simulation engine, together with its metadata.
 struct RegisteredProtocol {
     engine: Box<dyn Engine>,
@@ -176,7 +182,7 @@ impl RegisteredProtocol {
     }
 }
 
-impl Entry for RegisteredProtocol {
+impl CatalogueEntry for RegisteredProtocol {
     fn name(&self) -> &'static str {
         self.facts.name
     }

@@ -2,7 +2,7 @@
 
 use sim_core::engine::{ProtocolMetadata, QuantityMetadata, QuantityValue, Simulator};
 
-use crate::measure::Reading;
+use crate::measure::MeasuredValue;
 use crate::outcome::OperationStats;
 use crate::staleness::staleness;
 use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
@@ -41,21 +41,23 @@ impl QuantityReader {
     }
 
     /// Reads the quantity from a finished run.
-    pub(crate) fn read(&self, run: &dyn Simulator, known: &RunMeasurements<'_>) -> Reading {
+    pub(crate) fn read(&self, run: &dyn Simulator, known: &RunMeasurements<'_>) -> MeasuredValue {
         let latencies = &known.asked.latencies;
         match self {
             Self::Point(point) => {
                 let mut reached = run.counters().reached.iter().zip(run.first_reached());
-                Reading::Reached(reached.find(|((name, _), _)| name == point).map(|entry| *entry.1))
+                MeasuredValue::Reached(
+                    reached.find(|((name, _), _)| name == point).map(|entry| *entry.1),
+                )
             }
-            Self::Latency => Reading::Lengths(latencies.clone()),
-            Self::Messages => Reading::Ratio(run.counters().sent, latencies.len() as u64),
-            Self::RoundTrips => Reading::Ratio(known.round_trips.0, known.round_trips.1),
-            Self::Answered => Reading::Ratio(latencies.len() as u64, known.asked.count()),
-            Self::Staleness => Reading::Lengths(staleness(run)),
+            Self::Latency => MeasuredValue::Lengths(latencies.clone()),
+            Self::Messages => MeasuredValue::Ratio(run.counters().sent, latencies.len() as u64),
+            Self::RoundTrips => MeasuredValue::Ratio(known.round_trips.0, known.round_trips.1),
+            Self::Answered => MeasuredValue::Ratio(latencies.len() as u64, known.asked.count()),
+            Self::Staleness => MeasuredValue::Lengths(staleness(run)),
             Self::Own(quantity) => match run.quantity(quantity.name) {
-                Some(QuantityValue::Share(part, whole)) => Reading::Ratio(part, whole),
-                Some(QuantityValue::Lengths(lengths)) => Reading::Lengths(lengths),
+                Some(QuantityValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),
+                Some(QuantityValue::Lengths(lengths)) => MeasuredValue::Lengths(lengths),
                 None => unreachable!("a protocol can measure every quantity that it declares"),
             },
         }

@@ -2,22 +2,22 @@
 //!
 //! All runs are started from this module.
 
-mod answers;
 pub mod catalogue;
 pub(crate) mod caveats;
+pub mod editable;
 pub(crate) mod exploration;
-pub mod image;
-pub mod kept;
+mod fault_exemptions;
+pub mod file_hashes;
 pub mod memory;
 pub(crate) mod meter;
 pub mod panics;
-pub mod played;
 pub mod prepared;
-pub(crate) mod runs;
+mod reply_deadline;
+pub(crate) mod runnable;
+pub mod saved_failure;
 pub(crate) mod seed_runner;
 pub mod shards;
 #[cfg_attr(target_family = "wasm", expect(dead_code, reason = "a browser has no signals"))]
 pub mod signals;
-mod spared;
 pub mod stopwatch;
 pub mod watch;

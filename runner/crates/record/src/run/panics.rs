@@ -23,7 +23,7 @@ thread_local! {
 static HINT: Mutex<Option<ReplayCommandFn>> = Mutex::new(None);
 
 /// A function to call before a panic is printed. The terminal debugger uses it to restore the screen.
-static FIRST: OnceLock<fn()> = OnceLock::new();
+static BEFORE_PRINTING: OnceLock<fn()> = OnceLock::new();
 
 /// A function that returns the command line that replays a seed.
 type ReplayCommandFn = Box<dyn Fn(u64) -> String + Send + Sync>;
@@ -36,8 +36,8 @@ pub fn install() {
             let place = panic.location().map(|place| format!("{}:{}", place.file(), place.line()));
             PLACE.set(place);
         } else {
-            if let Some(first) = FIRST.get() {
-                first();
+            if let Some(callback) = BEFORE_PRINTING.get() {
+                callback();
             }
             usual(panic);
             add_hint();
@@ -51,9 +51,9 @@ pub fn hint_with(hint: impl Fn(u64) -> String + Send + Sync + 'static) {
 }
 
 /// Registers a function to call before an internal panic is printed.
-pub fn first(what: fn()) {
+pub fn before_printing(what: fn()) {
     // Ignore repeated calls, because they all register the same function, which restores the terminal.
-    let _ = FIRST.set(what);
+    let _ = BEFORE_PRINTING.set(what);
 }
 
 /// Suppresses panic output while running a closure that catches its own panics. Returns the result and the location of

@@ -6,16 +6,16 @@ use std::ops::Range;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
 
-use crate::chronicle::{EffectSourceLocations, Excerpt, RunTrace};
+use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
 use crate::outcome::{Outcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
-use crate::spelt_out::ExplicitChoices;
-use crate::story_options::StoryOptions;
+use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, Summary};
 use crate::sweep_verdict::SweepVerdict;
-use crate::variation::{Decision, Variation};
+use crate::text_trace_options::TextTraceOptions;
+use crate::variation::{RandomDecision, RunVariation};
 
 /// A scenario that is ready to run.
 pub trait PreparedScenario: Send + Sync {
@@ -72,16 +72,16 @@ pub trait PreparedScenario: Send + Sync {
     /// Whether a quorum is up and connected at some time after the last planned fault.
     fn quorum_remains(&self) -> bool;
     /// Creates a worker that also collects the optional data selected by `notes`.
-    fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_>;
+    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn Worker + '_>;
     /// Creates a worker that runs seeds one after another.
     fn worker(&self) -> Box<dyn Worker + '_> {
-        self.worker_noting(Notes::default())
+        self.worker_noting(WorkerOptions::default())
     }
     /// Checks that the nodes, clients and event kinds in the trace options exist.
     ///
     /// # Errors
     /// Fails if a name is unknown. The error lists the valid names.
-    fn check_story(&self, options: &StoryOptions) -> Result<(), String>;
+    fn check_story(&self, options: &TextTraceOptions) -> Result<(), String>;
     /// Runs a seed and returns a standalone scenario for it, along with a recording of its events. `text` is this
     /// scenario's source.
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
@@ -110,14 +110,14 @@ pub trait PreparedScenario: Send + Sync {
         &self,
         seed: u64,
         recording: Option<&Recording>,
-        options: &StoryOptions,
+        options: &TextTraceOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome>;
     /// Runs a seed and returns its structured trace. Decisions come from `recording`, if given.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
     /// Like [`chronicle`](Self::chronicle), but much faster because it omits process states.
     fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> RunTrace {
-        let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
+        let excerpt = TraceCaptureOptions { has_states: false, ..TraceCaptureOptions::default() };
         self.excerpt(seed, recording, &excerpt).expect("the excerpt has no size limit")
     }
     /// Records a structured trace of part of a run. Returns `None` if the event limit is exceeded.
@@ -125,19 +125,19 @@ pub trait PreparedScenario: Send + Sync {
         &self,
         seed: u64,
         recording: Option<&Recording>,
-        excerpt: &Excerpt,
+        excerpt: &TraceCaptureOptions,
     ) -> Option<RunTrace> {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
     }
     /// Runs a seed with the changes in `variation`, and returns its structured trace.
-    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> RunTrace;
+    fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace;
     /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
     /// Process states are optional, because they are slow to record.
     fn chronicle_with_lines(
         &self,
         seed: u64,
-        variation: &Variation,
+        variation: &RunVariation,
         has_states: bool,
     ) -> (RunTrace, EffectSourceLocations) {
         let _ = has_states;
@@ -158,7 +158,7 @@ pub trait PreparedScenario: Send + Sync {
         None
     }
     /// Runs a seed with the changes in `variation`, and returns its random decisions in order.
-    fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision>;
+    fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision>;
     /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
     /// Sets up an exhaustive search, and returns it with its depth limit.
@@ -187,12 +187,15 @@ pub use self::PreparedScenario as Prepared;
 
 /// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Notes {
+pub struct WorkerOptions {
     /// Whether to compute the features by which similar failures are grouped. This runs each failing seed twice.
     pub signatures: bool,
     /// Whether to record coverage, which slows down every run.
     pub coverage: bool,
 }
+
+/// The former name of [`WorkerOptions`], kept for backward compatibility.
+pub use self::WorkerOptions as Notes;
 
 /// Runs seeds of one scenario, reusing its allocations between runs.
 pub trait Worker {
@@ -209,5 +212,5 @@ pub trait Worker {
         None
     }
     /// Runs a seed with the changes in `variation`, such as forced decisions or an earlier end.
-    fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome;
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> Outcome;
 }

@@ -13,19 +13,19 @@ use sim_core::id::MachineId;
 use sim_core::process::host::Caveat;
 use sim_core::schedule::Schedule;
 
-use super::runs::RunnableScenario;
-use super::{answers, caveats};
+use super::runnable::RunnableScenario;
+use super::{caveats, reply_deadline};
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
 use crate::outcome::{AvailabilitySamples, OperationStats, Outcome, Verdict};
 use crate::recording::{DecisionLog, Recording};
 use crate::round_trips::RoundTripRecorder;
 use crate::run::meter::{QuantityReader, RunMeasurements};
-use crate::run::prepared::{Notes, Worker};
+use crate::run::prepared::{Worker, WorkerOptions};
 use crate::run::{panics, watch};
-use crate::signature::{CausalStepRecorder, Signature};
+use crate::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::summary::over_time::RunTimeSeries;
-use crate::variation::Variation;
+use crate::variation::RunVariation;
 
 /// Runs seeds one after another, reusing its buffers.
 pub(crate) struct SeedRunner<'a> {
@@ -44,7 +44,7 @@ pub(crate) struct SeedRunner<'a> {
     /// The invariants. They are checked after every step, so they have held if a run reaches its end.
     invariants: Vec<&'static str>,
     /// The optional data to collect about each run.
-    notes: Notes,
+    notes: WorkerOptions,
     /// Warnings about unsimulated calls during one-time initialisation, which apply to every run.
     caveats: Vec<Caveat>,
 }
@@ -79,7 +79,7 @@ impl Worker for SeedRunner<'_> {
         Some(RunTimeSeries::of(&*self.simulation))
     }
 
-    fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> Outcome {
         let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
         self.finish(seed)
@@ -102,7 +102,7 @@ impl<'a> SeedRunner<'a> {
         let (judged, invariants) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
         let meters = measure.map(|name| QuantityReader::of(name, &runs.facts)).collect();
-        let (place, notes, round_trips) = (None, Notes::default(), Rc::default());
+        let (place, notes, round_trips) = (None, WorkerOptions::default(), Rc::default());
         Self {
             runs,
             simulation,
@@ -118,7 +118,7 @@ impl<'a> SeedRunner<'a> {
     }
 
     /// Sets the optional data to collect.
-    pub(crate) fn with_options(self, notes: Notes) -> Self {
+    pub(crate) fn with_options(self, notes: WorkerOptions) -> Self {
         Self { notes, ..self }
     }
 
@@ -151,7 +151,7 @@ impl<'a> SeedRunner<'a> {
     pub(crate) fn begin_variation(
         &mut self,
         seed: u64,
-        variation: &Variation,
+        variation: &RunVariation,
     ) -> &mut dyn Simulator {
         let schedule = self.runs.schedule_with(&variation.chosen);
         self.begin_plan(self.runs.plan_variation(seed, variation), schedule, None)
@@ -269,15 +269,15 @@ impl<'a> SeedRunner<'a> {
     }
 
     /// Computes the features by which the failure of the most recent run is grouped with similar ones.
-    fn signature(&mut self, seed: u64, violation: &Violation) -> Signature {
+    fn signature(&mut self, seed: u64, violation: &Violation) -> FailureGroupKey {
         if let Some(place) = self.place.take() {
-            return Signature::Panic(place);
+            return FailureGroupKey::Panic(place);
         }
         if violation.seat.is_none() {
             let simulation = &*self.simulation;
             let seats = (0..simulation.world().seats()).map(MachineId);
             let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
-            return Signature::of_the_end(seats);
+            return FailureGroupKey::of_the_end(seats);
         }
         let recorder = Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)));
         let simulation = self.begin(seed);
@@ -303,7 +303,7 @@ fn check_history(
     for &property in properties {
         let said = catch_unwind(AssertUnwindSafe(|| match runs.scenario.answered_within {
             Some(within) if property == builtin::ANSWERED_WITHIN => {
-                answers::check(runs, simulation, within)
+                reply_deadline::check(runs, simulation, within)
             }
             _ => Some(simulation.judge(property)),
         }));

@@ -14,7 +14,7 @@ use sim_core::hash::content;
 
 use crate::file_parts::{BuildInfo, ScenarioIdentity};
 use crate::outcome::Outcome;
-use crate::summary::part::{OrderedRunData, ShardSummary};
+use crate::summary::shard::{OrderedRunData, ShardSummary};
 use sim_scenario::seeds;
 use sim_text::files::write_atomically_with;
 use sim_text::paths::shown;
@@ -172,13 +172,13 @@ pub struct ShardHeader {
 }
 
 /// Writes a shard file. Per-run data is spooled to a temporary file to keep memory use constant.
-pub struct Writer {
+pub struct ShardWriter {
     path: PathBuf,
     runs: BufWriter<File>,
     failed: io::Result<()>,
 }
 
-impl Writer {
+impl ShardWriter {
     /// Prepares to write a shard into `folder`, creating the folder if necessary.
     pub fn new(folder: &Path, shard: Shard) -> anyhow::Result<Self> {
         let create = || {

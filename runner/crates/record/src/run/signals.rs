@@ -217,7 +217,7 @@ fn slow_seeds(describe: impl FnOnce(&str) -> String) -> String {
     if seeds.is_empty() { String::new() } else { describe(&seeds) }
 }
 
-pub use system::a_file_too_large_is_an_error;
+pub use system::report_file_size_limit_as_error;
 
 #[cfg(unix)]
 mod system {
@@ -258,7 +258,7 @@ mod system {
     }
 
     /// Makes a write that exceeds `ulimit -f` return an error, instead of killing the process in the middle of a file.
-    pub fn a_file_too_large_is_an_error() {
+    pub fn report_file_size_limit_as_error() {
         // `SIGXFSZ` has this number on every Unix that Rust supports. If registration fails, the default action
         // applies.
         const FILE_TOO_LARGE: i32 = 25;
@@ -274,7 +274,7 @@ mod system {
     }
 
     /// Does nothing, because this platform has no signal for a file that is too large.
-    pub const fn a_file_too_large_is_an_error() {}
+    pub const fn report_file_size_limit_as_error() {}
 }
 
 #[cfg(not(any(unix, target_family = "wasm")))]
@@ -284,5 +284,5 @@ mod system {
     }
 
     /// Does nothing, because this platform has no signal for a file that is too large.
-    pub const fn a_file_too_large_is_an_error() {}
+    pub const fn report_file_size_limit_as_error() {}
 }

@@ -82,7 +82,7 @@ pub(crate) fn run_until(
     if simulation.is_service() {
         // Services run on their own thread, so pass this thread's log capture and seed along to it.
         let notes = dispatcher::get_default(Clone::clone);
-        let (seed, note) = (panics::seed(), crate::notes::writer());
+        let (seed, note) = (panics::seed(), crate::log_capture::writer());
         on_own_thread(&mut || {
             let host =
                 Host { seed, note, delays_tasks: true, captures_output: true, ..Host::default() };
@@ -165,7 +165,7 @@ pub fn watched_adaptively<T>(
 }
 
 /// Runs optional work. Returns `None` if it is still running when the grace period after a signal expires.
-pub fn in_time<T>(work: impl FnOnce() -> T) -> Option<T> {
+pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
     let watch = |_| match signals::is_late() {
         true => ControlFlow::Break(()),
         false => ControlFlow::Continue(()),

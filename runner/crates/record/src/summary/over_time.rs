@@ -40,12 +40,12 @@ pub struct TimeSeries {
     runs: u64,
     /// The number of times that the interval width has been doubled.
     doublings: u8,
-    intervals: Vec<Interval>,
+    intervals: Vec<IntervalTotals>,
 }
 
 /// The totals for one interval of simulated time.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Interval {
+pub struct IntervalTotals {
     /// The total time that all runs spent in this interval, in nanoseconds.
     pub simulated_ns: u128,
     /// The number of requests from this interval that were refused.
@@ -131,7 +131,7 @@ impl TimeSeries {
     }
 
     /// The intervals, from the start of a run until the end of the longest one.
-    pub fn intervals(&self) -> &[Interval] {
+    pub fn intervals(&self) -> &[IntervalTotals] {
         &self.intervals
     }
 
@@ -176,7 +176,7 @@ impl TimeSeries {
     }
 
     /// Calls `add` for each interval that a period overlaps, with the length of the overlap in nanoseconds.
-    fn spread(&mut self, period: Range<Time>, add: impl Fn(&mut Interval, u128)) {
+    fn spread(&mut self, period: Range<Time>, add: impl Fn(&mut IntervalTotals, u128)) {
         let (width, end) = (self.width().as_nanos(), period.end.as_nanos());
         let mut from = period.start.as_nanos();
         while from < end {
@@ -187,12 +187,12 @@ impl TimeSeries {
     }
 
     fn grow_to(&mut self, intervals: usize) {
-        self.intervals.resize_with(intervals.max(self.intervals.len()), Interval::default);
+        self.intervals.resize_with(intervals.max(self.intervals.len()), IntervalTotals::default);
     }
 
     fn double(&mut self) {
-        let join = |pair: &[Interval]| {
-            let mut sum = Interval::default();
+        let join = |pair: &[IntervalTotals]| {
+            let mut sum = IntervalTotals::default();
             pair.iter().for_each(|interval| sum.add(interval));
             sum
         };
@@ -201,7 +201,7 @@ impl TimeSeries {
     }
 }
 
-impl Interval {
+impl IntervalTotals {
     /// The number of requests from this interval that were answered.
     pub fn answered(&self) -> u64 {
         self.latencies.values().sum()

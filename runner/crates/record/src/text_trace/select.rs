@@ -8,9 +8,9 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::TextTrace;
-use super::paint::{ColumnLayout, TracePrinter};
-use crate::blamed::operations_in;
+use super::layout::{ColumnLayout, TracePrinter};
 use crate::line::{LineKind, LineStyle, TraceLine};
+use crate::offending_operations::operations_in;
 use crate::trace_buffer::EventBlock;
 use sim_text::words::{grouped, many};
 

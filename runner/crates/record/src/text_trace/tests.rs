@@ -5,8 +5,8 @@ mod golden;
 
 use fixture::*;
 
-fn everything() -> StoryOptions {
-    StoryOptions { everything: true, ..StoryOptions::default() }
+fn everything() -> TextTraceOptions {
+    TextTraceOptions { everything: true, ..TextTraceOptions::default() }
 }
 
 /// An environment with a temporary partition, followed by a crash and restart of node B.
@@ -106,7 +106,7 @@ fn colours_change_nothing_but_colours() {
     };
     for world in [with_faults(), lossy()] {
         let plain = run(world.clone(), script(), everything());
-        let colored = run(world, script(), StoryOptions { color: true, ..everything() });
+        let colored = run(world, script(), TextTraceOptions { color: true, ..everything() });
         assert!(colored.contains("\x1b[33m"), "faults are yellow");
         assert!(colored.contains("\x1b[31m"), "violations are red");
         let output = without_colors(&colored);
@@ -129,7 +129,7 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
     for names in &names {
         for width in [50, 80, 120] {
             for world in [with_faults(), lossy()] {
-                let options = StoryOptions { width, ..everything() };
+                let options = TextTraceOptions { width, ..everything() };
                 let output = run_as(names, world, script(), options);
                 let longest = output.lines().map(|line| line.chars().count()).max();
                 assert!(longest <= Some(width), "{longest:?} columns of {width}:\n{output}");
@@ -147,23 +147,23 @@ fn a_long_failing_run_shows_its_last_events_and_faults() {
         script.push(scripted_request(90, 0, Request::Put(last)));
         script
     };
-    let output = run(with_faults(), script(13), StoryOptions::default());
+    let output = run(with_faults(), script(13), TextTraceOptions::default());
     assert!(
         output.contains("        ⋮  26 events omitted\n───── 20.000ms  partition A,B | C ─"),
         "{output}"
     );
     assert!(!output.contains("Copy { value: 0 }"), "{output}");
     assert!(output.contains("VIOLATED  no_thirteen"), "{output}");
-    let options = StoryOptions {
+    let options = TextTraceOptions {
         around_violation: Some(Duration::from_millis(3)),
-        ..StoryOptions::default()
+        ..TextTraceOptions::default()
     };
     let short = run(with_faults(), script(13), options);
     assert!(short.lines().count() < 36, "{short}");
     assert!(short.contains(" 90.000ms  c1         => A      c1#12 Put(13)"), "{short}");
     let all = run(with_faults(), script(13), everything());
     assert!(all.contains("Copy { value: 0 }") && !all.contains('⋮'), "{all}");
-    let passed = run(with_faults(), script(14), StoryOptions::default());
+    let passed = run(with_faults(), script(14), TextTraceOptions::default());
     let ending = "coverage points reached: copied 12\n(this is a summary: --all shows every event, and --help lists the filters)\n";
     assert!(passed.ends_with(ending), "{passed}");
 }
@@ -176,7 +176,7 @@ fn early_lost_writes_are_shown() {
     let mut script: Vec<_> =
         (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
     script.push(scripted_request(90, 0, Request::Put(13)));
-    let output = run(world, script, StoryOptions::default());
+    let output = run(world, script, TextTraceOptions::default());
     let (_, later) = output.split_once("loses Value(0)").unwrap_or_else(|| panic!("{output}"));
     assert!(later.contains('⋮'), "the events after it are left out: {output}");
 }
@@ -191,7 +191,7 @@ fn a_history_violation_shows_the_offending_operations() {
     assert!(output.contains("Detected at the end of the run.\n\nkey x"), "{output}");
     assert!(output.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
-    let options = StoryOptions::default();
+    let options = TextTraceOptions::default();
     let output = render(&Names::letters(3), world(), &world(), script, options, Some(says));
     assert!(output.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{output}");
     assert!(!output.contains("c1#5 Put(4)"), "{output}");
@@ -201,10 +201,10 @@ fn a_history_violation_shows_the_offending_operations() {
 fn filters_hide_everything_else_except_faults() {
     let script =
         || vec![scripted_request(5, 0, Request::Put(41)), scripted_request(75, 0, Request::Get)];
-    let options = |nodes: &[&str], kinds: &[&str]| StoryOptions {
+    let options = |nodes: &[&str], kinds: &[&str]| TextTraceOptions {
         nodes: nodes.iter().map(ToString::to_string).collect(),
         kinds: kinds.iter().map(ToString::to_string).collect(),
-        ..StoryOptions::default()
+        ..TextTraceOptions::default()
     };
     let output = run(with_faults(), script(), options(&["C"], &[]));
     assert!(output.contains("C backup   <- A") && output.contains("-> *      Copy"), "{output}");
@@ -227,7 +227,8 @@ fn filters_hide_everything_else_except_faults() {
     );
     let output = run(with_faults(), script(), options(&["B"], &["timer"]));
     assert!(output.contains("timer     Again in 30ms") && !output.contains("-> *"), "{output}");
-    let between = StoryOptions { from: Some(ms(6)), until: Some(ms(9)), ..StoryOptions::default() };
+    let between =
+        TextTraceOptions { from: Some(ms(6)), until: Some(ms(9)), ..TextTraceOptions::default() };
     let output = run(with_faults(), script(), between);
     assert!(output.contains("\n  6.000ms") && output.contains("\n  9.000ms"), "{output}");
     assert!(!output.contains("\n  5.000ms") && !output.contains(" 11.000ms"), "{output}");
@@ -250,7 +251,7 @@ fn columns_never_move() {
                     scripted_request(5, 0, Request::Put(41)),
                     scripted_request(68, 2, Request::Put(14)),
                 ];
-                let options = StoryOptions { width, states: StateFilter::All, ..everything() };
+                let options = TextTraceOptions { width, states: StateFilter::All, ..everything() };
                 let output = run_as(&names, World { end, ..with_faults() }, script, options);
                 let columns = columns(&output);
                 let text_trace = output.split("\n\n").nth(2).expect("the trace has a body");
@@ -271,7 +272,7 @@ fn a_passing_run_is_summarised() {
     let script = || {
         vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(42))]
     };
-    let output = run(with_faults(), script(), StoryOptions::default());
+    let output = run(with_faults(), script(), TextTraceOptions::default());
     for part in ["20.000ms  partition A,B | C ─", "90.000ms  restart B ─"] {
         assert!(output.contains(part), "{part}: {output}");
     }
@@ -295,7 +296,7 @@ fn a_passing_run_is_summarised() {
     let broken = || {
         vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(13))]
     };
-    let options = StoryOptions { plot: true, ..StoryOptions::default() };
+    let options = TextTraceOptions { plot: true, ..TextTraceOptions::default() };
     let output = run(with_faults(), broken(), options);
     assert!(!output.contains("timer") && output.contains("VIOLATED  no_thirteen"), "{output}");
     assert!(output.contains("━━ VIOLATED: no_thirteen ━"), "{output}");
@@ -304,7 +305,8 @@ fn a_passing_run_is_summarised() {
 #[test]
 fn states_are_shown_for_each_step() {
     let script = || vec![scripted_request(5, 0, Request::Put(41))];
-    let output = run(world(), script(), StoryOptions { states: StateFilter::All, ..everything() });
+    let output =
+        run(world(), script(), TextTraceOptions { states: StateFilter::All, ..everything() });
     let lines = [
         "\
   0.000ms  A primary  start
@@ -331,12 +333,12 @@ fn states_are_shown_for_each_step() {
         assert!(output.contains(part), "{part} is not in\n{output}");
     }
     let only_b = StateFilter::Of(vec!["B".into()]);
-    let output = run(world(), script(), StoryOptions { states: only_b, ..everything() });
+    let output = run(world(), script(), TextTraceOptions { states: only_b, ..everything() });
     assert_eq!(output.matches("state  ").count(), 1, "{output}");
     assert_eq!(output.matches("changed").count(), 1, "{output}");
     let output = run(world(), script(), everything());
     assert!(!output.contains("state  ") && !output.contains("changed"), "{output}");
-    let wrong = StoryOptions { states: StateFilter::Of(vec!["c1".into()]), ..everything() };
+    let wrong = TextTraceOptions { states: StateFilter::Of(vec!["c1".into()]), ..everything() };
     let why = wrong.check(&Names::letters(3), 3, &[]).expect_err("only nodes report their state");
     assert!(why.starts_with("unknown node `c1`"), "{why}");
 }
@@ -344,10 +346,10 @@ fn states_are_shown_for_each_step() {
 #[test]
 fn an_error_about_an_unknown_name_lists_the_known_ones() {
     let check = |nodes: &[&str], kinds: &[&str]| {
-        let options = StoryOptions {
+        let options = TextTraceOptions {
             nodes: nodes.iter().map(ToString::to_string).collect(),
             kinds: kinds.iter().map(ToString::to_string).collect(),
-            ..StoryOptions::default()
+            ..TextTraceOptions::default()
         };
         options.check(&Names::letters(3), 3, &["Copy", "Copied"])
     };
@@ -360,7 +362,7 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
     assert!(check(&["c4"], &[]).is_err() && check(&["c0"], &[]).is_err());
     let message = check(&[], &["Copyed"]).expect_err("the name is unknown");
     assert!(message.starts_with("unknown kind of event `Copyed`: did you mean"));
-    let backwards = StoryOptions { from: Some(ms(2)), until: Some(ms(1)), ..everything() };
+    let backwards = TextTraceOptions { from: Some(ms(2)), until: Some(ms(1)), ..everything() };
     assert!(backwards.check(&Names::letters(3), 3, &[]).is_err());
 }
 

@@ -6,9 +6,9 @@ use std::sync::OnceLock;
 use sim_core::Duration;
 use sim_yaml::Node;
 
-use crate::remedy::{SuggestedFix, cut, replace, set, set_at, write};
 use crate::schema::ScenarioDocument;
 use crate::shape::{InferredSchema, shape_of};
+use crate::suggestion::{SuggestedFix, cut, replace, set, set_at, write};
 
 /// Returns a more specific message and fix for an unknown key, if the mistake is a common one.
 pub(super) fn misplaced(

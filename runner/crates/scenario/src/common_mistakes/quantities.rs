@@ -2,7 +2,7 @@
 
 use sim_yaml::Node;
 
-use crate::remedy::{SuggestedFix, write};
+use crate::suggestion::{SuggestedFix, write};
 
 fn begins_with_digit(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())

@@ -10,10 +10,10 @@ use sim_core::swarm::ByzantineNodes;
 use sim_core::time::Duration;
 
 use super::diagnostics::{Diagnostics, given, section};
-use crate::Expect;
-use crate::remedy::{SuggestedFix, did_you_mean, remove, remove_at, set, set_at, write};
+use crate::ExpectedProperties;
 use crate::schema::{FaultOptions, ScenarioDocument};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, did_you_mean, remove, remove_at, set, set_at, write};
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 
 /// Compiles the `how` key of a `corrupt` fault, which selects how the Byzantine nodes misbehave.
@@ -141,10 +141,10 @@ fn known(forgeries: &[&'static str]) -> String {
 /// be violated.
 pub(super) fn check_tolerance(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
     faults: &[Fault],
-    (expect, tolerated): (&Expect, usize),
+    (expect, tolerated): (&ExpectedProperties, usize),
 ) {
     let mut byzantine: BTreeSet<MachineId> = BTreeSet::new();
     for fault in faults {
@@ -198,7 +198,7 @@ pub(super) fn check_tolerance(
 }
 
 /// Suggests listing an invariant under `expect.violated`. The fix is only automatic if there is exactly one invariant.
-fn suggest_expected_violation(expect: &Expect) -> SuggestedFix {
+fn suggest_expected_violation(expect: &ExpectedProperties) -> SuggestedFix {
     let [invariant] = expect.always[..] else {
         return "list the properties that you expect to be violated: `expect: { violated: […] }`"
             .into();

@@ -11,18 +11,18 @@ use sim_core::world::{ClientSettings, RequestPacing};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::{MAX_CLIENTS, Topology};
-use crate::Ask;
+use crate::ScriptedClientRequest;
 use crate::de::{MapEntries, Spanned};
-use crate::remedy::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::schema::{ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptLine};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_yaml::Node;
 
 pub(super) fn clients(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
     end: Time,
 ) -> ClientSettings {
@@ -185,7 +185,7 @@ fn pace(
 
 fn mix(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     mix: &OptionalField<MapEntries<PercentOrWeight>>,
 ) -> Vec<u32> {
     let operations = vocabulary.operations;
@@ -266,12 +266,12 @@ fn as_weights(
 /// The requests submitted directly to nodes, in chronological order.
 pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
 /// The scripted requests of each workload client, in chronological order.
-pub(super) type ClientScripts = Vec<Vec<Ask<TaskId>>>;
+pub(super) type ClientScripts = Vec<Vec<ScriptedClientRequest<TaskId>>>;
 
 /// Reads the requests of the script, and their expected results.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, vocabulary): (&Topology, &Vocabulary),
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     document: &ScenarioDocument,
     end: Time,
     terms: &mut dyn ValueStore,
@@ -302,7 +302,7 @@ pub(super) fn script(
                     );
                     diagnostics.error(&expect.span, what, help);
                 }
-                asks[client.index()].push(Ask { at, task });
+                asks[client.index()].push(ScriptedClientRequest { at, task });
             }
         }
     }
@@ -368,7 +368,7 @@ fn scripted<'d>(
 
 fn parse_operation(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, vocabulary): (&Topology, &Vocabulary),
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
 ) -> Option<TaskId> {
@@ -406,7 +406,7 @@ fn sender(
 
 fn expected(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
 ) -> Option<ExpectedOutcome<ResultId>> {

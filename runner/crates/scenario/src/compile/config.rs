@@ -8,10 +8,10 @@ use sim_yaml::{Node, Value};
 
 use super::diagnostics::Diagnostics;
 use super::faults::PlannedUpgrade;
-use crate::error::Problem;
-use crate::knobs::Knobs;
-use crate::remedy::{did_you_mean, remove};
-use crate::{Configs, de};
+use crate::config_variations::ConfigVariations;
+use crate::error::ScenarioDiagnostic;
+use crate::suggestion::{did_you_mean, remove};
+use crate::{NodeConfigs, de};
 
 /// Parses protocol configs and validates their flaw names.
 pub(super) struct ConfigReader<'a> {
@@ -25,7 +25,7 @@ impl ConfigReader<'_> {
         diagnostics: &mut Diagnostics<'_>,
         tree: &Node,
         upgrades: &[PlannedUpgrade],
-    ) -> Option<Configs<ConfigId>> {
+    ) -> Option<NodeConfigs<ConfigId>> {
         self.configs_with(diagnostics, tree, tree.get("config"), upgrades)
     }
 
@@ -36,7 +36,7 @@ impl ConfigReader<'_> {
         tree: &Node,
         cluster: Option<&Node>,
         upgrades: &[PlannedUpgrade],
-    ) -> Option<Configs<ConfigId>> {
+    ) -> Option<NodeConfigs<ConfigId>> {
         let usual = match cluster {
             Some(node) => self.read(diagnostics, node)?,
             None => self.terms.usual_config(),
@@ -59,7 +59,7 @@ impl ConfigReader<'_> {
             upgraded[number] = self.read(diagnostics, &config)?;
             latest.insert(node, config);
         }
-        Some(Configs { usual, own, upgrades: upgraded })
+        Some(NodeConfigs { usual, own, upgrades: upgraded })
     }
 
     /// Parses the configs for every combination of the values under `swarm.config`.
@@ -68,8 +68,8 @@ impl ConfigReader<'_> {
         diagnostics: &mut Diagnostics<'_>,
         tree: &Node,
         upgrades: &[PlannedUpgrade],
-        knobs: &Knobs,
-    ) -> Vec<Configs<ConfigId>> {
+        knobs: &ConfigVariations,
+    ) -> Vec<NodeConfigs<ConfigId>> {
         let mut variants = Vec::new();
         if !varies_config(diagnostics, tree, knobs) {
             return variants;
@@ -99,7 +99,7 @@ impl ConfigReader<'_> {
             node.set("flaw", None);
         }
         let node = &node;
-        let mut read = |node: &Node, problems: &mut Vec<Problem>| {
+        let mut read = |node: &Node, problems: &mut Vec<ScenarioDiagnostic>| {
             de::read_part(node, "config", problems, |config| self.terms.config(config))
         };
         let config = read(node, &mut diagnostics.problems);
@@ -116,7 +116,7 @@ impl ConfigReader<'_> {
 }
 
 /// Whether the swarm varies config values. Reports an error and returns `false` if there are too many combinations.
-fn varies_config(diagnostics: &mut Diagnostics<'_>, tree: &Node, knobs: &Knobs) -> bool {
+fn varies_config(diagnostics: &mut Diagnostics<'_>, tree: &Node, knobs: &ConfigVariations) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
     let are_too_many = knobs.combinations() > MAX_COMBINATIONS;
     if are_too_many {
@@ -160,7 +160,7 @@ fn known_flaw(
 fn read_each_key(
     diagnostics: &mut Diagnostics<'_>,
     node: &Node,
-    mut read: impl FnMut(&Node, &mut Vec<Problem>),
+    mut read: impl FnMut(&Node, &mut Vec<ScenarioDiagnostic>),
 ) {
     for entry in node.entries() {
         let alone = Node { value: Value::Map(vec![entry.clone()]), ..node.clone() };

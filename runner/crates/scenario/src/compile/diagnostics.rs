@@ -6,20 +6,20 @@ use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value};
 
 use crate::de::{OneOrMore, Spanned};
-use crate::error::Problem;
-use crate::remedy::{SuggestedFix, cut, limit, set_at};
+use crate::error::ScenarioDiagnostic;
 use crate::schema::OptionalField;
+use crate::suggestion::{SuggestedFix, cut, limit, set_at};
 
 /// Collects the errors and warnings for a scenario.
 pub(super) struct Diagnostics<'a> {
     pub(super) text: &'a str,
-    pub(super) problems: Vec<Problem>,
+    pub(super) problems: Vec<ScenarioDiagnostic>,
     /// Warnings about settings that are accepted but ignored or replaced.
-    pub(super) warnings: Vec<Problem>,
+    pub(super) warnings: Vec<ScenarioDiagnostic>,
     /// The time at which random faults stop, if the scenario generates any.
     pub(super) chaos: Option<Time>,
     /// The message names of any protocols that this one is built on. They are stored here because adding a field to the
-    /// public [`Vocabulary`](crate::vocabulary::Vocabulary) would be a breaking change.
+    /// public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking change.
     pub(super) embedded_messages: &'a [String],
 }
 
@@ -40,7 +40,7 @@ impl Diagnostics<'_> {
         what: impl Into<String>,
         suggestion: impl Into<SuggestedFix>,
     ) {
-        self.problems.push(Problem::at(span.clone(), what).help(suggestion));
+        self.problems.push(ScenarioDiagnostic::at(span.clone(), what).help(suggestion));
     }
 
     /// Records an error and returns `None`.
@@ -62,7 +62,7 @@ impl Diagnostics<'_> {
         suggestion: impl Into<SuggestedFix>,
     ) {
         let what = format!("warning: {}", what.into());
-        self.warnings.push(Problem::at(span.clone(), what).help(suggestion));
+        self.warnings.push(ScenarioDiagnostic::at(span.clone(), what).help(suggestion));
     }
 
     /// Whether an error has already been recorded in this byte range.
@@ -73,7 +73,7 @@ impl Diagnostics<'_> {
 
     /// Records that a part of the scenario is missing.
     pub(super) fn missing(&mut self, what: &str, suggestion: impl Into<SuggestedFix>) {
-        self.problems.push(Problem::new(what).help(suggestion));
+        self.problems.push(ScenarioDiagnostic::new(what).help(suggestion));
     }
 
     /// Wraps a scalar in a [`Token`], excluding any quotes from its span.

@@ -8,10 +8,10 @@ use sim_core::time::{Duration, Time};
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
 use crate::de::{MapEntries, OneOrMore, Spanned};
-use crate::remedy::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
 use crate::schema::{ExpectSpec, OptionalField, PercentOrWeight, ScenarioDocument};
-use crate::vocabulary::{ALWAYS_CHECKED, Vocabulary};
-use crate::{Expect, MinimumRuns};
+use crate::suggestion::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
+use crate::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
+use crate::{ExpectedProperties, MinimumRuns};
 use sim_text::suggest;
 
 /// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this
@@ -26,10 +26,10 @@ pub(super) struct FaultFreePhase {
 pub(super) fn expect(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     calm: Option<&FaultFreePhase>,
-) -> Expect {
-    let mut expect = Expect::default();
+) -> ExpectedProperties {
+    let mut expect = ExpectedProperties::default();
     let scripted = section(&document.script).is_some_and(|lines| {
         lines.iter().any(|line| line.value.as_ref().is_none_or(|line| line.expect.is_some()))
     });
@@ -81,7 +81,8 @@ pub(super) fn expect(
         && spec.answered_within.is_none()
         && spec.measured.is_none();
     let is_measured = spec.measured.is_some();
-    let empty = expect == Expect::default() && !is_measured && diagnostics.problems.is_empty();
+    let empty =
+        expect == ExpectedProperties::default() && !is_measured && diagnostics.problems.is_empty();
     if (nothing || empty) && !scripted {
         let help = set("always", "all")
             .or("list a property under `always`, `eventually`, `sometimes`, `often` or \
@@ -103,7 +104,7 @@ pub(super) fn core(
 
 fn liveness_properties(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     entries: &OptionalField<MapEntries<Duration>>,
     calm: Option<&FaultFreePhase>,
 ) -> Vec<(&'static str, Duration)> {
@@ -169,7 +170,7 @@ fn too_late(
 /// Compiles `often`: the coverage points that a minimum number or percentage of runs must reach.
 fn often(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     entries: &OptionalField<MapEntries<PercentOrWeight>>,
 ) -> Vec<(&'static str, MinimumRuns)> {
     let mut often = Vec::new();
@@ -243,9 +244,9 @@ pub(super) fn is_schedule_optional(
 /// The properties that a scenario is expected to violate.
 fn violated(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     spec: &ExpectSpec,
-    expect: &Expect,
+    expect: &ExpectedProperties,
 ) -> Vec<&'static str> {
     let list = &spec.violated;
     let timed = spec.answered_within.as_ref().map(|_| builtin::ANSWERED_WITHIN);
@@ -270,7 +271,7 @@ fn violated(
 /// optional early-warning invariants are not part of `all`, but can be listed next to it.
 fn invariants(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     list: &OptionalField<OneOrMore<Spanned<String>>>,
 ) -> Vec<&'static str> {
     let entries = section(list).map_or(&[][..], |list| &list.0);
@@ -302,7 +303,10 @@ fn invariants(
 }
 
 /// The properties that are included through `all` rather than listed by name.
-pub(super) fn implied(document: &ScenarioDocument, expect: &Expect) -> Vec<&'static str> {
+pub(super) fn implied(
+    document: &ScenarioDocument,
+    expect: &ExpectedProperties,
+) -> Vec<&'static str> {
     let listed = section(&document.expect).and_then(|spec| section(&spec.always));
     let has_all =
         listed.is_some_and(|list| list.0.iter().any(|item| item.value.as_deref() == Some(ALL)));
@@ -316,7 +320,7 @@ const ALL: &str = "all";
 
 fn names(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     list: &OptionalField<OneOrMore<Spanned<String>>>,
     key: &str,
     allowed: &[&'static str],
@@ -326,7 +330,7 @@ fn names(
 
 fn find(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     name: &Spanned<String>,
     key: &str,
     allowed: &[&'static str],
@@ -352,7 +356,7 @@ fn find(
 }
 
 /// Describes a name that is listed under the wrong key, and suggests where to move it.
-fn elsewhere(vocabulary: &Vocabulary, name: &str) -> Option<(&'static str, SuggestedFix)> {
+fn elsewhere(vocabulary: &ProtocolVocabulary, name: &str) -> Option<(&'static str, SuggestedFix)> {
     // If the list already exists, append the name to it.
     let listed =
         |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));

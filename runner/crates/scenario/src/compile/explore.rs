@@ -4,18 +4,18 @@ use sim_core::explore::Budget;
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
-use crate::Explore;
+use crate::ExplorationLimits;
 use crate::de::Spanned;
-use crate::remedy::{did_you_mean, remove, remove_at, write};
 use crate::schema::{ExploreSpec, OptionalField, ScenarioDocument};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{did_you_mean, remove, remove_at, write};
+use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn explore(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
-) -> Option<Explore> {
+) -> Option<ExplorationLimits> {
     let spec = section(&document.explore)?;
     reject_timed_sections(diagnostics, document);
     if let (Some(at), false) = (&document.nodes, topology.late.is_empty()) {
@@ -27,7 +27,10 @@ pub(super) fn explore(
     let crashes = times(diagnostics, &spec.crashes);
     let copies = times(diagnostics, &spec.copies);
     let timers = timers(diagnostics, vocabulary, spec);
-    Some(Explore { budget: Budget { crashes, copies, timers }, depth: given(&spec.depth) })
+    Some(ExplorationLimits {
+        budget: Budget { crashes, copies, timers },
+        depth: given(&spec.depth),
+    })
 }
 
 /// Rejects sections that rely on times or probabilities, since an exhaustive search models neither.
@@ -76,7 +79,7 @@ fn bounded_count(diagnostics: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
 
 fn timers(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     spec: &ExploreSpec,
 ) -> Vec<(String, u8)> {
     let entries = section(&spec.timers).map_or(&[][..], |entries| &entries.0);

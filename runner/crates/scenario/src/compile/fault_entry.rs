@@ -13,16 +13,16 @@ use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
 use crate::fault_spec::{FaultClause, OperandValue};
-use crate::remedy::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
 use crate::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
+use crate::vocabulary::ProtocolVocabulary;
 
 /// A fault entry, together with the parts of the scenario that it can refer to.
 pub(super) struct FaultEntryCompiler<'a, 't> {
     pub(super) diagnostics: &'a mut Diagnostics<'t>,
     pub(super) topology: &'a Topology,
     pub(super) network: &'a NetworkSettings,
-    pub(super) vocabulary: &'a Vocabulary,
+    pub(super) vocabulary: &'a ProtocolVocabulary,
     pub(super) named: &'a FaultClause,
     pub(super) keys: &'a FaultOptions,
 }

@@ -18,9 +18,9 @@ use super::topology::Topology;
 use super::traps;
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultSpec, OperandValue};
-use crate::remedy::{SuggestedFix, remove, set, write};
 use crate::schema::{FaultOptions, ScenarioDocument};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, remove, set, write};
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 
 /// The compiled `faults` section.
@@ -64,7 +64,7 @@ pub(super) fn faults(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     network: &NetworkSettings,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     (tree, document): (&Node, &ScenarioDocument),
     (calm, end): (Time, Time),
 ) -> FaultPlan {
@@ -202,7 +202,7 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultDefinition, w
 /// Rejects fault types and keys that are only valid with `when`.
 fn check_is_timed(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     named: &FaultClause,
     keys: &FaultOptions,
 ) {

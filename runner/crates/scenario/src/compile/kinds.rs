@@ -1,8 +1,8 @@
 //! The table of fault types that a scenario can use.
 //!
 //! The parser, JSON schema, error messages, triggers, traces and `shrink` all read this table. Each row builds one or
-//! more engine faults. Their [`FaultCategory`] determines whether the fault has a duration, can be triggered, and counts as an
-//! outage.
+//! more engine faults. Their [`FaultCategory`] determines whether the fault has a duration, can be triggered, and
+//! counts as an outage.
 
 use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
@@ -11,7 +11,7 @@ use sim_core::trap::{IT, REST, Tampering};
 use self::FaultBuilder::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
-use crate::remedy::{cut_entry, write};
+use crate::suggestion::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[FaultDefinition] = &[

@@ -4,18 +4,18 @@ use sim_core::engine::ProtocolMetadata;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
-use crate::Problem;
+use crate::ScenarioDiagnostic;
 use crate::de::{OneOrMore, Spanned};
 use crate::quantity::{ExpectedRange, QuantityKind};
-use crate::remedy::{cut, did_you_mean};
 use crate::schema::{OptionalField, ScenarioDocument};
-use crate::vocabulary::{COMMON, Vocabulary};
+use crate::suggestion::{cut, did_you_mean};
+use crate::vocabulary::{COMMON, ProtocolVocabulary};
 
 /// The coverage points and quantities to measure, without duplicates.
 pub(super) fn measure(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
 ) -> Vec<&'static str> {
     diagnostics.names(&document.measure, |diagnostics, name| {
         quantity(diagnostics, document, vocabulary, name)
@@ -26,7 +26,7 @@ pub(super) fn measure(
 pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     facts: &ProtocolMetadata,
 ) -> Vec<ExpectedRange> {
     let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
@@ -36,9 +36,9 @@ pub(super) fn expected(
         let Some((name, text)) = quantity.zip(values.value.as_ref()) else { continue };
         match ExpectedRange::read(name, QuantityKind::of(name, facts), &text.0) {
             Ok(values) => expected.push(values),
-            Err(why) => {
-                diagnostics.problems.push(Problem::from_text(&why).placed(values.span.clone()))
-            }
+            Err(why) => diagnostics
+                .problems
+                .push(ScenarioDiagnostic::from_text(&why).placed(values.span.clone())),
         }
     }
     expected
@@ -48,7 +48,7 @@ pub(super) fn expected(
 pub(super) fn until(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
 ) -> Vec<&'static str> {
     let until: &OptionalField<OneOrMore<Spanned<String>>> =
         section(&document.run).map_or(&None, |run| &run.until);
@@ -61,7 +61,7 @@ pub(super) fn until(
 fn quantity(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     name: &Spanned<String>,
 ) -> Option<&'static str> {
     let known: Vec<&'static str> =
@@ -80,7 +80,7 @@ fn quantity(
 
 fn find(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     name: &Spanned<String>,
     sort: &str,
     known: &[&'static str],

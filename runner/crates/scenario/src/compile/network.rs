@@ -9,14 +9,14 @@ use sim_core::world::{
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::topology::Topology;
-use crate::remedy::{SuggestedFix, cut, did_you_mean, remove, set, set_at, write};
 use crate::schema::{LinkSpec, NetworkSpec, ScenarioDocument};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, cut, did_you_mean, remove, set, set_at, write};
+use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn network(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
 ) -> NetworkSettings {
     let mut network = NetworkSettings::default();
@@ -69,7 +69,7 @@ pub(super) fn network(
 /// Compiles `network.scheduler` into the name of an adversarial scheduler and the delay that it adds to messages.
 fn scheduler(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     spec: &NetworkSpec,
 ) -> Option<(&'static str, Duration)> {
     let at = spec.scheduler.as_ref()?;

@@ -15,21 +15,21 @@ use sim_core::world::{Endpoint, World};
 use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
 use super::timeline::{FaultEvent, changes};
-use crate::Expect;
+use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::schema::{ScenarioDocument, ScriptLine};
-use crate::vocabulary::Vocabulary;
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 
 /// Checks that `needed` nodes are available for the `reply` property and for the script's expected results.
 pub(super) fn quorum(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
     names: &Names,
     world: &World,
-    expect: &Expect,
+    expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
     let unplanned = document.swarm.is_some() || !world.traps.is_empty();
@@ -85,7 +85,11 @@ pub(super) fn remains(world: &World, needed: usize) -> bool {
 }
 
 /// Whether the membership can change, because nodes join or leave or the scenario uses an administrative operation.
-fn may_change_members(vocabulary: &Vocabulary, document: &ScenarioDocument, world: &World) -> bool {
+fn may_change_members(
+    vocabulary: &ProtocolVocabulary,
+    document: &ScenarioDocument,
+    world: &World,
+) -> bool {
     let orders = vocabulary.operations.get(vocabulary.usual_operations..).unwrap_or_default();
     let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);

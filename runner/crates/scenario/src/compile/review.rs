@@ -14,16 +14,16 @@ use super::config::list;
 use super::diagnostics::Diagnostics;
 use super::faults::PlannedUpgrade;
 use super::topology::Topology;
-use crate::Configs;
-use crate::remedy::{remove, set, set_at, write};
+use crate::NodeConfigs;
+use crate::suggestion::{remove, set, set_at, write};
 
 /// All cluster configurations that can occur in a scenario's runs.
 pub(super) struct ClusterVariants<'a> {
     pub(super) topology: &'a Topology,
     pub(super) regions: &'a [Option<u16>],
-    pub(super) configs: &'a Configs<ConfigId>,
+    pub(super) configs: &'a NodeConfigs<ConfigId>,
     /// The configs for every combination of the values under `swarm.config`.
-    pub(super) drawn: &'a [Configs<ConfigId>],
+    pub(super) drawn: &'a [NodeConfigs<ConfigId>],
     pub(super) upgrades: &'a [PlannedUpgrade],
 }
 

@@ -10,8 +10,8 @@ use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
-use crate::remedy::{did_you_mean, remove};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{did_you_mean, remove};
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::Names;
 use sim_text::words::{grouped, listed};
 
@@ -74,7 +74,7 @@ fn named(tree: &Node) -> Vec<Option<&Node>> {
 pub(super) fn arranged(
     text: &str,
     tree: &Node,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     terms: &mut dyn ValueStore,
 ) -> Option<Node> {
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
@@ -120,7 +120,7 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
 pub(super) fn check(
     diagnostics: &mut Diagnostics<'_>,
     tree: &Node,
-    (vocabulary, names): (&Vocabulary, &Names),
+    (vocabulary, names): (&ProtocolVocabulary, &Names),
     roles: impl Fn() -> InitialRoles,
 ) {
     let named = named(tree);

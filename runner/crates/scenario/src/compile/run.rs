@@ -7,8 +7,8 @@ use sim_core::world::Limits;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::de::Spanned;
-use crate::remedy::{did_you_mean, set, set_at, write};
 use crate::schema::{RunSpec, ScenarioDocument};
+use crate::suggestion::{did_you_mean, set, set_at, write};
 
 /// The end of the run, the end of its random faults, and its seeds. A field is `None` if it is invalid or does not
 /// apply.

@@ -10,20 +10,20 @@ use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
 use super::topology::Topology;
-use crate::Decision;
+use crate::ScheduleItem;
 use crate::de::Spanned;
-use crate::remedy::{SuggestedFix, cut_entry, did_you_mean, remove, replace, set, write};
 use crate::schema::{ChoiceValue, CrashPointSpec, DecisionSpec, ScenarioDocument};
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, cut_entry, did_you_mean, remove, replace, set, write};
+use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn schedule(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
-) -> Vec<Decision> {
+) -> Vec<ScheduleItem> {
     let list = section(&document.schedule).map_or(&[][..], |list| list);
-    let mut decisions: Vec<Decision> = Vec::new();
+    let mut decisions: Vec<ScheduleItem> = Vec::new();
     for at in list {
         let Some(spec) = &at.value else { continue };
         let Some((key, anchor)) = key(diagnostics, at, spec) else { continue };
@@ -44,7 +44,7 @@ pub(super) fn schedule(
         }
         let line =
             diagnostics.text[..at.start.min(diagnostics.text.len())].matches('\n').count() + 1;
-        decisions.push(Decision { line, anchor: written(key, text, spec), chosen });
+        decisions.push(ScheduleItem { line, anchor: written(key, text, spec), chosen });
     }
     decisions
 }
@@ -52,7 +52,7 @@ pub(super) fn schedule(
 /// A schedule entry, together with the names that it can refer to.
 struct ScheduleEntry<'a> {
     topology: &'a Topology,
-    vocabulary: &'a Vocabulary,
+    vocabulary: &'a ProtocolVocabulary,
     spec: &'a DecisionSpec,
     /// The source position of `word`, which identifies the decision.
     at: &'a Range<usize>,
@@ -320,7 +320,7 @@ fn crash(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<
 
 fn step(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     at: &Spanned<CrashPointSpec>,
 ) -> Option<(StepName, u64)> {
     let spec = at.value.as_ref()?;
@@ -341,7 +341,7 @@ fn step(
 /// name, the bare name refers to the message and `timer NAME` to the timer.
 pub(super) fn step_name(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     name: &Token<'_>,
     others: &[&str],
 ) -> Option<StepName> {
@@ -425,7 +425,7 @@ fn seat(
 
 pub(super) fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     word: &Token<'_>,
 ) -> Option<MessageKindId> {
     let Some(kind) = vocabulary.messages.iter().position(|known| *known == word.text) else {
@@ -444,7 +444,7 @@ pub(super) fn message_kind(
 /// run.
 fn check_timer(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     word: &Token<'_>,
 ) -> Option<()> {
     if vocabulary.timers.is_empty() || vocabulary.timers.contains(&head(word.text)) {
@@ -508,7 +508,7 @@ fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
 }
 
 /// Suggests an example of a valid message reference.
-fn suggest_message(topology: &Topology, vocabulary: &Vocabulary) -> SuggestedFix {
+fn suggest_message(topology: &Topology, vocabulary: &ProtocolVocabulary) -> SuggestedFix {
     let mut names = topology.names.iter();
     let (from, to) = (names.next().unwrap_or("A"), names.next().unwrap_or("B"));
     let kind = vocabulary.messages.first().copied().unwrap_or("…");

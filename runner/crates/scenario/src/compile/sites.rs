@@ -2,8 +2,8 @@
 
 use super::diagnostics::Diagnostics;
 use crate::de::{OneOrMore, Spanned};
-use crate::remedy::{SuggestedFix, did_you_mean, remove, write};
 use crate::schema::{OptionalField, RandomFaultsSpec};
+use crate::suggestion::{SuggestedFix, did_you_mean, remove, write};
 
 /// Compiles `swarm.faults.buggify`, the sites that a run may enable at random. It is a list of names, or `all`.
 pub(super) fn random_sites(

@@ -11,13 +11,13 @@ use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};
 use crate::de::{OneOrMore, Spanned};
-use crate::error::Problem;
-use crate::remedy::{did_you_mean, remove_at, set, set_at, write};
+use crate::error::ScenarioDiagnostic;
 use crate::schema::{
     MessagePrioritiesSpec, OptionalField, RandomDataLossSpec, RandomDiskSpec, RandomFaultsSpec,
     RandomOutageSpec, RandomWorkloadSpec, ScenarioDocument, SwarmSpec,
 };
 use crate::shape::keys_of;
+use crate::suggestion::{did_you_mean, remove_at, set, set_at, write};
 use crate::swarm_all::{ALL, EXTENDS};
 
 pub(super) fn swarm(
@@ -78,12 +78,12 @@ pub(super) fn swarm(
 }
 
 /// Returns an error if `swarm` or `swarm.extends` names an unknown preset. The only preset is `all`.
-pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
+pub(super) fn unknown_name(tree: &Node) -> Option<ScenarioDiagnostic> {
     let swarm = tree.get("swarm")?;
     let word = swarm.get(EXTENDS).unwrap_or(swarm);
     let name = word.text().filter(|name| *name != ALL)?;
     let help = write(ALL).because("it generates every kind of fault that the protocol tolerates");
-    Some(Problem::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
+    Some(ScenarioDiagnostic::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
 }
 
 fn keep_each(

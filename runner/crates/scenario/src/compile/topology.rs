@@ -10,11 +10,11 @@ use sim_core::world::{ClockError, Endpoint};
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
 use crate::de::Spanned;
-use crate::remedy::{SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write};
 use crate::schema::{
     CommaSeparatedNames, NodeList, NodeSettings, NodeSpec, NodesSpec, ScenarioDocument,
 };
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write};
+use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 
@@ -58,7 +58,7 @@ struct NodePlaceholders {
 impl Topology {
     pub(super) fn new(
         diagnostics: &mut Diagnostics<'_>,
-        words: &Vocabulary,
+        words: &ProtocolVocabulary,
         document: &ScenarioDocument,
     ) -> Self {
         let mut topology = Self {

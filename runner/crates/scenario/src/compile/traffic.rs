@@ -5,8 +5,8 @@ use sim_core::fault::FaultKind;
 use sim_core::world::{TrafficLimits, World};
 
 use super::diagnostics::{Diagnostics, given, section, span};
-use crate::remedy::{remove, set, write};
 use crate::schema::ScenarioDocument;
+use crate::suggestion::{remove, set, write};
 
 pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,

@@ -16,16 +16,16 @@ use super::faults::suggest_fixed_time;
 use super::{schedule, swarm};
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultSpec};
-use crate::remedy::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::schema::{
     FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
 };
-use crate::vocabulary::Vocabulary;
+use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.
 pub(super) fn trap(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     named: &FaultClause,
     (fault, keys): (&Spanned<FaultSpec>, &FaultOptions),
     end: Time,
@@ -77,7 +77,7 @@ const MAX_TRAPS: u32 = 100;
 /// Compiles `swarm.faults.traps`, the settings for random faults that are triggered by protocol events.
 pub(super) fn random_traps(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     faults: &RandomFaultsSpec,
 ) -> Option<TriggeredFaultSettings> {
     let at = faults.traps.as_ref()?;
@@ -132,7 +132,7 @@ pub(super) fn random_traps(
 /// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
 fn triggers_for(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     name: &Spanned<String>,
 ) -> Vec<Trigger> {
     let Some(text) = name.value.as_deref() else { return Vec::new() };
@@ -176,14 +176,14 @@ pub(super) fn for_role(
 }
 
 /// Suggests an example of a message trigger.
-pub(super) fn suggest_message_trigger(vocabulary: &Vocabulary) -> SuggestedFix {
+pub(super) fn suggest_message_trigger(vocabulary: &ProtocolVocabulary) -> SuggestedFix {
     let message = vocabulary.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
 }
 
 fn check_tampering(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     named: &FaultClause,
     when: &TriggerSpec,
 ) {
@@ -206,7 +206,7 @@ fn check_tampering(
 
 fn trigger(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     at: &Spanned<TriggerSpec>,
     spec: &TriggerSpec,
 ) -> Option<Trigger> {
@@ -247,7 +247,7 @@ fn trigger(
 /// Resolves a message type, which may belong to an embedded protocol.
 fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &Vocabulary,
+    vocabulary: &ProtocolVocabulary,
     word: &Token<'_>,
 ) -> Option<MessageKindId> {
     let embedded = diagnostics.embedded_messages.iter().map(String::as_str);

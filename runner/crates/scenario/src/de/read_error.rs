@@ -4,18 +4,18 @@ use std::fmt;
 
 use serde::de::{self, Expected, Unexpected};
 
-use crate::error::Problem;
-use crate::remedy::{SuggestedFix, did_you_mean};
+use crate::error::ScenarioDiagnostic;
+use crate::suggestion::{SuggestedFix, did_you_mean};
 
 /// An error that propagates to the enclosing [`Spanned`](super::Spanned), where it is recorded. Its `Display` output
-/// can be parsed by [`Problem::from_text`].
+/// can be parsed by [`ScenarioDiagnostic::from_text`].
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.text())]
-pub(super) struct ReadError(pub(super) Box<Problem>);
+pub(super) struct ReadError(pub(super) Box<ScenarioDiagnostic>);
 
 impl de::Error for ReadError {
     fn custom<T: fmt::Display>(message: T) -> Self {
-        Self(Box::new(Problem::from_text(&message.to_string())))
+        Self(Box::new(ScenarioDiagnostic::from_text(&message.to_string())))
     }
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
@@ -31,7 +31,7 @@ impl de::Error for ReadError {
             other => format!("{other} is not allowed here"),
         };
         let help = SuggestedFix::from_text(&format!("expected {}", in_words(expected)));
-        Self(Box::new(Problem::new(found).help(help)))
+        Self(Box::new(ScenarioDiagnostic::new(found).help(help)))
     }
 
     fn invalid_value(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
@@ -41,20 +41,22 @@ impl de::Error for ReadError {
     fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
         let known = expected.iter().copied();
         let help = did_you_mean(variant, known, "The choices are");
-        Self(Box::new(Problem::new(format!("`{variant}` is not a valid value here")).help(help)))
+        Self(Box::new(
+            ScenarioDiagnostic::new(format!("`{variant}` is not a valid value here")).help(help),
+        ))
     }
 
     fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
         let help = did_you_mean(field, expected.iter().copied(), "The valid keys are");
-        Self(Box::new(Problem::new(format!("unknown key `{field}`")).help(help)))
+        Self(Box::new(ScenarioDiagnostic::new(format!("unknown key `{field}`")).help(help)))
     }
 
     fn missing_field(field: &'static str) -> Self {
-        Self(Box::new(Problem::new(format!("missing required key `{field}`"))))
+        Self(Box::new(ScenarioDiagnostic::new(format!("missing required key `{field}`"))))
     }
 
     fn duplicate_field(field: &'static str) -> Self {
-        Self(Box::new(Problem::new(format!("`{field}` is set twice"))))
+        Self(Box::new(ScenarioDiagnostic::new(format!("`{field}` is set twice"))))
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::Range;
 
-use super::{Problem, ScenarioErrors};
+use super::{ScenarioDiagnostic, ScenarioErrors};
 use sim_text::paths::visible;
 
 impl fmt::Display for ScenarioErrors {
@@ -27,7 +27,7 @@ impl fmt::Display for ScenarioErrors {
 }
 
 impl ScenarioErrors {
-    fn show(&self, f: &mut fmt::Formatter<'_>, problem: &Problem) -> fmt::Result {
+    fn show(&self, f: &mut fmt::Formatter<'_>, problem: &ScenarioDiagnostic) -> fmt::Result {
         let Some(span) = &problem.span else {
             let head = format!("{}: {}", visible(&self.path), problem.what);
             f.write_str(&wrap(words(&head, LongWordPolicy::Preserved), 0, 4))?;
@@ -47,7 +47,11 @@ impl ScenarioErrors {
     }
 }
 
-fn show_help(f: &mut fmt::Formatter<'_>, problem: &Problem, long: LongWordPolicy) -> fmt::Result {
+fn show_help(
+    f: &mut fmt::Formatter<'_>,
+    problem: &ScenarioDiagnostic,
+    long: LongWordPolicy,
+) -> fmt::Result {
     match &problem.suggestion {
         Some(help) => write!(f, "\n  {}", wrap(words(&format!("help: {help}"), long), 2, 8)),
         None => Ok(()),
@@ -236,7 +240,7 @@ mod tests {
     use super::*;
 
     fn shown(text: &str, span: Range<usize>) -> String {
-        ScenarioErrors::new("x.yaml", text, vec![Problem::at(span, "wrong")]).to_string()
+        ScenarioErrors::new("x.yaml", text, vec![ScenarioDiagnostic::at(span, "wrong")]).to_string()
     }
 
     #[test]
@@ -282,27 +286,28 @@ mod tests {
     fn long_quotations_are_truncated() {
         let long = "x".repeat(90);
         for quoted in [format!("`{long}`"), format!("`a {long} b`"), format!("`{long} {long}`")] {
-            let problem = Problem::at(0..1, format!("{quoted} is no name")).help("one `word`");
+            let problem =
+                ScenarioDiagnostic::at(0..1, format!("{quoted} is no name")).help("one `word`");
             let errors = ScenarioErrors::new("x.yaml", "a", vec![problem]).to_string();
             assert!(errors.lines().all(|line| line.chars().count() <= 80), "{errors}");
             let words = errors.split_whitespace().collect::<Vec<_>>().join(" ");
             assert!(words.contains("is no name"), "{errors}");
         }
-        let problem =
-            Problem::at(0..1, "no region is far").help(format!("say: {{ {long} -> a: 1ms }}"));
+        let problem = ScenarioDiagnostic::at(0..1, "no region is far")
+            .help(format!("say: {{ {long} -> a: 1ms }}"));
         let errors = ScenarioErrors::new("x.yaml", "a", vec![problem]).to_string();
         assert!(
             errors.lines().all(|line| line.chars().count() <= 80),
             "a name in an example: {errors}"
         );
         let path = format!("/{long}/x.yaml");
-        let problem = Problem::new("this is a folder").help("name a file in it");
+        let problem = ScenarioDiagnostic::new("this is a folder").help("name a file in it");
         assert!(ScenarioErrors::file(&path, problem).to_string().contains(&path), "paths stay");
     }
 
     #[test]
     fn long_sentences_are_broken_between_words() {
-        let problem = Problem::at(0..1, "word ".repeat(40)).help("help ".repeat(40));
+        let problem = ScenarioDiagnostic::at(0..1, "word ".repeat(40)).help("help ".repeat(40));
         let errors = ScenarioErrors::new("x.yaml", "a", vec![problem]).to_string();
         assert!(errors.lines().all(|line| line.len() <= 80), "{errors}");
     }

@@ -14,9 +14,9 @@ use sim_core::{Duration, Time};
 use super::workers::{RunResult, VariationRunner};
 use super::{Counterfactual, Divergence, EventSummary, FailingRun};
 use crate::threads::in_parallel;
-use sim_record::chronicle::lines::SourceLocation;
-use sim_record::chronicle::{EventId, RunTrace};
-use sim_record::variation::{Decision, Variation};
+use sim_record::run_trace::source_locations::SourceLocation;
+use sim_record::run_trace::{EventId, RunTrace};
+use sim_record::variation::{RandomDecision, RunVariation};
 
 /// The maximum number of points in time whose decisions are varied, counting back from the violation.
 const MAX_INSTANTS: usize = 200;
@@ -27,7 +27,7 @@ const REDRAWS: u64 = 8;
 
 /// A decision together with an alternative outcome to try.
 struct AlternativeDecision<'a> {
-    decision: &'a Decision,
+    decision: &'a RandomDecision,
     alternative: ScheduledDecision,
 }
 
@@ -36,20 +36,21 @@ struct AlternativeDecision<'a> {
 pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet<SourceLocation>)> {
     let FailingRun { ref workers, run, violated_at, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
-    let mut instants: BTreeMap<Time, Vec<&Decision>> = BTreeMap::new();
+    let mut instants: BTreeMap<Time, Vec<&RandomDecision>> = BTreeMap::new();
     for decision in case.relevant_decisions().rev().filter(|decision| decision.time <= violated_at)
     {
         instants.entry(decision.time).or_default().push(decision);
     }
-    let instants: Vec<Vec<&Decision>> = instants.into_values().rev().take(MAX_INSTANTS).collect();
+    let instants: Vec<Vec<&RandomDecision>> =
+        instants.into_values().rev().take(MAX_INSTANTS).collect();
     let (mut candidates, mut results) = (Vec::new(), Vec::new());
     for batch in instants.chunks(BATCH) {
         let redraw = |number: usize| Some(sample_alternatives(workers, &batch[number]));
         let drawn = in_parallel(workers.jobs, batch.len(), || redraw, |_| false);
         let drawn: Vec<AlternativeDecision<'_>> = drawn.into_iter().flatten().flatten().collect();
-        let variations: Vec<Variation> = drawn
+        let variations: Vec<RunVariation> = drawn
             .iter()
-            .map(|candidate| Variation::choosing(candidate.alternative.clone()))
+            .map(|candidate| RunVariation::choosing(candidate.alternative.clone()))
             .collect();
         results.extend(attempt_until_prevented(case, &variations));
         candidates.extend(drawn);
@@ -75,7 +76,7 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
         RunResult::Violated(time) => Some(time.as_nanos()),
         RunResult::Passed | RunResult::Other => None,
     };
-    let variation = Variation::choosing(chosen.clone());
+    let variation = RunVariation::choosing(chosen.clone());
     let (other, lines) = workers.scenario.chronicle_with_lines(workers.seed, &variation, false);
     let number = candidate.decision.event;
     let event = run.events.iter().position(|event| event.number == number);
@@ -93,7 +94,7 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
 }
 
 /// Runs the variations in order until one prevents the violation, and returns their results.
-fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[Variation]) -> Vec<RunResult> {
+fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[RunVariation]) -> Vec<RunResult> {
     let mut results: Vec<RunResult> = Vec::new();
     loop {
         let tried = case
@@ -114,7 +115,7 @@ fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[Variation]) -> V
 
 /// Whether a passing variation really prevents the violation. If one of the offending operations simply gets no reply,
 /// the variation only hides it.
-fn prevents(case: &FailingRun<'_>, variation: &Variation) -> bool {
+fn prevents(case: &FailingRun<'_>, variation: &RunVariation) -> bool {
     let mut blamed = case
         .run
         .operations
@@ -134,18 +135,18 @@ fn prevents(case: &FailingRun<'_>, variation: &Variation) -> bool {
 /// Finds alternative outcomes for decisions that were made at the same time, by repeating them with other seeds.
 fn sample_alternatives<'a>(
     workers: &VariationRunner<'_>,
-    decisions: &[&'a Decision],
+    decisions: &[&'a RandomDecision],
 ) -> Vec<AlternativeDecision<'a>> {
     let at = decisions[0].time;
     let mut drawn: Vec<ScheduledDecision> = Vec::new();
     for number in (0..REDRAWS).take_while(|_| !workers.deadline.is_over()) {
         let reseeds = vec![Reseed { at, seed: Key::new(workers.seed).about(number).word() }];
         let until = Some(at.saturating_add(Duration::from_nanos(1)));
-        let variation = Variation { reseeds, until, ..Variation::default() };
+        let variation = RunVariation { reseeds, until, ..RunVariation::default() };
         let made = workers.scenario.decisions(workers.seed, &variation).into_iter();
         drawn.extend(made.filter(|decision| decision.time == at).map(|decision| decision.chosen));
     }
-    let candidates = |&decision: &&'a Decision| {
+    let candidates = |&decision: &&'a RandomDecision| {
         let others = alternatives(&decision.chosen, &drawn).into_iter();
         others.map(move |alternative| AlternativeDecision { decision, alternative })
     };
@@ -222,7 +223,7 @@ fn least_change(
     while fails.abs_diff(passes) > PRECISION_NS {
         let middle = fails.midpoint(passes);
         let chosen = with_length(&candidate.alternative, middle);
-        match workers.attempt(&Variation::choosing(chosen)) {
+        match workers.attempt(&RunVariation::choosing(chosen)) {
             Some(RunResult::Passed) => passes = middle,
             Some(_) => fails = middle,
             None => return as_found(),
@@ -236,7 +237,7 @@ fn least_change(
     // Do not round past the sampled value, because the result could be outside the configured range.
     let rounded = rounded.clamp(drawn.min(passes), drawn.max(passes));
     let rounded = with_length(&candidate.alternative, rounded);
-    match workers.attempt(&Variation::choosing(rounded.clone())) {
+    match workers.attempt(&RunVariation::choosing(rounded.clone())) {
         Some(RunResult::Passed) => (rounded, true),
         _ => (with_length(&candidate.alternative, passes), true),
     }

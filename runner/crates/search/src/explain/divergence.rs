@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_record::chronicle::{Effect, Event, EventId, EventKind, Part, RunTrace};
+use sim_record::run_trace::{Effect, Event, EventId, EventKind, RunTrace, StateFieldChange};
 
 use super::evidence::step_start;
 
@@ -42,8 +42,11 @@ pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<Eve
 }
 
 /// Returns the paths of the state fields that two steps change differently.
-fn differing_parts<'a>(one: &'a [Part], other: &'a [Part]) -> impl Iterator<Item = &'a str> {
-    let set = |parts: &'a [Part]| -> BTreeSet<(&'a str, Option<&'a str>)> {
+fn differing_parts<'a>(
+    one: &'a [StateFieldChange],
+    other: &'a [StateFieldChange],
+) -> impl Iterator<Item = &'a str> {
+    let set = |parts: &'a [StateFieldChange]| -> BTreeSet<(&'a str, Option<&'a str>)> {
         parts.iter().map(|part| (&*part.path, part.is.as_deref())).collect()
     };
     let differing: Vec<_> = set(one).symmetric_difference(&set(other)).copied().collect();

@@ -34,12 +34,12 @@ use self::focus::{ViolationContext, triggering_line};
 pub(super) use self::shapes::shapes;
 use self::terms::{TermId, TermIndex};
 use super::passing::PassingRuns;
-use sim_record::chronicle::lines::{self, SourceLocation};
-use sim_record::chronicle::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
+use sim_record::run_trace::source_locations::{self, SourceLocation};
+use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
 /// A step of the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
-pub struct Step {
+pub struct EvidenceStep {
     /// The index of the event in the recorded run.
     pub(crate) event: usize,
     pub(crate) time_ns: u64,
@@ -75,7 +75,7 @@ pub struct Step {
     pub is_first_difference: bool,
 }
 
-impl Step {
+impl EvidenceStep {
     /// The simulated time of the step.
     pub const fn time(&self) -> Time {
         Time::from_nanos(self.time_ns)
@@ -227,7 +227,7 @@ impl<'a> EvidenceSelector<'a> {
         &self,
         passing: &PassingRuns,
         first_difference: Option<EventId>,
-    ) -> Vec<Step> {
+    ) -> Vec<EvidenceStep> {
         let mut chosen: Vec<(usize, &EvidenceRow)> =
             self.ranked(passing, first_difference).into_iter().enumerate().collect();
         chosen.sort_by_key(|(_, row)| (row.event, row.place));
@@ -235,8 +235,8 @@ impl<'a> EvidenceSelector<'a> {
             let is_first_difference = Some(step_start(self.run, row.event)) == first_difference;
             let changes = self.relevant_changes(row, is_first_difference);
             let EvidenceRow { event, what, line, view, .. } = row.clone();
-            let own = line.filter(|line| lines::is_under_test(line));
-            Step {
+            let own = line.filter(|line| source_locations::is_under_test(line));
+            EvidenceStep {
                 event: event.0,
                 time_ns: self.run.event(event).time.as_nanos(),
                 who: self.run.whose(event),
@@ -248,7 +248,7 @@ impl<'a> EvidenceSelector<'a> {
                     .word_weights(changes.first().map_or("", String::as_str)),
                 changes,
                 line: own.map(|line| format!("{}:{}", line.file(), line.line())),
-                short: own.map(lines::short),
+                short: own.map(source_locations::short),
                 is_only_here: line.is_some_and(|line| passing.lacks_line(line)),
                 step: step_start(self.run, event).0,
                 view,

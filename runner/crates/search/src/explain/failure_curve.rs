@@ -8,9 +8,9 @@ use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
-use super::{EventSummary, FailingRun, FailureCurve, FailureRateSample, SteepestRiseInterval};
-use sim_record::chronicle::EventId;
-use sim_record::variation::Variation;
+use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateSample, SteepestRiseInterval};
+use sim_record::run_trace::EventId;
+use sim_record::variation::RunVariation;
 
 /// The number of reruns with fresh random choices for each point on the curve.
 const RUNS_PER_POINT: u64 = 40;
@@ -24,7 +24,7 @@ const MIN_RISE: u64 = RUNS_PER_POINT / 4;
 const MAX_EVENTS: usize = 6;
 
 /// Measures the failure rate over time. Returns `None` if the run has no random choices, or the budget runs out.
-pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureCurve> {
+pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
     let FailingRun { ref workers, run, ref past, ref decisions, violated_at } = *case;
     workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
     // Reseeding only takes effect at the next random choice, so only the times of those choices need testing.
@@ -74,7 +74,7 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureCurve> {
         at_ns: drawn[*place].as_nanos(),
         failing: *failing,
     });
-    Some(FailureCurve {
+    Some(FailureRateCurve {
         of_each: RUNS_PER_POINT,
         until_ns: until.as_nanos(),
         points: points.collect(),
@@ -105,10 +105,11 @@ fn measure(
         let until = Some(until);
         seeds.iter().map(move |&seed| {
             let reseeds = vec![Reseed { at, seed }];
-            Variation { reseeds, until, ..Variation::default() }
+            RunVariation { reseeds, until, ..RunVariation::default() }
         })
     };
-    let variations: Vec<Variation> = places.iter().flat_map(|place| from(drawn[*place])).collect();
+    let variations: Vec<RunVariation> =
+        places.iter().flat_map(|place| from(drawn[*place])).collect();
     let results = workers.attempt_all(&variations, |_| false);
     if results.len() < variations.len() {
         return None;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::evidence::shapes;
 use super::workers::VariationRunner;
-use sim_record::chronicle::lines::{self, SourceLocation};
 use sim_record::outcome::Verdict;
-use sim_record::variation::Variation;
+use sim_record::run_trace::source_locations::{self, SourceLocation};
+use sim_record::variation::RunVariation;
 
 /// Up to `SEEDS` other seeds are tried, and at most `MAX_RECORDED` of those that pass are recorded.
 const SEEDS: u64 = 16;
@@ -30,14 +30,15 @@ impl PassingRuns {
         let seeds = seeds.take_while(|_| !workers.deadline.is_over());
         let passing = seeds.filter(|seed| matches!(worker.run(*seed).verdict, Verdict::Passed));
         for seed in passing.take(MAX_RECORDED) {
-            let (run, _) = workers.scenario.chronicle_with_lines(seed, &Variation::default(), true);
+            let (run, _) =
+                workers.scenario.chronicle_with_lines(seed, &RunVariation::default(), true);
             self.shapes.extend(shapes(&run).into_values());
         }
     }
 
     /// Whether `line` is in the code under test, and the most similar passing run never executes it.
     pub(super) fn lacks_line(&self, line: SourceLocation) -> bool {
-        lines::is_under_test(line)
+        source_locations::is_under_test(line)
             && self.lines.as_ref().is_some_and(|lines| !lines.contains(&line))
     }
 

@@ -5,11 +5,11 @@ use std::ops::ControlFlow;
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::chronicle::{EffectSourceLocations, RunTrace};
 use sim_record::outcome::Outcome;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
-use sim_record::variation::Variation;
+use sim_record::run_trace::{EffectSourceLocations, RunTrace};
+use sim_record::variation::RunVariation;
 
 /// The events of the failing run, and the source lines that it executed.
 pub(super) struct RecordedRun {
@@ -26,7 +26,7 @@ impl RecordedRun {
     pub(super) fn of(workers: &VariationRunner<'_>, outcome: &Outcome) -> Self {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
-            let as_it_is = Variation::default();
+            let as_it_is = RunVariation::default();
             let (run, lines) =
                 workers.scenario.chronicle_with_lines(workers.seed, &as_it_is, has_states);
             Self { run, lines, has_states }

@@ -3,8 +3,8 @@
 use sim_core::Time;
 
 use super::workers::{RunResult, VariationRunner};
-use sim_record::chronicle::RunTrace;
-use sim_record::variation::Variation;
+use sim_record::run_trace::RunTrace;
+use sim_record::variation::RunVariation;
 
 /// Returns the time of the violation. An invariant violation is detected immediately, but a history is only checked at
 /// the end of the run. In that case, this bisects for the first reply after which the truncated history is already
@@ -20,7 +20,7 @@ pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: T
     times.sort();
     times.dedup();
     let violates = |until: Time| {
-        let variation = Variation { until: Some(until), ..Variation::default() };
+        let variation = RunVariation { until: Some(until), ..RunVariation::default() };
         matches!(workers.attempt(&variation), Some(RunResult::Violated(_)))
     };
     if times.last().is_none_or(|last| !violates(*last)) {

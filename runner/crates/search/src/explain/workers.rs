@@ -10,7 +10,7 @@ use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::outcome::Verdict;
 use sim_record::run::prepared::{PreparedScenario, Worker};
-use sim_record::variation::Variation;
+use sim_record::variation::RunVariation;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {
@@ -44,7 +44,7 @@ impl<'a> VariationRunner<'a> {
     }
 
     /// Runs one variation. Returns `None` if the time has run out or the user has interrupted the analysis.
-    pub(super) fn attempt(&self, variation: &Variation) -> Option<RunResult> {
+    pub(super) fn attempt(&self, variation: &RunVariation) -> Option<RunResult> {
         (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
     }
 
@@ -52,7 +52,7 @@ impl<'a> VariationRunner<'a> {
     /// the time runs out, the results end before the first variation that did not run.
     pub(super) fn attempt_all(
         &self,
-        variations: &[Variation],
+        variations: &[RunVariation],
         is_enough: impl Fn(RunResult) -> bool + Sync,
     ) -> Vec<RunResult> {
         let worker = || {
@@ -65,7 +65,7 @@ impl<'a> VariationRunner<'a> {
         results.into_iter().map_while(|result| result).collect()
     }
 
-    fn run(&self, worker: &mut dyn Worker, variation: &Variation) -> RunResult {
+    fn run(&self, worker: &mut dyn Worker, variation: &RunVariation) -> RunResult {
         let outcome = worker.run_otherwise(self.seed, variation);
         let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
         self.progress.tried(runs, self.deadline.elapsed());

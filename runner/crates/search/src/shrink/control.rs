@@ -11,7 +11,7 @@ const KEYS_OF_A_PROGRAM: [&str; 7] =
 
 /// A correct implementation with which the failing one is compared.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Control {
+pub enum ReferenceImplementation {
     /// No correct implementation is available, or the user has disabled the comparison.
     None,
     /// The same protocol with its known bug (`config.flaw`) switched off.
@@ -22,7 +22,7 @@ pub enum Control {
     Overrides(Vec<String>),
 }
 
-impl Control {
+impl ReferenceImplementation {
     /// Chooses the correct implementation to compare with by default, based on the scenario's config.
     pub fn of_scenario(text: &str) -> Self {
         let draft = CandidateScenario::new(text, 0);
@@ -75,7 +75,7 @@ impl Control {
 
 /// The result of running the shrunk scenario against a correct implementation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ControlResult {
+pub enum ReferenceRunResult {
     /// No correct implementation was available for comparison.
     Absent,
     /// The built-in solution does not pass the original run, so it was not used.

@@ -20,14 +20,14 @@ pub struct ScenarioHeader<'a> {
     /// The overrides of the original scenario, as `key=value`.
     pub overrides: &'a [String],
     /// How the failing run was found.
-    pub origin: Origin,
+    pub origin: FailureOrigin,
     /// The command that replays the shrunk scenario.
     pub replay: &'a str,
 }
 
 /// How the failing run was found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Origin {
+pub enum FailureOrigin {
     /// The scenario was shrunk from the run of this seed.
     Seed(u64),
     /// An exhaustive search found the run, and no run with fewer steps fails.
@@ -78,7 +78,7 @@ impl ScenarioHeader<'_> {
             overrides => format!(" with {}", overrides.join(" and ")),
         };
         let chance = match shrunk.failing_seeds {
-            _ if shrunk.needs_no_chance() => String::from("It fails on every seed."),
+            _ if shrunk.fails_on_every_seed() => String::from("It fails on every seed."),
             None => String::from("Some choices are random: other seeds may pass."),
             Some(failing) => {
                 format!(
@@ -86,10 +86,11 @@ impl ScenarioHeader<'_> {
                 )
             }
         };
-        let size =
-            |label: &str, size: &CounterexampleSize| format!("  {label} {}", size.in_a_line());
+        let size = |label: &str, size: &CounterexampleSize| {
+            format!("  {label} {}", size.one_line_summary())
+        };
         let (how, sizes) = match self.origin {
-            Origin::Seed(seed) => {
+            FailureOrigin::Seed(seed) => {
                 let less = match shrunk.ending {
                     StopReason::Smallest => "",
                     StopReason::BudgetSpent | StopReason::Interrupted => " (stopped early)",
@@ -97,7 +98,7 @@ impl ScenarioHeader<'_> {
                 let how = format!("Shrunk{less} from seed {seed} of {}{with}:", self.from);
                 (how, vec![size("from", &shrunk.before), size("to  ", shrunk.after())])
             }
-            Origin::Search { steps } => {
+            FailureOrigin::Search { steps } => {
                 let how = format!(
                     "Found by an exhaustive search of {}{with}. No run fails in fewer than \
                      {steps} steps.",

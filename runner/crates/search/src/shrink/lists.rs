@@ -1,7 +1,7 @@
 //! Removes entries of a list: faults, requests or decisions. It tries halves, quarters, eighths, down to single entries
 //! (the greedy form of delta debugging: Zeller and Hildebrandt, 2002, `ddmin`).
 
-use super::recount::MidStepCrashes;
+use super::crash_steps::MidStepCrashes;
 use super::search::Shrinker;
 
 /// Removes entries from a list of the scenario; returns whether any could be removed.

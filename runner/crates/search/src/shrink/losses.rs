@@ -6,7 +6,7 @@ use sim_core::id::Endpoint;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::{Duration, Time};
 
-use sim_record::variation::Variation;
+use sim_record::variation::RunVariation;
 use sim_scenario::schedule_entry::as_node;
 
 use super::draft::CandidateScenario;
@@ -64,7 +64,7 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
         Endpoint::Seat(seat) => nodes.get(seat.index()).cloned(),
         Endpoint::Client(_) => None,
     };
-    let decisions = scenario.decisions(draft.seed, &Variation::default());
+    let decisions = scenario.decisions(draft.seed, &RunVariation::default());
     let losses = decisions.iter().filter_map(|decision| {
         let ScheduledDecision::Message {
             sent: TrafficHeader { from, to, .. },
@@ -107,7 +107,7 @@ fn replaced(
 mod tests {
     use std::sync::atomic::AtomicBool;
 
-    use super::super::{BestSoFar, Control, ShrinkOptions};
+    use super::super::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
     use super::*;
     use crate::progress::Spinner;
     use sim_record::run::catalogue::Catalogue;
@@ -141,14 +141,14 @@ expect: { always: [one_leader_per_term] }
             outcome: scenario.worker().run(0),
             property: "one_leader_per_term",
             has_drawn_faults: false,
-            control: &Control::WithoutFlaw,
+            control: &ReferenceImplementation::WithoutFlaw,
             jobs: 1,
             needs_faults: false,
             time: Duration::MAX,
             runs: u64::MAX,
             stop: &AtomicBool::new(false),
             progress: &Spinner::new(true, ""),
-            known: &BestSoFar::default(),
+            known: &SharedBestResult::default(),
         };
         let mut search = Shrinker::of(&options);
         assert!(replace_by_fault(&mut search));

@@ -193,7 +193,7 @@ mod tests {
 
     use super::*;
     use crate::budget::Deadline;
-    use crate::shrink::control::Control;
+    use crate::shrink::control::ReferenceImplementation;
     use crate::shrink::preconditions::Preconditions;
     use crate::shrink::signature::FailureMatcher;
     use sim_record::run::catalogue::Catalogue;
@@ -248,7 +248,7 @@ schedule:
             catalogue: &catalogue,
             property: "no_circle",
             signature: FailureMatcher::NONE,
-            control: &Control::None,
+            control: &ReferenceImplementation::None,
             preconditions: Preconditions::waived("no_circle"),
             fault_free_attempts: 0,
             needs_faults: false,

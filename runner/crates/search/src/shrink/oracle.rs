@@ -10,10 +10,10 @@ use sim_yaml::{list, map, scalar};
 use crate::budget::Deadline;
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
+use sim_record::run::prepared::{PreparedScenario, Worker, WorkerOptions};
 use sim_scenario::Source;
 
-use super::control::{Control, ControlResult};
+use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
 use super::preconditions::Preconditions;
 use super::recovery;
@@ -50,7 +50,7 @@ pub(super) struct CandidateTester<'a> {
     /// Describes how the original run failed. A candidate must fail in the same way.
     pub(super) signature: FailureMatcher,
     /// The correct implementation that must pass each candidate.
-    pub(super) control: &'a Control,
+    pub(super) control: &'a ReferenceImplementation,
     pub(super) preconditions: Preconditions<'a>,
     /// The number of seeds on which a candidate is rerun without its faults, at least one of which must pass. Zero
     /// disables this check, for example if the original also fails without faults.
@@ -243,9 +243,13 @@ impl CandidateTester<'_> {
         draft: &CandidateScenario,
         seeds: u64,
         deadline: &Deadline<'_>,
-    ) -> ControlResult {
-        let Some(control) = self.control.replacing(draft) else { return ControlResult::Absent };
-        let Some(scenario) = self.load(&control) else { return ControlResult::Failed(draft.seed) };
+    ) -> ReferenceRunResult {
+        let Some(control) = self.control.replacing(draft) else {
+            return ReferenceRunResult::Absent;
+        };
+        let Some(scenario) = self.load(&control) else {
+            return ReferenceRunResult::Failed(draft.seed);
+        };
         let mut worker = scenario.worker();
         let others = (0..).filter(|seed| *seed != draft.seed);
         let mut passed = 0;
@@ -255,17 +259,17 @@ impl CandidateTester<'_> {
             }
             let outcome = worker.run(seed);
             if !self.passes_as_control(&control, &outcome) {
-                return ControlResult::Failed(seed);
+                return ReferenceRunResult::Failed(seed);
             }
             // The scenario's own seed must also be conclusive, because it is the only one that the saved file runs.
             if seed == draft.seed
                 && let Some(why) = scenario.doubts(&outcome).into_iter().next()
             {
-                return ControlResult::Inconclusive(why);
+                return ReferenceRunResult::Inconclusive(why);
             }
             passed += 1;
         }
-        ControlResult::Passed(passed)
+        ReferenceRunResult::Passed(passed)
     }
 
     /// Compiles a candidate. Returns `None` if the loader rejects it.
@@ -288,7 +292,7 @@ impl CandidateTester<'_> {
     /// Creates a worker that records the data needed to compare a failure with the original.
     fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn Worker + 's> {
         let signatures = self.signature.strictness == MatchStrictness::Moment;
-        scenario.worker_noting(Notes { signatures, ..Notes::default() })
+        scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() })
     }
 
     /// Tightens the comparison of failures if a scripted request fails both with and without the faults. Otherwise the

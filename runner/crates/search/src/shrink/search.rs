@@ -10,7 +10,7 @@ use super::budget::ShrinkBudget;
 use super::draft::{CandidateScenario, YamlPath};
 use super::oracle::{CandidateTester, SeedPolicy, TrialResult};
 use super::size::CounterexampleSize;
-use super::{BestSoFar, Counterexample};
+use super::{Counterexample, SharedBestResult};
 
 /// The state of a shrinking search.
 pub(super) struct Shrinker<'a> {
@@ -19,7 +19,7 @@ pub(super) struct Shrinker<'a> {
     /// The overall deadline, which also covers rounding the result's numbers and the final checks.
     pub(super) deadline: Deadline<'a>,
     pub(super) progress: &'a Spinner,
-    pub(super) known: &'a BestSoFar,
+    pub(super) known: &'a SharedBestResult,
     /// The size of the original run.
     pub(super) before: CounterexampleSize,
     /// The smallest scenario that any completed strategy has produced.
@@ -118,7 +118,7 @@ impl Shrinker<'_> {
         if size.is_within(&self.before) {
             self.no_larger = Counterexample::of(self);
         }
-        self.progress.is_at(|| size.in_a_line());
+        self.progress.is_at(|| size.one_line_summary());
     }
 
     /// Tests candidates in parallel, and returns their results in order, up to the first candidate that was not tested.

@@ -74,7 +74,7 @@ impl CounterexampleSize {
     }
 
     /// Formats the size on one line, such as `2 faults, 1 request, 3 nodes, 1.20s, 97 events`.
-    pub fn in_a_line(&self) -> String {
+    pub fn one_line_summary(&self) -> String {
         let mut parts = vec![
             many(self.faults, "fault"),
             many(self.requests, "request"),

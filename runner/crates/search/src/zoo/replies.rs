@@ -9,11 +9,11 @@ use std::sync::atomic::Ordering;
 use anyhow::Context as _;
 use sim_core::subject::Point;
 
-use super::{ZooOptions, path_of};
+use super::{FlawSearchOptions, path_of};
 use crate::threads::in_parallel;
 use sim_core::check::builtin::NO_PANIC;
 use sim_record::outcome::Verdict;
-use sim_record::run::catalogue::{Catalogue, Entry};
+use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 
@@ -27,7 +27,7 @@ pub struct ReplySwapTarget {
 
 /// The result of swapping the replies to one kind of request.
 #[derive(Clone, Debug)]
-pub struct SwapResult {
+pub struct ReplySwapResult {
     /// The protocol's name.
     pub protocol: &'static str,
     /// The kind of request, such as `Get`.
@@ -52,8 +52,9 @@ pub fn swaps(
     names: &[String],
     folder: &Path,
 ) -> anyhow::Result<Vec<ReplySwapTarget>> {
-    let is_wanted =
-        |entry: &&dyn Entry| names.is_empty() || names.iter().any(|name| name == entry.name());
+    let is_wanted = |entry: &&dyn CatalogueEntry| {
+        names.is_empty() || names.iter().any(|name| name == entry.name())
+    };
     let mut swaps = Vec::new();
     for entry in catalogue.entries().filter(is_wanted) {
         let path = path_of(folder, &format!("{}/swarm", entry.name()));
@@ -72,14 +73,18 @@ pub fn swaps(
 }
 
 /// Swaps a reply in each of `runs` runs per protocol. A protocol whose runs were interrupted has no results.
-pub fn swap(swaps: &[ReplySwapTarget], runs: u64, options: &ZooOptions<'_>) -> Vec<SwapResult> {
+pub fn swap(
+    swaps: &[ReplySwapTarget],
+    runs: u64,
+    options: &FlawSearchOptions<'_>,
+) -> Vec<ReplySwapResult> {
     let swap = |place: usize| swaps[place].run(runs, options);
     let swapped = in_parallel(options.jobs, swaps.len(), || swap, |_| false);
     swapped.into_iter().flatten().flatten().collect()
 }
 
 impl ReplySwapTarget {
-    fn run(&self, runs: u64, options: &ZooOptions<'_>) -> Option<Vec<SwapResult>> {
+    fn run(&self, runs: u64, options: &FlawSearchOptions<'_>) -> Option<Vec<ReplySwapResult>> {
         let mut kinds: BTreeMap<String, (u64, BTreeMap<&'static str, u64>)> = BTreeMap::new();
         let mut worker = self.scenario.worker();
         for seed in 0..runs {
@@ -94,7 +99,7 @@ impl ReplySwapTarget {
                 *noticed.entry(violation.property).or_default() += 1;
             }
         }
-        let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| SwapResult {
+        let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| ReplySwapResult {
             protocol: self.protocol,
             excuse: self
                 .unjudged
@@ -110,7 +115,7 @@ impl ReplySwapTarget {
     }
 }
 
-impl SwapResult {
+impl ReplySwapResult {
     /// Describes the problem, if the result is unexpected.
     pub fn wrong(&self) -> Option<String> {
         let Self { protocol, kind, runs, noticed, excuse, .. } = self;
@@ -135,7 +140,7 @@ mod tests {
     fn an_unchecked_kind_of_reply_is_reported() {
         let wrong = |runs, noticed, excuse| {
             let (protocol, kind, by) = ("raft", String::from("Get"), None);
-            SwapResult { protocol, kind, runs, noticed, by, excuse }.wrong()
+            ReplySwapResult { protocol, kind, runs, noticed, by, excuse }.wrong()
         };
         assert_eq!(
             [wrong(9, 1, None), wrong(4, 0, None), wrong(9, 0, Some("why"))],

@@ -20,7 +20,7 @@ pub struct SearchResult {
     /// The total number of events in all runs.
     pub events: u64,
     /// The violation, if there was one.
-    pub found: Option<Detection>,
+    pub found: Option<DetectedViolation>,
     /// The number of seeds on which the correct protocol reached the situation that triggers the bug.
     pub triggered: u64,
     /// The first seed that failed even with the bug switched off, and the property that it violated.
@@ -29,7 +29,7 @@ pub struct SearchResult {
 
 /// The violation that ended a search.
 #[derive(Clone, Debug)]
-pub struct Detection {
+pub struct DetectedViolation {
     /// The seed that failed.
     pub seed: u64,
     /// The first property that the run violated.
@@ -76,7 +76,7 @@ pub(super) fn search(
             search.innocent_failed = search.innocent_failed.or(failed);
         }
         if let Verdict::Violated(violation) = &outcome.verdict {
-            search.found = Some(Detection { seed, property: violation.property });
+            search.found = Some(DetectedViolation { seed, property: violation.property });
             break;
         }
     }

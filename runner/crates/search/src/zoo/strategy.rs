@@ -2,14 +2,14 @@
 
 /// A generic strategy for finding bugs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Strategy {
+pub enum SearchStrategy {
     /// Runs the protocol's random-fault scenario as it is.
     Swarm,
     /// Also gives messages random priorities, which determine their latencies.
     Priorities,
 }
 
-impl Strategy {
+impl SearchStrategy {
     /// All strategies, in the order of their table columns.
     pub const ALL: [Self; 2] = [Self::Swarm, Self::Priorities];
 

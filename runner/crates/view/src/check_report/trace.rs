@@ -1,7 +1,7 @@
 //! Formats the result of checking a trace, as text or JSON.
 
 use serde_json::{Value as Json, json};
-use sim_record::checklist::{Checklist, Status};
+use sim_record::checklist::{CheckStatus, Checklist};
 
 use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
@@ -47,10 +47,10 @@ impl CheckedTrace {
     /// held.
     pub fn exit_code(&self) -> u8 {
         let results = self.found.iter().map(|(name, found)| match found {
-            InvariantResult::Violated { .. } => (*name, Status::Violated),
-            InvariantResult::Holds => (*name, Status::Held),
+            InvariantResult::Violated { .. } => (*name, CheckStatus::Violated),
+            InvariantResult::Holds => (*name, CheckStatus::Held),
             InvariantResult::Untested { missing } => {
-                (*name, Status::NotChecked(format!("no {missing} event")))
+                (*name, CheckStatus::NotChecked(format!("no {missing} event")))
             }
         });
         Checklist::of_results(results).conclusion().exit_code()

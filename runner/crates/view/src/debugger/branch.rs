@@ -6,11 +6,11 @@ use sim_core::Duration;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
-use sim_record::variation::Decision;
+use sim_record::variation::RandomDecision;
 use sim_text::{files, paths};
 
 /// Describes the values that the user can enter to override a random decision.
-pub(super) fn hint(decision: &Decision) -> String {
+pub(super) fn hint(decision: &RandomDecision) -> String {
     match &decision.chosen {
         ScheduledDecision::Message { .. } => String::from("drop, or a delay such as 5ms"),
         ScheduledDecision::Choice { .. } => format!("a number below {}", decision.of),
@@ -22,7 +22,7 @@ pub(super) fn hint(decision: &Decision) -> String {
 ///
 /// # Errors
 /// Fails if the value is invalid. The error lists the valid ones.
-pub(super) fn parse(decision: &Decision, typed: &str) -> Result<ScheduledDecision, String> {
+pub(super) fn parse(decision: &RandomDecision, typed: &str) -> Result<ScheduledDecision, String> {
     let typed = typed.trim();
     let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));
     Ok(match &decision.chosen {

@@ -6,9 +6,9 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
-use sim_record::run::played::{EditableRun, EditedRun};
-use sim_record::variation::{Decision, Variation};
+use sim_record::run::editable::{EditableRun, EditedRun};
+use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
+use sim_record::variation::{RandomDecision, RunVariation};
 use sim_scenario::AddedEntry;
 
 /// A debugger session.
@@ -44,9 +44,9 @@ pub(super) enum PromptKind {
     /// The text to search for.
     Search,
     /// The user selects which random decision to change. `marked` is the index of the highlighted one.
-    Decision { decisions: Vec<Decision>, marked: usize },
+    Decision { decisions: Vec<RandomDecision>, marked: usize },
     /// The new value of this decision.
-    NewValue(Decision),
+    NewValue(RandomDecision),
     /// A new entry for the named section of the scenario, such as `faults` or `script`.
     Entry(&'static str),
     /// The file name under which to save the scenario.
@@ -234,9 +234,9 @@ impl<'a> DebuggerSession<'a> {
     }
 
     /// Returns the random decisions, such as message delays, that were made during the current event.
-    pub(super) fn decisions(&self) -> Vec<Decision> {
+    pub(super) fn decisions(&self) -> Vec<RandomDecision> {
         let Some(event) = self.run.events.get(self.at.0) else { return Vec::new() };
-        let made = self.edited.scenario.decisions(self.original.seed, &Variation::default());
+        let made = self.edited.scenario.decisions(self.original.seed, &RunVariation::default());
         made.into_iter().filter(|decision| decision.event == event.number).collect()
     }
 

@@ -25,7 +25,7 @@ impl FullScreenTerminal {
 
     pub(super) fn enter() -> io::Result<Self> {
         // The message of a panic must be readable, so the terminal is restored first.
-        panics::first(restore);
+        panics::before_printing(restore);
         enable_raw_mode()?;
         let begun = execute!(io::stdout(), EnterAlternateScreen)
             .and_then(|()| Terminal::new(CrosstermBackend::new(io::stdout())));

@@ -4,7 +4,7 @@
 use super::abridged::MessageFields;
 use super::arrows::with_verbs;
 use super::{BAD, DOUBTFUL, ExplanationContext, INDENT, outcome, time, with_short_durations};
-use sim_search::explain::{Counterfactual, Explanation, Step};
+use sim_search::explain::{Counterfactual, EvidenceStep, Explanation};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
 /// The target height of the output. A long violation message can exceed it.
@@ -19,7 +19,7 @@ const MAX_VIOLATION_LINES: usize = 3;
 const MAX_REASONS: usize = 3;
 
 /// The steps to display, each with its formatted lines.
-type FormattedSteps<'a> = Vec<(&'a Step, Vec<String>)>;
+type FormattedSteps<'a> = Vec<(&'a EvidenceStep, Vec<String>)>;
 
 /// The short explanation that `sim explain` prints by default.
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
@@ -86,7 +86,7 @@ fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
 
 /// Formats the highest-ranked steps that fit in `room` lines, in chronological order:
 /// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
-fn evidence(steps: &[Step], room: usize) -> FormattedSteps<'_> {
+fn evidence(steps: &[EvidenceStep], room: usize) -> FormattedSteps<'_> {
     let best = || steps.iter().filter(|step| step.rank < room);
     let at = best().map(|step| step.time().to_string().len()).max().unwrap_or_default();
     let who = best().map(|step| step.who.chars().count()).max().unwrap_or_default().min(NAME);
@@ -96,7 +96,7 @@ fn evidence(steps: &[Step], room: usize) -> FormattedSteps<'_> {
     with_changes.sort_unstable();
     with_changes.truncate(WITH_CHANGES);
     let (mut folds, mut marks_difference) = (MAX_WRAPPED, true);
-    let mut row = |step: &Step, left: usize| {
+    let mut row = |step: &EvidenceStep, left: usize| {
         let code = code(step);
         let width = WIDTH - indent - code.chars().count();
         let (time, name) = (step.time().to_string(), clipped(&step.who, who));
@@ -130,7 +130,7 @@ fn evidence(steps: &[Step], room: usize) -> FormattedSteps<'_> {
         row.truncate(left);
         row
     };
-    let mut rows: Vec<(usize, &Step)> = best().enumerate().collect();
+    let mut rows: Vec<(usize, &EvidenceStep)> = best().enumerate().collect();
     rows.sort_by_key(|(_, step)| step.rank);
     let mut left = room;
     let mut rows: Vec<_> = rows
@@ -147,7 +147,7 @@ fn evidence(steps: &[Step], room: usize) -> FormattedSteps<'_> {
 
 /// Formats a step's source location with a leading space. Long file names are truncated at the start, to keep the line
 /// number.
-fn code(step: &Step) -> String {
+fn code(step: &EvidenceStep) -> String {
     let Some(line) = &step.short else { return String::new() };
     let mark = if step.is_only_here { "*" } else { "" };
     match line.chars().count().saturating_sub(CODE) {

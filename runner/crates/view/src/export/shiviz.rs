@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{EventId, RunTrace, WORLD};
+use sim_record::run_trace::{EventId, RunTrace, WORLD};
 
 /// The expression with which ShiViz parses the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";

@@ -6,7 +6,7 @@ use serde::Serialize;
 use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{EventId, EventKind, RunTrace};
+use sim_record::run_trace::{EventId, EventKind, RunTrace};
 use sim_record::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.

@@ -9,10 +9,10 @@ use sim_core::{RequestId, Time};
 
 use super::RunMetadata;
 use super::bands::{FaultBand, bands, instants};
-use sim_record::chronicle::{
+use sim_record::outcome::Verdict;
+use sim_record::run_trace::{
     self, DeliveryStatus, Effect, Event, EventId, EventKind, Message, RunTrace,
 };
-use sim_record::outcome::Verdict;
 use sim_text::words::hex;
 
 /// The timeline's data. Keep this in sync with `run.js`, which reads it.
@@ -304,7 +304,7 @@ impl MessageColumns {
 }
 
 fn chains(run: &RunTrace) -> Vec<CausalChainData> {
-    let chain = |chain: chronicle::Chain| CausalChainData {
+    let chain = |chain: run_trace::CausalEventChain| CausalChainData {
         to: chain.to,
         events: chain.links.into_iter().map(|link| link.0).collect(),
     };
@@ -312,7 +312,7 @@ fn chains(run: &RunTrace) -> Vec<CausalChainData> {
 }
 
 fn operations(run: &RunTrace) -> Vec<OperationData> {
-    let operation = |operation: &chronicle::Operation| OperationData {
+    let operation = |operation: &run_trace::Operation| OperationData {
         id: operation.id.to_string(),
         place: number(run.index(Endpoint::Client(operation.id.client))),
         asked: operation.asked.clone(),
@@ -333,9 +333,9 @@ fn number(number: Option<usize>) -> i64 {
 mod tests {
     use std::path::Path;
 
-    use sim_record::chronicle::Excerpt;
     use sim_record::run::catalogue::Catalogue;
-    use sim_record::story_options::StoryOptions;
+    use sim_record::run_trace::TraceCaptureOptions;
+    use sim_record::text_trace_options::TextTraceOptions;
     use sim_scenario::Source;
     use sim_text::words::grouped;
 
@@ -351,11 +351,11 @@ mod tests {
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
         let mut trace = Vec::new();
-        scenario.replay(0, None, &StoryOptions::default(), &mut trace).expect("in memory");
+        scenario.replay(0, None, &TextTraceOptions::default(), &mut trace).expect("in memory");
         let trace = String::from_utf8(trace).expect("the trace is UTF-8");
 
         let run = scenario.chronicle_without_states(0, None);
-        let (scenario, excerpt) = (&*scenario, &Excerpt::default());
+        let (scenario, excerpt) = (&*scenario, &TraceCaptureOptions::default());
         let origin =
             RunOrigin { catalogue: &catalogue, path: &path, source: &source, scenario, excerpt };
         let about = origin.about(&run);

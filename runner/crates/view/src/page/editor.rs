@@ -8,10 +8,10 @@ use super::origin::RunOrigin;
 use super::query::PageQuery;
 use super::{InteractiveState, ScenarioDownload};
 use crate::invocation::SimCommandLine;
-use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::played::{EditableRun, EditedRun, FAULT_DURATION};
+use sim_record::run::editable::{EditableRun, EditedRun, FAULT_DURATION};
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run_trace::TraceCaptureOptions;
 use sim_scenario::{AddedEntry, Source};
 use sim_text::words::grouped;
 
@@ -59,7 +59,7 @@ impl TimelineEditor<'_> {
         let changed = self.change(address)?;
         let download = (self.saver == SaveMethod::Browser).then(|| changed.download());
         let EditResult { seed, played, changes, refused } = changed;
-        let mut excerpt = Excerpt::default();
+        let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_highlights = true;
         let Some(run) = played.scenario.excerpt(seed, None, &excerpt) else {

@@ -6,11 +6,11 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::SimCommandLine;
-use sim_record::chronicle::{Excerpt, RunTrace};
 use sim_record::file_parts::BuildInfo;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::Source;
 use sim_text::paths;
 
@@ -25,7 +25,7 @@ pub struct RunOrigin<'a> {
     /// The scenario, ready to run.
     pub scenario: &'a dyn PreparedScenario,
     /// The part of the run that the timeline includes.
-    pub excerpt: &'a Excerpt,
+    pub excerpt: &'a TraceCaptureOptions,
 }
 
 impl<'a> RunOrigin<'a> {

@@ -5,7 +5,7 @@
 use serde::Serialize;
 use sim_core::Duration;
 
-use sim_record::estimate::{Estimate, Scale};
+use sim_record::estimate::{DisplayUnit, Estimate};
 use sim_record::measure::QuantityKind;
 use sim_text::durations::rough;
 use sim_text::words::grouped;
@@ -96,7 +96,7 @@ impl EstimateReport {
     /// Formats the value, confidence interval and prediction with a precision that matches the error.
     pub(crate) fn shown(&self) -> FormattedEstimate {
         let none = || String::from("–");
-        let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
+        let scale = DisplayUnit::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
         // Clamp the confidence interval, because with few runs the normal approximation can extend beyond the possible
@@ -141,36 +141,40 @@ pub(crate) struct FormattedEstimate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_record::measure::{Measure, Reading};
+    use sim_record::measure::{MeasuredQuantity, MeasuredValue};
 
     #[test]
     fn precision_matches_the_error() {
         let law = Some((0.2735, "Rosenfeld 2012"));
-        let shown = |sort, readings: &mut dyn Iterator<Item = Reading>| {
-            let mut estimate = Estimate::new(Measure { name: "x", sort, law });
+        let shown = |sort, readings: &mut dyn Iterator<Item = MeasuredValue>| {
+            let mut estimate = Estimate::new(MeasuredQuantity { name: "x", sort, law });
             readings.for_each(|reading| estimate.add(&reading));
             let FormattedEstimate { value, interval, law, sigmas, lengths } =
                 EstimateReport::of(&estimate).shown();
             let lengths = lengths.map(|lengths| lengths.join(" "));
             [Some(value), interval, law, sigmas, lengths].map(Option::unwrap_or_default)
         };
-        let point = |run| Reading::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));
+        let point =
+            |run| MeasuredValue::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));
         assert_eq!(
             shown(QuantityKind::Point, &mut (0..1_000).map(point)),
             ["27.4%", "24.7%..30.2%", "27.4%", "+0.0σ", "139ns 271ns 273ns"]
         );
-        let length = |ms| Reading::Lengths(vec![Duration::from_millis(ms)]);
+        let length = |ms| MeasuredValue::Lengths(vec![Duration::from_millis(ms)]);
         assert_eq!(
             shown(QuantityKind::Lengths, &mut (200..300).map(length))[..2],
             ["249.5ms", "243.8ms..255.2ms"]
         );
-        let hops = |hops| Reading::Lengths(vec![Duration::from_secs(hops)]);
+        let hops = |hops| MeasuredValue::Lengths(vec![Duration::from_secs(hops)]);
         let shown_hops = shown(QuantityKind::Number, &mut (1..=9).map(hops));
         assert_eq!([&shown_hops[0], &shown_hops[4]], ["5.0", "5 9 9"]);
         assert_eq!(shown(QuantityKind::Share, &mut std::iter::empty())[..2], ["–", ""]);
 
         let shares = |parts: [u64; 3]| {
-            shown(QuantityKind::Share, &mut parts.into_iter().map(|part| Reading::Ratio(part, 10)))
+            shown(
+                QuantityKind::Share,
+                &mut parts.into_iter().map(|part| MeasuredValue::Ratio(part, 10)),
+            )
         };
         assert_eq!(shares([0, 0, 9])[..2], ["30%", "0%..89%"], "no share is below 0 %");
         assert_eq!(shares([10, 10, 1])[..2], ["70%", "11%..100%"], "nor above 100 %");

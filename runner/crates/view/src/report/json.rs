@@ -12,12 +12,12 @@ use sim_core::fault::FaultCategory;
 
 use crate::report::figures::EstimateReport;
 use crate::report::{ExecutionDetails, SweepReport};
-use sim_record::coverage::{Coverage, Reached};
-use sim_record::file_parts::{BuildInfo, ScenarioIdentity, Violation};
+use sim_record::coverage::{Coverage, HitCounts};
+use sim_record::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::run::stopwatch::{per_second, speed_up};
 use sim_record::signature;
-use sim_record::summary::{FailureGroup, Failures, Summary, Undecided};
+use sim_record::summary::{FailingSeeds, FailureGroup, Summary, UndecidedSeeds};
 use sim_text::words::hex;
 
 /// The version of the JSON format.
@@ -155,7 +155,7 @@ struct PropertyFailures {
     signatures: Vec<FailureGroupReport>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     anomalies: Vec<AnomalyReport>,
-    first: Option<Violation>,
+    first: Option<StoredViolation>,
     replay: Option<String>,
 }
 
@@ -164,7 +164,7 @@ struct PropertyFailures {
 struct FailureGroupReport {
     shape: String,
     count: u64,
-    cheapest: Violation,
+    cheapest: StoredViolation,
     replay: String,
 }
 
@@ -173,7 +173,7 @@ struct FailureGroupReport {
 struct AnomalyReport {
     name: String,
     count: u64,
-    cheapest: Violation,
+    cheapest: StoredViolation,
     replay: String,
 }
 
@@ -341,11 +341,11 @@ impl ActivityTotals {
 impl CoverageReport {
     fn new(summary: &Summary, coverage: &Coverage) -> Self {
         let mut handled: BTreeMap<&'static str, BTreeMap<String, HitCount>> = BTreeMap::new();
-        for ((role, what), &Reached { times, seeds }) in &coverage.handled {
+        for ((role, what), &HitCounts { times, seeds }) in &coverage.handled {
             handled.entry(role).or_default().insert(what.clone(), HitCount { times, seeds });
         }
         let turns = coverage.turns.iter();
-        let turns = turns.map(|((from, into, by), &Reached { times, seeds })| RoleTransition {
+        let turns = turns.map(|((from, into, by), &HitCounts { times, seeds })| RoleTransition {
             from,
             into,
             by: by.clone(),
@@ -358,19 +358,19 @@ impl CoverageReport {
 }
 
 impl PropertyFailures {
-    fn new(report: &SweepReport<'_>, property: &'static str, failures: &Failures) -> Self {
+    fn new(report: &SweepReport<'_>, property: &'static str, failures: &FailingSeeds) -> Self {
         let first = failures.lowest.first();
         let signature =
-            |(shape, group): (&signature::Signature, &FailureGroup)| FailureGroupReport {
+            |(shape, group): (&signature::FailureGroupKey, &FailureGroup)| FailureGroupReport {
                 shape: shape.to_string(),
                 count: group.count,
-                cheapest: Violation::new(&group.cheapest),
+                cheapest: StoredViolation::new(&group.cheapest),
                 replay: report.replay_anywhere(group.cheapest.seed),
             };
         let anomaly = |(name, group): (&String, &FailureGroup)| AnomalyReport {
             name: name.clone(),
             count: group.count,
-            cheapest: Violation::new(&group.cheapest),
+            cheapest: StoredViolation::new(&group.cheapest),
             replay: report.replay_anywhere(group.cheapest.seed),
         };
         Self {
@@ -380,7 +380,7 @@ impl PropertyFailures {
             seeds: failures.lowest.iter().map(|failure| failure.seed.to_string()).collect(),
             signatures: failures.ways().into_iter().map(signature).collect(),
             anomalies: report.summary.anomalies(property).into_iter().map(anomaly).collect(),
-            first: first.map(Violation::new),
+            first: first.map(StoredViolation::new),
             replay: first.map(|failure| report.replay_anywhere(failure.seed)),
         }
     }
@@ -394,7 +394,7 @@ fn decisions(summary: &Summary) -> Vec<ScheduleEntryReport<'_>> {
 }
 
 impl<'a> UndecidedRuns<'a> {
-    fn new((property, undecided): (&&'static str, &'a Undecided)) -> Self {
+    fn new((property, undecided): (&&'static str, &'a UndecidedSeeds)) -> Self {
         Self {
             property,
             count: undecided.count,

@@ -12,7 +12,7 @@ use sim_core::Duration;
 
 use crate::report::figures::EstimateReport;
 use crate::report::grid::MatrixRow;
-use sim_record::estimate::Scale;
+use sim_record::estimate::DisplayUnit;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
 
@@ -39,7 +39,7 @@ fn values(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Res
     let ends = |cell: &EstimateReport| [cell.value, cell.high, cell.law.map(|law| law.value)];
     let highest = cells().flat_map(ends).flatten().fold(0.0, f64::max);
     let Some(first) = cells().next() else { anyhow::bail!("there is nothing to draw") };
-    let scale = Scale::of(first.sort, highest);
+    let scale = DisplayUnit::of(first.sort, highest);
     let source = cells().find_map(|cell| cell.law).map(|law| law.source);
 
     let mut text = String::new();

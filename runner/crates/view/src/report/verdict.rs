@@ -1,7 +1,7 @@
 //! The final verdict of a sweep, its wording and its exit code.
 
 use super::DeterminismResult;
-use sim_record::checklist::Conclusion;
+use sim_record::checklist::ChecklistVerdict;
 use sim_record::property_results::groups;
 use sim_record::run::signals;
 use sim_record::summary::Summary;
@@ -59,7 +59,7 @@ impl FinalVerdict {
             return Self::new(VerdictKind::Inconclusive, why);
         }
         match summary.conclusion() {
-            Conclusion::Passed(pass) => {
+            ChecklistVerdict::Passed(pass) => {
                 let caveats = pass.exceptions();
                 Self {
                     word: VerdictKind::Passed,
@@ -67,11 +67,11 @@ impl FinalVerdict {
                     caveats,
                 }
             }
-            Conclusion::Violated => {
+            ChecklistVerdict::Violated => {
                 Self::new(VerdictKind::Failed, vec![describe_violations(summary, false)])
             }
-            Conclusion::Unmet(why) => Self::new(VerdictKind::Unmet, why),
-            Conclusion::Inconclusive(why) => Self::new(VerdictKind::Inconclusive, why),
+            ChecklistVerdict::Unmet(why) => Self::new(VerdictKind::Unmet, why),
+            ChecklistVerdict::Inconclusive(why) => Self::new(VerdictKind::Inconclusive, why),
         }
     }
 

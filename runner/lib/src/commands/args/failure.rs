@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use sim_core::Duration;
-use sim_search::shrink::Control;
+use sim_search::shrink::ReferenceImplementation;
 
 use super::{OutputFormat, ScenarioArgs, duration, jobs, seed};
 
@@ -35,16 +35,16 @@ impl ControlArgs {
     }
 
     /// Chooses the correct implementation to compare against, given the scenario's source.
-    pub(crate) fn of(&self, scenario: &str) -> Control {
+    pub(crate) fn of(&self, scenario: &str) -> ReferenceImplementation {
         let program = self.control_program.iter().map(|file| {
             // JSON strings are valid YAML, so this quotes any file name safely.
             format!("config.program={}", serde_json::Value::from(file.as_str()))
         });
         let overrides: Vec<String> = program.chain(self.control_set.iter().cloned()).collect();
         match overrides.is_empty() {
-            _ if self.no_control => Control::None,
-            true => Control::of_scenario(scenario),
-            false => Control::Overrides(overrides),
+            _ if self.no_control => ReferenceImplementation::None,
+            true => ReferenceImplementation::of_scenario(scenario),
+            false => ReferenceImplementation::Overrides(overrides),
         }
     }
 }

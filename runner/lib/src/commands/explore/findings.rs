@@ -6,7 +6,9 @@ use sim_core::check::builtin;
 use sim_core::explore::{SearchReport, SearchResult, StopReason};
 
 use crate::commands::INCONCLUSIVE;
-use sim_record::checklist::{Checklist, ChecklistItem, Conclusion, Exemption, Status};
+use sim_record::checklist::{
+    CheckStatus, Checklist, ChecklistItem, ChecklistVerdict, ExemptionReason,
+};
 use sim_record::property_results::ExpectationKind;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::signals;
@@ -44,7 +46,7 @@ impl ExplorationResults {
                 ExpectationKind::Sometimes => false,
             };
             if is_outside {
-                checklist.record(item, Status::Exempt(Exemption::OutsideSearch));
+                checklist.record(item, CheckStatus::Exempt(ExemptionReason::OutsideSearch));
             }
         }
         Self { scenario, checklist, open, expected: Vec::new(), reached: BTreeSet::new() }
@@ -63,10 +65,11 @@ impl ExplorationResults {
         if let StopReason::Violated(violation) = ending {
             if !self.scenario.is_lesson(violation.property) {
                 self.checklist
-                    .record((ExpectationKind::Always, violation.property), Status::Violated);
+                    .record((ExpectationKind::Always, violation.property), CheckStatus::Violated);
                 return false;
             }
-            self.checklist.record((ExpectationKind::Violated, violation.property), Status::Held);
+            self.checklist
+                .record((ExpectationKind::Violated, violation.property), CheckStatus::Held);
             self.expected.push(violation.property);
             self.open.retain(|property| *property != violation.property);
             if !self.open.is_empty() {
@@ -75,7 +78,7 @@ impl ExplorationResults {
         }
         for item @ (kind, name) in self.checklist.open() {
             if kind == ExpectationKind::Sometimes && self.reached.contains(name) {
-                self.checklist.record(item, Status::Held);
+                self.checklist.record(item, CheckStatus::Held);
             } else if let Some(status) = self.status(item, explored).filter(|_| is_over) {
                 self.checklist.record(item, status);
             }
@@ -85,23 +88,27 @@ impl ExplorationResults {
 
     /// Returns the status of one expectation after a search that found no violation, or `None` if the search did not
     /// cover it.
-    fn status(&self, (kind, name): ChecklistItem, explored: &SearchReport) -> Option<Status> {
+    fn status(&self, (kind, name): ChecklistItem, explored: &SearchReport) -> Option<CheckStatus> {
         let SearchResult { ending, depth, stand_for, .. } = &explored.found;
         let missing = |what: String| match ending {
-            StopReason::Complete => Status::Unmet(what),
-            _ => Status::NotChecked(format!("{what} within {depth} steps; raise explore.depth")),
+            StopReason::Complete => CheckStatus::Unmet(what),
+            _ => {
+                CheckStatus::NotChecked(format!("{what} within {depth} steps; raise explore.depth"))
+            }
         };
         let was_searched = self.open.contains(&name) || name == builtin::NO_PANIC;
         let unchecked = explored.unchecked.iter().find(|(property, _)| *property == name);
         Some(match (kind, unchecked) {
             (ExpectationKind::Sometimes, _) => missing(format!("no run reaches {name}")),
             _ if !was_searched => return None,
-            (_, Some((_, why))) => Status::NotChecked(format!("{name} was not checked: {why}")),
+            (_, Some((_, why))) => {
+                CheckStatus::NotChecked(format!("{name} was not checked: {why}"))
+            }
             (ExpectationKind::Violated, None) => missing(format!(
                 "expected a violation of {name}, but found none in {}",
                 many(*stand_for, "state")
             )),
-            (_, None) => Status::Held,
+            (_, None) => CheckStatus::Held,
         })
     }
 
@@ -109,14 +116,14 @@ impl ExplorationResults {
     pub(super) fn verdict(&self, last: &SearchResult) -> (Vec<String>, u8) {
         let (states, depth) = (many(last.stand_for, "state"), last.depth);
         let (style, word, mut why, code) = match (self.checklist.conclusion(), &last.ending) {
-            (Conclusion::Violated, StopReason::Violated(violation)) => {
+            (ChecklistVerdict::Violated, StopReason::Violated(violation)) => {
                 let why = format!(
                     "{} after {depth} steps; no shorter run violates it",
                     violation.property
                 );
                 (BAD, "VIOLATED", vec![why], 1)
             }
-            (Conclusion::Violated, _) => unreachable!("a violation ends the last search"),
+            (ChecklistVerdict::Violated, _) => unreachable!("a violation ends the last search"),
             (_, StopReason::OutOfMemory) => {
                 let why = format!("out of memory after {states}; raise the limit with --memory MB");
                 (DOUBTFUL, "INCONCLUSIVE", vec![why], INCONCLUSIVE)
@@ -125,13 +132,15 @@ impl ExplorationResults {
                 let why = format!("no violation in {states}");
                 (DOUBTFUL, "INTERRUPTED", vec![why], signals::exit_code())
             }
-            (Conclusion::Unmet(why), _) => {
+            (ChecklistVerdict::Unmet(why), _) => {
                 let lacks_violation =
                     self.open.iter().any(|property| self.scenario.is_lesson(property));
                 (BAD, if lacks_violation { "NOT BROKEN" } else { "NEVER" }, why, 1)
             }
-            (Conclusion::Inconclusive(why), _) => (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE),
-            (Conclusion::Passed(pass), ending) => {
+            (ChecklistVerdict::Inconclusive(why), _) => {
+                (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE)
+            }
+            (ChecklistVerdict::Passed(pass), ending) => {
                 let (word, why) = self.passed(ending, &states, depth);
                 (GOOD, word, [vec![why], pass.exceptions()].concat(), 0)
             }

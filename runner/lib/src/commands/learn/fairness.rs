@@ -12,7 +12,7 @@ use crate::commands::failing::FailingRun;
 use sim_record::outcome::Verdict;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
-use sim_search::shrink::{self, BestSoFar, Control, ShrinkOptions};
+use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
 
 /// The maximum number of runs to spend on shrinking for a hint.
 pub(super) const RUNS: u64 = 500;
@@ -48,10 +48,10 @@ pub(super) fn check(
         runs: RUNS,
         ..run.shrink_options(
             grader.catalogue,
-            &Control::None,
+            &ReferenceImplementation::None,
             &stop,
             &progress,
-            &BestSoFar::default(),
+            &SharedBestResult::default(),
         )
     });
     let text = shrunk.text("A shrunk failure.", false);
@@ -67,5 +67,5 @@ pub(super) fn check(
         };
         Some(format!("{text}seed {seed} of the reference solution: {why}"))
     });
-    Ok(Some(ShrinkCheckResult { size: shrunk.after().in_a_line(), unfair }))
+    Ok(Some(ShrinkCheckResult { size: shrunk.after().one_line_summary(), unfair }))
 }

@@ -10,9 +10,9 @@ use super::course::Exercise;
 use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, PreparedScenario};
+use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_scenario::Source;
-use sim_search::sweep::{Plan, sweep};
+use sim_search::sweep::{SweepSettings, sweep};
 use sim_view::report::{FinalVerdict, VerdictKind};
 
 /// Runs an exercise's scenarios against a compiled solution.
@@ -85,12 +85,12 @@ impl Grader<'_> {
     ) -> anyhow::Result<ScenarioVerdict> {
         let scenario = self.prepare(source, program)?;
         let seeds = salted(&*scenario, self.salt);
-        let plan = Plan {
+        let plan = SweepSettings {
             seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(self.max_seeds)),
             jobs: self.jobs,
             fail_fast: true,
             remembered: 1,
-            notes: Notes::default(),
+            notes: WorkerOptions::default(),
             stop: &AtomicBool::new(false),
         };
         let summary = sweep(&*scenario, &plan, |summary, _| {

@@ -9,8 +9,8 @@ use sim_core::{Duration, Time};
 
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
-use sim_record::chronicle::{Excerpt, RunTrace};
 use sim_record::run::watch::{self, RunProgress};
+use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
@@ -19,8 +19,8 @@ use sim_text::words::{grouped, many};
 const MAX_EVENTS: usize = 1_000_000;
 
 /// The part of the run selected by `--from` and `--until`.
-pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> Excerpt {
-    let mut excerpt = Excerpt::default();
+pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> TraceCaptureOptions {
+    let mut excerpt = TraceCaptureOptions::default();
     excerpt.from = args.from.map_or(Time::ZERO, at);
     excerpt.until = args.until.map_or(Time::MAX, at);
     excerpt.has_states = has_states;
@@ -29,7 +29,10 @@ pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> Excerpt {
 }
 
 /// Records the excerpt while showing progress.
-pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<RunTrace> {
+pub(super) fn record(
+    run: &ReplayTarget,
+    excerpt: &TraceCaptureOptions,
+) -> anyhow::Result<RunTrace> {
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
         let (line, reached, seed) = (Rc::clone(&line), Rc::clone(&reached), run.seed);

@@ -14,12 +14,12 @@ pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
 pub(super) use sim_core::{Context, Duration, MachineId, RequestId, Setup, Simulation, Time};
 
 use super::super::{TextTrace, build_header};
-use crate::chronicle::RunRecorder;
+pub(super) use crate::descriptions::headline;
+pub(super) use crate::log_capture::capture;
 use crate::named_environment::NamedEnvironment;
-pub(super) use crate::notes::capture;
 pub(super) use crate::outcome::{OperationStats, Outcome, Verdict};
-pub(super) use crate::story_options::{StateFilter, StoryOptions};
-pub(super) use crate::words::headline;
+use crate::run_trace::RunRecorder;
+pub(super) use crate::text_trace_options::{StateFilter, TextTraceOptions};
 pub(super) use sim_text::names::Names;
 
 #[derive(Debug)]
@@ -167,7 +167,7 @@ pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted
 pub(super) fn run(
     world: World,
     script: Vec<ScriptedTask<Request, u64>>,
-    options: StoryOptions,
+    options: TextTraceOptions,
 ) -> String {
     run_as(&Names::letters(3), world, script, options)
 }
@@ -176,7 +176,7 @@ pub(super) fn run_as(
     names: &Names,
     world: World,
     script: Vec<ScriptedTask<Request, u64>>,
-    options: StoryOptions,
+    options: TextTraceOptions,
 ) -> String {
     render(names, world.clone(), &world, script, options, None)
 }
@@ -187,7 +187,7 @@ pub(super) fn render(
     world: World,
     base: &World,
     script: Vec<ScriptedTask<Request, u64>>,
-    options: StoryOptions,
+    options: TextTraceOptions,
     judge: Option<&str>,
 ) -> String {
     let _listening = capture(tracing::Level::TRACE);

@@ -116,7 +116,7 @@ coverage points reached: copied 1
 #[test]
 fn a_violation_cannot_be_overlooked() {
     let output =
-        run(world(), vec![scripted_request(5, 0, Request::Put(13))], StoryOptions::default());
+        run(world(), vec![scripted_request(5, 0, Request::Put(13))], TextTraceOptions::default());
     assert_trace(
         &output,
         "

@@ -6,8 +6,8 @@ use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
 use super::focus::step_start;
-use sim_record::chronicle::{
-    DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, Part, RunTrace,
+use sim_record::run_trace::{
+    DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, RunTrace, StateFieldChange,
 };
 use sim_text::durations::rough;
 
@@ -117,12 +117,12 @@ impl<'a> StepDescriber<'a> {
         let event = self.run.event(id);
         let most = if matches!(event.what, EventKind::Start { .. }) { 0 } else { MAX_CHANGES };
         let end = self.ended.get(&id).map(|end| &self.run.event(*end).changed);
-        event.changed.iter().chain(end.into_iter().flatten()).take(most).map(|Part { path, is }| {
-            match is {
+        event.changed.iter().chain(end.into_iter().flatten()).take(most).map(
+            |StateFieldChange { path, is }| match is {
                 Some(is) => format!("{path} = {is}"),
                 None => format!("{path} removed"),
-            }
-        })
+            },
+        )
     }
 
     /// Describes the effects of an event that are worth showing, each with its index.

@@ -9,7 +9,7 @@ use serde::Serialize;
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector};
-use sim_record::chronicle::{Effect, EventId, EventKind, Message, Part, RunTrace};
+use sim_record::run_trace::{Effect, EventId, EventKind, Message, RunTrace, StateFieldChange};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
@@ -93,7 +93,7 @@ fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
         if matches!(event.what, EventKind::Start { .. }) {
             state.clear();
         }
-        for Part { path, is } in &event.changed {
+        for StateFieldChange { path, is } in &event.changed {
             match is {
                 Some(value) => state.insert(path, value),
                 None => state.remove(&**path),

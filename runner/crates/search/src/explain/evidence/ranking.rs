@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRuns, TOP_ROWS, step_start};
-use sim_record::chronicle::{Effect, EventId};
+use sim_record::run_trace::{Effect, EventId};
 
 /// The maximum number of inputs and effects that an explanation shows.
 const MAX_ROWS: usize = 24;

@@ -1,7 +1,7 @@
 //! Selects the restarts that belong in the evidence, and the writes lost in the preceding crashes.
 
 use super::{EvidenceRow, EvidenceSelector};
-use sim_record::chronicle::{Effect, EventKind};
+use sim_record::run_trace::{Effect, EventKind};
 
 impl EvidenceSelector<'_> {
     /// Returns the restarts and lost disk writes that happened between the rows in `best`, most relevant first.
@@ -62,7 +62,7 @@ mod tests {
 
     use super::*;
     use sim_record::run::catalogue::Catalogue;
-    use sim_record::variation::Variation;
+    use sim_record::variation::RunVariation;
     use sim_scenario::Source;
 
     /// In a tokio service, replies come from the node that runs the client library, not from the one that lost the
@@ -72,7 +72,7 @@ mod tests {
         let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
         let source = Source::read(scenarios.join("raft/flaws/unsynced_tail.yaml")).unwrap();
         let scenario = Catalogue::from_iter(sim_protocols::engines()).prepare(&source).unwrap();
-        let (run, lines) = scenario.chronicle_with_lines(0, &Variation::default(), false);
+        let (run, lines) = scenario.chronicle_with_lines(0, &RunVariation::default(), false);
         let evidence = EvidenceSelector::of(&run, &lines, &run.past_of_violation()).unwrap();
         let at_b = evidence.rows.iter().filter(|row| run.whose(row.event) == "B");
         let shown = evidence.restarts(&at_b.collect::<Vec<_>>());

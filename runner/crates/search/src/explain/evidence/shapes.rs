@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::step_start;
-use sim_record::chronicle::{Effect, EventId, EventKind, RunTrace};
+use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 /// Summarises each step by its role and the kinds of its input, effects and state changes. The result is keyed by the
 /// event in which the step began.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRuns, shapes, step_start};
-use sim_record::chronicle::{Effect, EventId, EventKind};
+use sim_record::run_trace::{Effect, EventId, EventKind};
 
 /// The weight for a step that is the first with its [shape](super::shapes) (its kinds of input and effects). Buggy code
 /// tends to do something new, unlike routine steps such as heartbeats.

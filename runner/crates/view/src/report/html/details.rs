@@ -9,8 +9,8 @@ use sim_core::fault::FaultCategory;
 use crate::report::fault_counts::noun;
 use crate::report::{ExecutionDetails, SweepReport, human};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
-use sim_record::summary::over_time::{Interval, TimeSeries};
-use sim_record::summary::{Failure, Failures, Summary};
+use sim_record::summary::over_time::{IntervalTotals, TimeSeries};
+use sim_record::summary::{FailingSeeds, Failure, Summary};
 
 /// The maximum number of failure groups to show for each property. `summary.json` lists all of them.
 const MAX_CAUSES: usize = 10;
@@ -90,7 +90,7 @@ impl SweepStatistics {
     pub(crate) fn of(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Self {
         let summary = report.summary;
         let (words, totals) = (&summary.expectations.words, &summary.totals);
-        let violated = |(property, failures): (&'static str, &Failures)| ViolatedProperty {
+        let violated = |(property, failures): (&'static str, &FailingSeeds)| ViolatedProperty {
             property,
             is_expected: summary.is_lesson(property),
             runs: failures.count,
@@ -133,7 +133,7 @@ fn causes(
     report: &SweepReport<'_>,
     session: &ExecutionDetails<'_>,
     property: &str,
-    failures: &Failures,
+    failures: &FailingSeeds,
 ) -> Vec<FailureGroupData> {
     let cause = |name: String, runs, failure: &Failure| {
         let lines = human::example(failure);
@@ -236,7 +236,7 @@ impl ChartSeries {
         }
         Self {
             width: over_time.width().as_nanos(),
-            answered: intervals.iter().map(Interval::answered).collect(),
+            answered: intervals.iter().map(IntervalTotals::answered).collect(),
             unanswered: intervals
                 .iter()
                 .map(|interval| interval.refused + interval.unknown)

@@ -4,9 +4,9 @@ use sim_core::check::Violation;
 
 use crate::report::{ExecutionDetails, NondeterministicSeed, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
-use sim_record::blamed::operations_in;
+use sim_record::offending_operations::operations_in;
 use sim_record::property_results::groups;
-use sim_record::summary::{Failure, FailureGroup, Failures};
+use sim_record::summary::{FailingSeeds, Failure, FailureGroup};
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 
 /// The number of failing seeds that are listed.
@@ -112,7 +112,7 @@ fn abridged(message: Vec<String>) -> Vec<String> {
 }
 
 /// Lists as many of the lowest failing seeds as fit: `12 seeds: 48, 213 (+10 more)`.
-fn seeds(failures: &Failures, room: usize) -> String {
+fn seeds(failures: &FailingSeeds, room: usize) -> String {
     let lowest: Vec<String> =
         failures.lowest.iter().take(SEEDS).map(|failure| failure.seed.to_string()).collect();
     let list = |named: usize| {

@@ -6,9 +6,9 @@ use sim_core::trap::{TrapAction, Trigger};
 use sim_core::world::{RequestPacing, World};
 use sim_core::{Duration, MachineId, Time};
 
+use crate::descriptions;
 use crate::named_environment::NamedEnvironment;
 use crate::trace_buffer::TraceBuffer;
-use crate::words;
 use sim_text::words::{many, share};
 use sim_text::{durations, suggest};
 
@@ -97,7 +97,7 @@ fn describe_random_settings(
         String::new(),
         "randomly chosen for this seed:".into(),
         format!("  nodes   {}", world.nodes),
-        format!("  links   {}", words::link_settings(&world.network.link)),
+        format!("  links   {}", descriptions::link_settings(&world.network.link)),
         format!("  disks   {}", disks(world)),
     ];
     lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
@@ -116,7 +116,7 @@ fn faults(environment: &NamedEnvironment) -> Vec<(Time, String)> {
     let times: Vec<(&Fault, String)> = times.collect();
     let column = times.iter().map(|(_, at)| at.len()).max().unwrap_or(0);
     let faults = times.into_iter().map(|(fault, at)| {
-        let what = words::fault_begins(environment, &fault.kind);
+        let what = descriptions::fault_begins(environment, &fault.kind);
         let until = match fault.until {
             Some(until) => format!(", until {until}"),
             None if matches!(fault.kind, FaultKind::Heal) => String::new(),
@@ -151,7 +151,7 @@ fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
             TrapAction::Fault(kind) => {
                 format!(
                     "{} after {}",
-                    words::fault_begins(environment, kind),
+                    descriptions::fault_begins(environment, kind),
                     durations::delay(trap.after)
                 )
             }

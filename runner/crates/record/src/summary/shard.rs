@@ -15,11 +15,11 @@ use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
 use super::{Failure, FailureGroup, Summary, add_to_group};
-use crate::coverage::{Coverage, Reached};
-use crate::file_parts::Violation;
+use crate::coverage::{Coverage, HitCounts};
+use crate::file_parts::StoredViolation;
 use crate::histogram::Histogram;
 use crate::outcome::{AvailabilitySamples, Outcome};
-use crate::signature::Signature;
+use crate::signature::FailureGroupKey;
 
 /// The serializable summary of one shard.
 #[derive(Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct ShardSummary {
     simulated_ns: u128,
     #[serde(with = "SerdeCounters")]
     totals: Counters,
-    reached: BTreeMap<InternedName, Reached>,
+    reached: BTreeMap<InternedName, HitCounts>,
     judged: BTreeMap<InternedName, u64>,
     coverage: Option<StoredCoverage>,
     taken: Vec<u64>,
@@ -84,21 +84,21 @@ struct SerdeCounters {
 
 #[derive(Serialize, Deserialize)]
 struct StoredCoverage {
-    handled: Vec<(InternedName, String, Reached)>,
-    turns: Vec<(InternedName, InternedName, String, Reached)>,
+    handled: Vec<(InternedName, String, HitCounts)>,
+    turns: Vec<(InternedName, InternedName, String, HitCounts)>,
 }
 
 #[derive(Serialize, Deserialize)]
 struct StoredFailures {
     count: u64,
-    lowest: Vec<Violation>,
-    ways: Vec<(StoredFailureGroupKey, u64, Violation)>,
+    lowest: Vec<StoredViolation>,
+    ways: Vec<(StoredFailureGroupKey, u64, StoredViolation)>,
     /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
-    anomalies: Vec<(String, u64, Violation)>,
+    anomalies: Vec<(String, u64, StoredViolation)>,
 }
 
-/// The serializable form of [`Signature`].
+/// The serializable form of [`FailureGroupKey`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum StoredFailureGroupKey {
@@ -111,14 +111,18 @@ impl ShardSummary {
     /// Converts a summary to its serializable form.
     pub fn of(summary: &Summary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
-            let way = |(signature, way): (&Signature, &FailureGroup)| {
-                (StoredFailureGroupKey::of(signature), way.count, Violation::new(&way.cheapest))
+            let way = |(signature, way): (&FailureGroupKey, &FailureGroup)| {
+                (
+                    StoredFailureGroupKey::of(signature),
+                    way.count,
+                    StoredViolation::new(&way.cheapest),
+                )
             };
-            let lowest = failures.lowest.iter().map(Violation::new).collect();
+            let lowest = failures.lowest.iter().map(StoredViolation::new).collect();
             let ways = failures.ways.iter().map(way).collect();
             let anomalies = summary.anomalies.get(property).into_iter().flatten();
             let anomalies = anomalies
-                .map(|(name, way)| (name.clone(), way.count, Violation::new(&way.cheapest)))
+                .map(|(name, way)| (name.clone(), way.count, StoredViolation::new(&way.cheapest)))
                 .collect();
             (
                 InternedName(property),
@@ -239,7 +243,7 @@ impl StoredFailures {
     }
 }
 
-fn failure(property: &'static str, violation: Violation) -> anyhow::Result<Failure> {
+fn failure(property: &'static str, violation: StoredViolation) -> anyhow::Result<Failure> {
     let fingerprint = u64::from_str_radix(&violation.fingerprint, 16);
     Ok(Failure {
         seed: violation.seed()?,
@@ -288,21 +292,23 @@ impl StoredCoverage {
 }
 
 impl StoredFailureGroupKey {
-    fn of(signature: &Signature) -> Self {
+    fn of(signature: &FailureGroupKey) -> Self {
         match signature {
-            Signature::Steps(steps) => Self::Steps(steps.clone()),
-            Signature::Roles(roles) => {
+            FailureGroupKey::Steps(steps) => Self::Steps(steps.clone()),
+            FailureGroupKey::Roles(roles) => {
                 Self::Roles(roles.iter().copied().map(InternedName).collect())
             }
-            Signature::Panic(place) => Self::Panic(place.clone()),
+            FailureGroupKey::Panic(place) => Self::Panic(place.clone()),
         }
     }
 
-    fn signature(self) -> Signature {
+    fn signature(self) -> FailureGroupKey {
         match self {
-            Self::Steps(steps) => Signature::Steps(steps),
-            Self::Roles(roles) => Signature::Roles(roles.into_iter().map(|role| role.0).collect()),
-            Self::Panic(place) => Signature::Panic(place),
+            Self::Steps(steps) => FailureGroupKey::Steps(steps),
+            Self::Roles(roles) => {
+                FailureGroupKey::Roles(roles.into_iter().map(|role| role.0).collect())
+            }
+            Self::Panic(place) => FailureGroupKey::Panic(place),
         }
     }
 }
@@ -356,7 +362,7 @@ mod tests {
     use sim_core::rng::{Key, KeyedRng};
 
     use super::*;
-    use crate::measure::{Measure, QuantityKind, Reading};
+    use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
     use crate::outcome::{OperationStats, Verdict};
     use crate::summary::Expectations;
 
@@ -378,9 +384,9 @@ mod tests {
                 let message = format!("{anomaly}: of seed {seed}");
                 let broken = check::Violation { property, time, event, seat: None, message };
                 let signature = match draw.below(3) {
-                    0 => Signature::Steps(vec![format!("{role} Vote")]),
-                    1 => Signature::Roles(vec![role]),
-                    _ => Signature::Panic(String::from("lock.rs:80")),
+                    0 => FailureGroupKey::Steps(vec![format!("{role} Vote")]),
+                    1 => FailureGroupKey::Roles(vec![role]),
+                    _ => FailureGroupKey::Panic(String::from("lock.rs:80")),
                 };
                 (Verdict::Violated(broken), Some(signature))
             }
@@ -388,7 +394,7 @@ mod tests {
             _ => (Verdict::Passed, None),
         };
         let mut coverage = Coverage::default();
-        let seen = Reached { times: draw.below(9), seeds: 1 };
+        let seen = HitCounts { times: draw.below(9), seeds: 1 };
         coverage.handled.insert((role, String::from("Vote")), seen);
         coverage.turns.insert((role, "candidate", String::from("Election")), seen);
         let mut counters = Counters {
@@ -419,9 +425,11 @@ mod tests {
                 served: AvailabilitySamples { of: 9, tenths: draw.below(9) },
             },
             readings: vec![
-                Reading::Reached((draw.below(2) == 0).then(|| Time::from_nanos(draw.below(99)))),
-                Reading::Ratio(draw.word() >> 8, draw.word() >> 8),
-                Reading::Lengths(some(&mut draw)),
+                MeasuredValue::Reached(
+                    (draw.below(2) == 0).then(|| Time::from_nanos(draw.below(99))),
+                ),
+                MeasuredValue::Ratio(draw.word() >> 8, draw.word() >> 8),
+                MeasuredValue::Lengths(some(&mut draw)),
             ],
             taken: vec![draw.below(2) == 0, false],
             judged: vec![property],
@@ -429,7 +437,7 @@ mod tests {
     }
 
     fn expectations() -> Expectations {
-        let measure = |sort| Measure { name: "it", sort, law: None };
+        let measure = |sort| MeasuredQuantity { name: "it", sort, law: None };
         Expectations {
             measures: [QuantityKind::Point, QuantityKind::Share, QuantityKind::Lengths]
                 .map(measure)

@@ -5,10 +5,10 @@ use sim_core::check::builtin;
 use sim_core::fault::FaultCategory;
 use sim_yaml::{Node, in_brackets, scalar};
 
-use crate::chronicle::RunTrace;
 use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
+use crate::run_trace::RunTrace;
 use sim_scenario::{AddedEntry, ScenarioErrors, Source};
 
 /// How long a fault lasts unless the user makes it permanent.
@@ -61,7 +61,7 @@ impl<'a> EditableRun<'a> {
             Ok(scenario) => return Ok(EditedRun { source, scenario, has_lost_goals: false }),
             Err(refused) => refused,
         };
-        let source = source.without_goals();
+        let source = source.without_liveness();
         match self.catalogue.prepare(&source) {
             Ok(scenario) => Ok(EditedRun { source, scenario, has_lost_goals: true }),
             Err(_) => Err(refused),

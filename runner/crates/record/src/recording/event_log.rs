@@ -18,12 +18,12 @@ use sim_core::protocol::SyncOutcome;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
-use super::tape::DecisionLog;
+use super::decision_log::DecisionLog;
 use sim_text::names::{self, Names};
 
 /// A compact log of a run's events.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
-pub struct Trail {
+pub struct CompactEventLog {
     /// The distinct event descriptions, to which `events` refers by index.
     labels: Vec<String>,
     /// The events, a hundred per line. Each is encoded as the nanoseconds since the previous event and a label index:
@@ -31,9 +31,12 @@ pub struct Trail {
     events: Vec<String>,
 }
 
+/// The former name of [`CompactEventLog`], kept for backward compatibility.
+pub use self::CompactEventLog as Trail;
+
 /// An entry in the event log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Event {
+pub struct EventLogEntry {
     /// The simulated time of the event.
     pub time: Time,
     /// A description of the event's participants, input and effects. Saved failures contain these labels, so their
@@ -41,9 +44,12 @@ pub struct Event {
     pub label: String,
 }
 
-impl Trail {
+/// The former name of [`EventLogEntry`], kept for backward compatibility.
+pub use self::EventLogEntry as Event;
+
+impl CompactEventLog {
     /// Encodes a list of events.
-    pub(crate) fn of(events: &[Event]) -> Self {
+    pub(crate) fn of(events: &[EventLogEntry]) -> Self {
         let mut trail = Self::default();
         let mut numbers = BTreeMap::new();
         let mut last = Time::ZERO;
@@ -70,7 +76,7 @@ impl Trail {
     /// # Errors
     ///
     /// Fails if an entry of the log is malformed.
-    pub(crate) fn read(&self) -> Result<Vec<Event>, String> {
+    pub(crate) fn read(&self) -> Result<Vec<EventLogEntry>, String> {
         let mut time = Time::ZERO;
         let words = self.events.iter().flat_map(|line| line.split_ascii_whitespace());
         let event = |word: &str| {
@@ -78,9 +84,9 @@ impl Trail {
             let since = since.parse().ok().map(Duration::from_nanos)?;
             time = time.saturating_add(since);
             let label = self.labels.get(label.parse::<usize>().ok()?)?.clone();
-            Some(Event { time, label })
+            Some(EventLogEntry { time, label })
         };
-        let read: Option<Vec<Event>> = words.clone().map(event).collect();
+        let read: Option<Vec<EventLogEntry>> = words.clone().map(event).collect();
         read.ok_or_else(|| String::from("its `trail` has an entry that is not an event"))
     }
 }
@@ -89,7 +95,7 @@ impl Trail {
 pub(crate) struct EventLogRecorder {
     names: Names,
     messages: &'static [&'static str],
-    events: Vec<Event>,
+    events: Vec<EventLogEntry>,
     /// The total number of events so far, including those beyond the recording limit.
     seen: usize,
     label: String,
@@ -112,7 +118,7 @@ impl EventLogRecorder {
     }
 
     /// The recorded events.
-    pub(crate) fn events(&self) -> &[Event] {
+    pub(crate) fn events(&self) -> &[EventLogEntry] {
         &self.events
     }
 
@@ -265,7 +271,7 @@ impl Observer for EventLogRecorder {
         if self.seen > MAX_EVENTS {
             return;
         }
-        self.events.push(Event { time, label });
+        self.events.push(EventLogEntry { time, label });
         if let Some(tape) = self.tape.as_ref().filter(|_| self.seen == MAX_EVENTS) {
             tape.borrow_mut().stop_recording();
         }
@@ -281,18 +287,20 @@ mod tests {
 
     #[test]
     fn the_event_log_round_trips() {
-        let event =
-            |nanos, label: &str| Event { time: Time::from_nanos(nanos), label: label.into() };
+        let event = |nanos, label: &str| EventLogEntry {
+            time: Time::from_nanos(nanos),
+            label: label.into(),
+        };
         let events = [event(0, "A start"), event(5, "B start"), event(5, "A start")];
-        let trail = Trail::of(&events);
+        let trail = CompactEventLog::of(&events);
         assert_eq!(trail.labels, ["A start", "B start"]);
         assert_eq!(trail.events, ["0:0 5:1 0:0"]);
         assert_eq!(trail.read().as_deref(), Ok(&events[..]));
         let longer = vec![event(7, "A start"); 201];
-        assert_eq!(Trail::of(&longer).events.len(), 3);
-        assert_eq!(Trail::of(&longer).read(), Ok(longer));
+        assert_eq!(CompactEventLog::of(&longer).events.len(), 3);
+        assert_eq!(CompactEventLog::of(&longer).read(), Ok(longer));
         for wrong in ["5", "5:2", "x:0"] {
-            let trail = Trail { events: vec![wrong.into()], ..trail.clone() };
+            let trail = CompactEventLog { events: vec![wrong.into()], ..trail.clone() };
             assert!(trail.read().is_err(), "{wrong}");
         }
     }

@@ -189,7 +189,7 @@ fn the_chain_of_a_stale_read_begins_with_its_invocation() {
     let chains = chronicle.chains();
     let names: Vec<&str> = chains.iter().map(|chain| chain.to.as_str()).collect();
     assert_eq!(names, ["c1#1", "c2#1"]);
-    for (Chain { to, links }, (_, end)) in chains.iter().zip(chronicle.suspects()) {
+    for (CausalEventChain { to, links }, (_, end)) in chains.iter().zip(chronicle.suspects()) {
         assert!(links.is_sorted() && links.last() == Some(&end), "{links:?}");
         let begin = &chronicle.event(links[0]).what;
         assert!(matches!(begin, EventKind::Invoked(id) if id.to_string() == *to), "{begin:?}");
@@ -210,7 +210,7 @@ fn recording_does_not_change_the_run() {
 fn an_excerpt_matches_the_full_trace() {
     let swarm = short_swarm();
     let [from, until] = [1, 2].map(|seconds| Time::ZERO + Duration::from_secs(seconds));
-    let excerpt = Excerpt { from, until, ..Excerpt::default() };
+    let excerpt = TraceCaptureOptions { from, until, ..TraceCaptureOptions::default() };
     for seed in [1, 7] {
         let told = |run: &RunTrace| -> Vec<String> {
             let ids = (0..run.events.len()).map(EventId);
@@ -222,6 +222,6 @@ fn an_excerpt_matches_the_full_trace() {
         assert!(part.events.len() * 2 < whole.events.len());
         assert_eq!(told(&part), told(&whole));
     }
-    let short = Excerpt { most_events: 100, ..Excerpt::default() };
+    let short = TraceCaptureOptions { most_events: 100, ..TraceCaptureOptions::default() };
     assert!(swarm.excerpt(7, None, &short).is_none(), "the run has more events");
 }

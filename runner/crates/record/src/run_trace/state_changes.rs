@@ -7,12 +7,15 @@ use crate::state;
 
 /// A field of a node's state that was added, changed or removed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Part {
+pub struct StateFieldChange {
     /// The path of the field, such as `commit` or `log[3].term`.
     pub path: Rc<str>,
     /// The new value, or `None` if the field was removed.
     pub is: Option<Rc<str>>,
 }
+
+/// The former name of [`StateFieldChange`], kept for backward compatibility.
+pub use self::StateFieldChange as Part;
 
 /// Remembers the last state of one process, in order to report which fields each step changes.
 #[derive(Default)]
@@ -23,7 +26,7 @@ pub(super) struct StateTracker {
 
 impl StateTracker {
     /// Updates the state from its `Debug` output, and returns the changed fields in output order.
-    pub(super) fn becomes(&mut self, printed: String) -> Vec<Part> {
+    pub(super) fn becomes(&mut self, printed: String) -> Vec<StateFieldChange> {
         if printed == self.printed {
             return Vec::new();
         }
@@ -37,14 +40,17 @@ impl StateTracker {
                 known => {
                     let path = known.map_or_else(|| path.into(), |(path, _)| path);
                     let is: Rc<str> = is.into();
-                    changed.push(Part { path: Rc::clone(&path), is: Some(Rc::clone(&is)) });
+                    changed.push(StateFieldChange {
+                        path: Rc::clone(&path),
+                        is: Some(Rc::clone(&is)),
+                    });
                     (path, is)
                 }
             };
             parts.insert(path, is);
         }
         let gone = std::mem::replace(&mut self.parts, parts);
-        changed.extend(gone.into_keys().map(|path| Part { path, is: None }));
+        changed.extend(gone.into_keys().map(|path| StateFieldChange { path, is: None }));
         changed
     }
 }

@@ -5,7 +5,7 @@ use sim_core::engine::{Operation, Simulator};
 use sim_core::history::Outcome;
 use sim_core::time::{Duration, Time};
 
-use super::runs::RunnableScenario;
+use super::runnable::RunnableScenario;
 use sim_text::durations::length;
 
 /// Checks the operations of a finished run. An operation may still be pending if its deadline has not passed, and

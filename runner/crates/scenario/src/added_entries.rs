@@ -5,7 +5,7 @@ use std::fmt;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
 
-use super::error::Problem;
+use super::error::ScenarioDiagnostic;
 use super::explicit::allow_overlapping_outages;
 use super::schedule_entry::{ScheduleEntryFields, as_node};
 use super::{ScenarioErrors, Source, key_order, tree_of, yaml};
@@ -42,9 +42,9 @@ impl AddedEntry {
     }
 
     /// Parses the entry as a YAML map.
-    fn read(&self) -> Result<Node, Problem> {
+    fn read(&self) -> Result<Node, ScenarioDiagnostic> {
         let wrong = |what: &str| {
-            Err(Problem::new(what).help("write an entry such as { crash: A, at: 2s }"))
+            Err(ScenarioDiagnostic::new(what).help("write an entry such as { crash: A, at: 2s }"))
         };
         let typed = self.entry.trim();
         let bracketed =
@@ -102,7 +102,7 @@ impl Source {
 
     /// Returns the scenario without its liveness properties.
     #[doc(hidden)]
-    pub fn without_goals(&self) -> Self {
+    pub fn without_liveness(&self) -> Self {
         let mut tree = tree_of(&self.text);
         if let Some(expect) = tree.get_mut("expect") {
             expect.set("eventually", None);

@@ -9,7 +9,7 @@ use sim_text::suggest;
 
 /// The filters and formatting options for a text trace.
 #[derive(Clone, Debug)]
-pub struct StoryOptions {
+pub struct TextTraceOptions {
     /// Omit events before this time.
     pub from: Option<Time>,
     /// Omit events after this time.
@@ -35,6 +35,9 @@ pub struct StoryOptions {
     pub width: usize,
 }
 
+/// The former name of [`TextTraceOptions`], kept for backward compatibility.
+pub use self::TextTraceOptions as StoryOptions;
+
 /// Selects the nodes whose states appear in a trace.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub enum StateFilter {
@@ -47,11 +50,11 @@ pub enum StateFilter {
     Of(Vec<String>),
 }
 
-/// The event kinds other than message types that [`StoryOptions::kinds`] accepts.
+/// The event kinds other than message types that [`TextTraceOptions::kinds`] accepts.
 pub const WORDS: [&str; 9] =
     ["start", "timer", "disk", "client", "fault", "reached", "note", "role", "violation"];
 
-impl Default for StoryOptions {
+impl Default for TextTraceOptions {
     fn default() -> Self {
         Self {
             from: None,
@@ -68,7 +71,7 @@ impl Default for StoryOptions {
     }
 }
 
-impl StoryOptions {
+impl TextTraceOptions {
     /// Validates the filters against a scenario's node names, number of clients and message types.
     ///
     /// # Errors

@@ -8,10 +8,10 @@ use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
 
 use super::{ProcessTraceState, RunRecorder};
-use crate::chronicle::forged::HonestMessages;
-use crate::chronicle::{DeliveryStatus, Effect, EventKind};
+use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
-use crate::words;
+use crate::run_trace::forged::HonestMessages;
+use crate::run_trace::{DeliveryStatus, Effect, EventKind};
 use sim_text::names;
 
 impl RunRecorder {
@@ -25,8 +25,8 @@ impl RunRecorder {
             self.in_flight.release_held(time);
         }
         let text = match begins {
-            true => words::fault_begins(&self.environment, &fault.kind),
-            false => words::fault_ends(&self.environment, fault),
+            true => descriptions::fault_begins(&self.environment, &fault.kind),
+            false => descriptions::fault_ends(&self.environment, fault),
         };
         self.write_cause(time, None, line("", &text));
         let fault = Rc::new(fault.clone());
@@ -40,7 +40,7 @@ impl RunRecorder {
     /// Notes in the text trace that a protocol event has triggered a fault. The structured trace records the fault
     /// later, when it takes effect.
     pub(super) fn fault_triggered(&mut self, time: Time, seat: MachineId, fault: &Fault) {
-        let text = words::triggered_fault(&self.environment, fault);
+        let text = descriptions::triggered_fault(&self.environment, fault);
         self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
     }
 
@@ -50,7 +50,7 @@ impl RunRecorder {
         honest: &[EngineEffect<'_>],
         forged: &[EngineEffect<'_>],
     ) {
-        for line in words::deviation(&self.environment, honest, forged) {
+        for line in descriptions::deviation(&self.environment, honest, forged) {
             self.add(Effect::Lies(line.text.clone()));
             self.trace_buffer.add(line);
         }
@@ -69,7 +69,8 @@ impl RunRecorder {
     }
 
     pub(super) fn disk_lost(&mut self, time: Time, seat: MachineId, writes: &[String]) {
-        let (me, text) = (Some(Endpoint::Seat(seat)), words::lost(&self.environment, writes));
+        let (me, text) =
+            (Some(Endpoint::Seat(seat)), descriptions::lost(&self.environment, writes));
         self.write(time, me, line("disk", &text));
         if self.now.is_some() {
             self.add(Effect::Loses { text });

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use sim_core::{Duration, Time};
 
-use sim_record::chronicle::{EventId, EventKind, RunTrace};
+use sim_record::run_trace::{EventId, EventKind, RunTrace};
 
 /// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]

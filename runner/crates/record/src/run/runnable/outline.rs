@@ -9,15 +9,15 @@ use sim_core::id::ClientId;
 use sim_core::schedule::{Schedule, ScheduledDecision};
 use sim_core::swarm::Swarm;
 
-use crate::measure::Measure;
+use crate::measure::MeasuredQuantity;
 use crate::summary::Expectations;
-use sim_scenario::Outline;
-use sim_scenario::vocabulary::Vocabulary;
+use sim_scenario::ScenarioSettings;
+use sim_scenario::vocabulary::ProtocolVocabulary;
 
 /// Combines the scenario's schedule, the times of scripted requests, and `more`. If decisions conflict, the last one
 /// wins.
 pub(super) fn schedule_with(
-    outline: &Outline,
+    outline: &ScenarioSettings,
     asked: &[Vec<Time>],
     more: &[ScheduledDecision],
 ) -> Option<Rc<RefCell<Schedule>>> {
@@ -29,9 +29,9 @@ pub(super) fn schedule_with(
 
 /// Collects everything that a sweep's summary needs to know about the scenario's expectations and its protocol.
 pub(super) fn expectations(
-    outline: &Outline,
-    words: Vocabulary,
-    measures: Vec<Measure>,
+    outline: &ScenarioSettings,
+    words: ProtocolVocabulary,
+    measures: Vec<MeasuredQuantity>,
     scripted: u64,
     has_script: bool,
 ) -> Expectations {
@@ -53,7 +53,7 @@ pub(super) fn expectations(
     }
 }
 
-fn families(outline: &Outline) -> Vec<FaultCategory> {
+fn families(outline: &ScenarioSettings) -> Vec<FaultCategory> {
     let planned = outline.world.faults.iter().map(|fault| fault.kind.family());
     let drawn = outline.swarm.iter().flat_map(Swarm::families);
     let traps = outline.world.traps.iter().map(|trap| trap.blow.family());

@@ -13,25 +13,25 @@ use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
 
 use crate::chained::chained;
-use crate::chronicle::{EffectSourceLocations, Excerpt, RunRecorder, RunTrace};
+use crate::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
 use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
-use crate::notes;
+use crate::json_log::JsonLogRecorder;
+use crate::log_capture;
 use crate::outcome::Outcome;
-use crate::recording::{Recording, ReplayResult, Trail};
+use crate::recording::{CompactEventLog, Recording, ReplayResult};
 use crate::run::exploration::exploration;
-use crate::run::prepared::{Notes, PreparedScenario, Worker};
-use crate::run::runs::RunnableScenario;
+use crate::run::prepared::{PreparedScenario, Worker, WorkerOptions};
+use crate::run::runnable::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
-use crate::story_options::StoryOptions;
+use crate::run_trace::{EffectSourceLocations, RunRecorder, RunTrace, TraceCaptureOptions};
 use crate::summary::{Expectations, Summary};
 use crate::text_trace::{TextTrace, build_header};
-use crate::traced::JsonLogRecorder;
-use crate::variation::{Decision, DecisionRecorder, Variation};
+use crate::text_trace_options::TextTraceOptions;
+use crate::variation::{DecisionRecorder, RandomDecision, RunVariation};
 use sim_scenario::schedule_entry;
-use sim_scenario::vocabulary::Vocabulary;
+use sim_scenario::vocabulary::ProtocolVocabulary;
 
 impl PreparedScenario for RunnableScenario {
     fn about(&self) -> &str {
@@ -74,7 +74,7 @@ impl PreparedScenario for RunnableScenario {
 
     fn expectations(&self) -> Expectations {
         let has_script = !self.scenario.script.is_empty();
-        let words = Vocabulary::new(&self.facts);
+        let words = ProtocolVocabulary::new(&self.facts);
         super::outline::expectations(
             self.outline(),
             words,
@@ -93,11 +93,11 @@ impl PreparedScenario for RunnableScenario {
         self.outline().quorum_remains
     }
 
-    fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_> {
+    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn Worker + '_> {
         Box::new(SeedRunner::new(self).with_options(notes))
     }
 
-    fn check_story(&self, options: &StoryOptions) -> Result<(), String> {
+    fn check_story(&self, options: &TextTraceOptions) -> Result<(), String> {
         options.check(self.names(), self.most_clients(), self.facts.messages)
     }
 
@@ -110,7 +110,7 @@ impl PreparedScenario for RunnableScenario {
 
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
         let decisions =
-            self.draws_task_delays().then(|| self.decisions(seed, &Variation::default()));
+            self.draws_task_delays().then(|| self.decisions(seed, &RunVariation::default()));
         let delays = decisions.iter().flatten().map(|decision| &decision.chosen).filter(|chosen| {
             matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
@@ -129,7 +129,7 @@ impl PreparedScenario for RunnableScenario {
         // There is no need to keep running once the recording is full.
         watch::run_until(simulation, || !recorder.borrow().is_complete());
         let recorder = recorder.borrow();
-        let (is_complete, trail) = (recorder.is_complete(), Trail::of(recorder.events()));
+        let (is_complete, trail) = (recorder.is_complete(), CompactEventLog::of(recorder.events()));
         let decisions = tape.borrow().decisions();
         (self.as_scenario(text, seed, None), Recording { is_complete, decisions, trail })
     }
@@ -190,11 +190,11 @@ impl PreparedScenario for RunnableScenario {
         &self,
         seed: u64,
         recording: Option<&Recording>,
-        options: &StoryOptions,
+        options: &TextTraceOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome> {
         let _seed_guard = panics::enter_seed(seed);
-        let _notes = notes::capture(self.log_level(options.everything));
+        let _notes = log_capture::capture(self.log_level(options.everything));
         let recorder = RunRecorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
             self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
@@ -220,14 +220,15 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace {
-        self.excerpt(seed, recording, &Excerpt::default()).expect("the excerpt has no size limit")
+        self.excerpt(seed, recording, &TraceCaptureOptions::default())
+            .expect("the excerpt has no size limit")
     }
 
     fn excerpt(
         &self,
         seed: u64,
         recording: Option<&Recording>,
-        excerpt: &Excerpt,
+        excerpt: &TraceCaptureOptions,
     ) -> Option<RunTrace> {
         let recorder = recorder(self, seed, excerpt);
         let is_full = recorder.is_full();
@@ -242,17 +243,21 @@ impl PreparedScenario for RunnableScenario {
         Some(chronicle)
     }
 
-    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> RunTrace {
+    fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace {
         self.chronicle_with_lines(seed, variation, true).0
     }
 
     fn chronicle_with_lines(
         &self,
         seed: u64,
-        variation: &Variation,
+        variation: &RunVariation,
         has_states: bool,
     ) -> (RunTrace, EffectSourceLocations) {
-        let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
+        let recorder = recorder(
+            self,
+            seed,
+            &TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() },
+        );
         record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
     }
 
@@ -295,7 +300,7 @@ impl PreparedScenario for RunnableScenario {
         Some(Rc::into_inner(recorder).expect("no other reference remains").into_inner().finish())
     }
 
-    fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision> {
+    fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision> {
         let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.plan_variation(seed, variation);
         let schedule =
@@ -353,11 +358,11 @@ fn record_trace(
     recorder: RunRecorder,
 ) -> (RunTrace, EffectSourceLocations) {
     let _seed_guard = panics::enter_seed(seed);
-    let _notes = notes::capture(runs.log_level(false));
+    let _notes = log_capture::capture(runs.log_level(false));
     let (outcome, recorder) = runs.run_observed(seed, begin, recorder);
     recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &Excerpt) -> RunRecorder {
+fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &TraceCaptureOptions) -> RunRecorder {
     RunRecorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
 }

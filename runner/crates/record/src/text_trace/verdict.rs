@@ -6,7 +6,7 @@ use sim_core::Time;
 use sim_core::check::Violation;
 
 use super::TextTrace;
-use super::paint::TracePrinter;
+use super::layout::TracePrinter;
 use crate::line::LineStyle;
 use crate::outcome::{Outcome, Verdict};
 use sim_text::durations;

@@ -14,9 +14,9 @@ use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::file_parts::{BuildInfo, ScenarioIdentity, Violation};
+use crate::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
 use crate::recording::Recording;
-use crate::run::image::FileHashes;
+use crate::run::file_hashes::FileHashes;
 use sim_scenario::Source;
 use sim_text::paths::shown;
 
@@ -35,7 +35,7 @@ pub struct SavedFailureFile {
     /// Whether the scenario expects this violation.
     pub expected: bool,
     /// The seed, time and message of the violation.
-    pub violation: Violation,
+    pub violation: StoredViolation,
     /// The scenario that was run.
     pub scenario: ScenarioIdentity,
     /// The command that replays the run.
@@ -55,7 +55,7 @@ pub struct SavedFailureFile {
 #[derive(Deserialize)]
 struct SavedFailureV1 {
     build: BuildInfo,
-    violation: Violation,
+    violation: StoredViolation,
     text: String,
 }
 

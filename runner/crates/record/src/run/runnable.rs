@@ -22,16 +22,16 @@ use sim_core::world::{RequestPacing, World};
 use tracing::Level;
 
 use super::caveats::{WarningsBySeed, warning_topic};
+use super::fault_exemptions::spare;
 use super::seed_runner::SeedRunner;
-use super::spared::spare;
 use super::{panics, watch};
-use crate::measure::{Measure, QuantityKind};
+use crate::measure::{MeasuredQuantity, QuantityKind};
 use crate::named_environment::NamedEnvironment;
 use crate::outcome::Outcome;
 use crate::recording::{DecisionLog, EventLogRecorder};
 use crate::summary::VerdictContext;
-use crate::variation::Variation;
-use sim_scenario::{CompiledScenario, Outline};
+use crate::variation::RunVariation;
+use sim_scenario::{CompiledScenario, ScenarioSettings};
 use sim_text::names::Names;
 
 /// A compiled scenario, together with the protocol-specific values that it refers to.
@@ -55,7 +55,7 @@ impl RunnableScenario {
         Self { scenario, terms, facts, listed, warnings: WarningsBySeed::default() }
     }
 
-    pub(crate) const fn outline(&self) -> &Outline {
+    pub(crate) const fn outline(&self) -> &ScenarioSettings {
         &self.scenario.outline
     }
 
@@ -154,7 +154,7 @@ impl RunnableScenario {
     }
 
     /// Like `plan`, but also applies the reseeding and the end time in `variation`.
-    pub(crate) fn plan_variation(&self, seed: u64, variation: &Variation) -> Plan {
+    pub(crate) fn plan_variation(&self, seed: u64, variation: &RunVariation) -> Plan {
         let mut plan = self.plan(seed);
         plan.reseeds.clone_from(&variation.reseeds);
         plan.world.end = variation.until.map_or(plan.world.end, |until| until.min(plan.world.end));
@@ -306,13 +306,13 @@ impl RunnableScenario {
 
     /// Returns the quantities to measure. If the scenario randomises its environment, no theoretical prediction
     /// applies, so none is included.
-    pub(crate) fn measures(&self) -> Vec<Measure> {
+    pub(crate) fn measures(&self) -> Vec<MeasuredQuantity> {
         let world = &self.outline().world;
         let cluster = self.scenario.configs.cluster(world.nodes);
         let measure = |&name: &&'static str| {
             let is_drawn = self.outline().swarm.is_some();
             let law = if is_drawn { None } else { self.terms.law(name, world, &cluster) };
-            Measure { name, sort: QuantityKind::of(name, &self.facts), law }
+            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.facts), law }
         };
         self.outline().measure.iter().map(measure).collect()
     }

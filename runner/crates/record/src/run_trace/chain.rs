@@ -4,12 +4,15 @@ use super::{EventId, EventKind, RunTrace};
 
 /// A chain of causes that led to an event.
 #[derive(Clone, Debug)]
-pub struct Chain {
+pub struct CausalEventChain {
     /// A label for what the chain explains: the name of a node, the ID of an operation, or "the end" of the run.
     pub to: String,
     /// The events, oldest first, ending with the one that the chain explains.
     pub links: Vec<EventId>,
 }
+
+/// The former name of [`CausalEventChain`], kept for backward compatibility.
+pub use self::CausalEventChain as Chain;
 
 /// The maximum length of a chain. The most recent events are kept, because they explain the most.
 const MAX_LINKS: usize = 16;
@@ -19,8 +22,8 @@ const MAX_STATES: usize = 6;
 impl RunTrace {
     /// Returns a chain of causes for each event that is [directly involved](Self::suspects) in the violation.
     #[must_use]
-    pub fn chains(&self) -> Vec<Chain> {
-        let mut chains: Vec<Chain> = self.restarts().into_iter().collect();
+    pub fn chains(&self) -> Vec<CausalEventChain> {
+        let mut chains: Vec<CausalEventChain> = self.restarts().into_iter().collect();
         let unanswered = |to: &str| {
             let operation = self
                 .operations
@@ -31,14 +34,14 @@ impl RunTrace {
         let suspects = self.suspects().into_iter();
         chains.extend(suspects.map(|(to, last)| {
             let links = unanswered(&to).unwrap_or_else(|| self.causes_leading_to(last));
-            Chain { to, links }
+            CausalEventChain { to, links }
         }));
         chains
     }
 
     /// If the node where the violation was detected has crashed, returns its recent role changes, crashes and restarts.
     /// The chain of messages alone would not show that it lost state.
-    fn restarts(&self) -> Option<Chain> {
+    fn restarts(&self) -> Option<CausalEventChain> {
         let violation = self.violation?;
         let place = self.event(violation).place?;
         let ids = (0..violation.0).map(EventId).filter(|id| self.event(*id).place == Some(place));
@@ -52,7 +55,10 @@ impl RunTrace {
             .collect();
         links.drain(..links.len().saturating_sub(MAX_STATES));
         let name = self.name(place);
-        links.iter().any(is_crash).then(|| Chain { to: format!("the state of {name}"), links })
+        links
+            .iter()
+            .any(is_crash)
+            .then(|| CausalEventChain { to: format!("the state of {name}"), links })
     }
 
     /// Follows the causes of `last` back to a timer, client action, node start or fault, and returns them oldest first.

@@ -8,10 +8,10 @@ use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
 
 use super::{RunRecorder, displayed_role};
-use crate::chronicle::in_flight::OutgoingMessage;
-use crate::chronicle::{Effect, EventKind};
+use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
-use crate::words;
+use crate::run_trace::in_flight::OutgoingMessage;
+use crate::run_trace::{Effect, EventKind};
 use sim_text::{durations, names};
 
 /// The maximum total size of formatted states, in bytes. States are formatted after every step and can keep growing, so
@@ -34,7 +34,7 @@ impl RunRecorder {
         }
         let now = &mut self.seats[seat.index()];
         (now.role, now.since, now.honest) = (process.role, time, None);
-        let line = words::cause(&self.environment, input);
+        let line = descriptions::cause(&self.environment, input);
         let sender = match input {
             Input::Start { found } => {
                 let found = found.map(|_| line.text.clone());
@@ -75,7 +75,7 @@ impl RunRecorder {
 
     pub(super) fn effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>) {
         self.trace_buffer.replace_flush_line(seat, "synced with no delay");
-        let line = words::effect(&self.environment, effect);
+        let line = descriptions::effect(&self.environment, effect);
         let kind = match effect {
             EngineEffect::Send { message, .. } => names::message(self.kinds, message.kind),
             EngineEffect::Reply { .. } => "reply",

@@ -26,7 +26,10 @@ use sim_text::names::{self, Names};
 /// space-separated list of outcomes. Durations are in nanoseconds, and `x*3` means `x` repeated three times.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
+pub struct RecordedDecisions(BTreeMap<String, BTreeMap<String, String>>);
+
+/// The former name of [`RecordedDecisions`], kept for backward compatibility.
+pub use self::RecordedDecisions as Decisions;
 
 /// Records the random decisions of a run, or replays recorded ones.
 ///
@@ -102,7 +105,7 @@ impl DecisionLog {
 
     /// Switches to replaying `decisions`. Once a recorded sequence is used up, further decisions of that kind are
     /// random.
-    pub(crate) fn replaying(self, decisions: &Decisions) -> Self {
+    pub(crate) fn replaying(self, decisions: &RecordedDecisions) -> Self {
         let decode_sequences = |lanes: &BTreeMap<String, String>| {
             lanes.iter().map(|(lane, text)| (lane.clone(), token::decode(text))).collect()
         };
@@ -132,8 +135,8 @@ impl DecisionLog {
     }
 
     /// The recorded decisions.
-    pub(crate) fn decisions(&self) -> Decisions {
-        let mut decisions = Decisions::default();
+    pub(crate) fn decisions(&self) -> RecordedDecisions {
+        let mut decisions = RecordedDecisions::default();
         for (lane, cursor) in &self.lanes {
             let (sort, name) = self.name(lane);
             let lanes = decisions.0.entry(sort.into()).or_default();

@@ -7,10 +7,10 @@ use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, Time};
 
 use super::RunRecorder;
-use crate::chronicle::in_flight::{OutgoingMessage, PendingDelivery};
-use crate::chronicle::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
+use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
-use crate::words;
+use crate::run_trace::in_flight::{OutgoingMessage, PendingDelivery};
+use crate::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
 
 impl RunRecorder {
     /// Records the network's decision about the message that was just sent.
@@ -114,7 +114,8 @@ impl RunRecorder {
             Some(OutgoingMessage { text, .. }) => text.to_string(),
             None => "a message".into(),
         };
-        let text = format!("{what}: {}", words::undelivered(&self.environment.endpoint(to), why));
+        let text =
+            format!("{what}: {}", descriptions::undelivered(&self.environment.endpoint(to), why));
         let op = format!("x  {}", self.environment.endpoint(from));
         TraceLine::new(op, text, sent.map_or(LineKind::Fault, |sent| sent.sort), LineStyle::Dim)
     }

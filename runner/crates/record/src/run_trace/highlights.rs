@@ -18,7 +18,7 @@ use std::rc::Rc;
 use sim_core::events::{Payload, Process};
 use sim_core::subject::Highlights;
 
-use super::Part;
+use super::StateFieldChange;
 use crate::named_environment::NamedEnvironment;
 use crate::state::on_one_line;
 
@@ -41,7 +41,7 @@ impl DisplayedState {
         highlight: DisplayedStateFn,
         process: &Process<'_>,
         environment: &NamedEnvironment,
-    ) -> Vec<Part> {
+    ) -> Vec<StateFieldChange> {
         let mut update = StateChangeCollector::of(self, environment);
         highlight(process.state, &mut update);
         update.finish()
@@ -54,7 +54,7 @@ struct StateChangeCollector<'a> {
     environment: &'a NamedEnvironment,
     /// The previous values that this update has not reported yet. Any that remain at the end have been removed.
     unreported: BTreeMap<Rc<str>, Rc<str>>,
-    changed: Vec<Part>,
+    changed: Vec<StateFieldChange>,
 }
 
 impl<'a> StateChangeCollector<'a> {
@@ -63,8 +63,9 @@ impl<'a> StateChangeCollector<'a> {
         Self { known, environment, unreported, changed: Vec::new() }
     }
 
-    fn finish(mut self) -> Vec<Part> {
-        self.changed.extend(self.unreported.into_keys().map(|path| Part { path, is: None }));
+    fn finish(mut self) -> Vec<StateFieldChange> {
+        self.changed
+            .extend(self.unreported.into_keys().map(|path| StateFieldChange { path, is: None }));
         self.changed
     }
 
@@ -72,7 +73,8 @@ impl<'a> StateChangeCollector<'a> {
         let same = self.unreported.remove_entry(path).filter(|(_, was)| **was == *value);
         let (path, value) = same.unwrap_or_else(|| {
             let (path, value) = (Rc::from(path), Rc::from(value));
-            self.changed.push(Part { path: Rc::clone(&path), is: Some(Rc::clone(&value)) });
+            self.changed
+                .push(StateFieldChange { path: Rc::clone(&path), is: Some(Rc::clone(&value)) });
             (path, value)
         });
         self.known.values.insert(path, value);
@@ -80,7 +82,7 @@ impl<'a> StateChangeCollector<'a> {
 
     fn set_entry(&mut self, index: u64, text: Option<String>) {
         let path = format!("@log {index}").into();
-        self.changed.push(Part { path, is: text.map(Rc::from) });
+        self.changed.push(StateFieldChange { path, is: text.map(Rc::from) });
     }
 }
 
@@ -144,7 +146,8 @@ mod tests {
         update.log(1..=terms.len() as u64, Some(committed), &|index| {
             Some((terms[index as usize - 1], &'x'))
         });
-        let line = |Part { path, is }| format!("{path}: {}", is.as_deref().unwrap_or("gone"));
+        let line =
+            |StateFieldChange { path, is }| format!("{path}: {}", is.as_deref().unwrap_or("gone"));
         update.finish().into_iter().map(line).collect()
     }
 

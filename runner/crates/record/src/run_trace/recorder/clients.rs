@@ -9,10 +9,10 @@ use sim_core::world::Endpoint;
 use sim_core::{MachineId, RequestId, Time};
 
 use super::RunRecorder;
-use crate::chronicle::in_flight::OutgoingMessage;
-use crate::chronicle::{Effect, EventId, EventKind, Operation};
+use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
-use crate::words;
+use crate::run_trace::in_flight::OutgoingMessage;
+use crate::run_trace::{Effect, EventId, EventKind, Operation};
 use sim_text::durations;
 
 /// An operation that has not completed yet.
@@ -93,7 +93,7 @@ impl RunRecorder {
         answer: &Answer<&dyn Debug>,
     ) {
         let me = Endpoint::Client(id.client);
-        let (text, line_style) = words::answer(&self.environment, answer);
+        let (text, line_style) = descriptions::answer(&self.environment, answer);
         let line = TraceLine::new(
             format!("<= {}", self.environment.node(from)),
             text,

@@ -26,16 +26,16 @@ use self::clients::OpenOperation;
 use super::forged::HonestMessages;
 use super::highlights::{DisplayedState, DisplayedStateFn};
 use super::in_flight::{DeliveryTracker, OutgoingMessage};
-use super::lines::{self, EffectSourceLocations, SourceLocationRecorder};
-use super::numbered::IndexedList;
+use super::indexed_list::IndexedList;
+use super::source_locations::{self, EffectSourceLocations, SourceLocationRecorder};
 use super::state_changes::StateTracker;
-use super::{Effect, Event, EventId, EventKind, Excerpt, Message, Operation, RunTrace};
-use crate::blamed::operations_blamed;
+use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions};
 use crate::line::{LineKind, LineStyle, TraceLine};
+use crate::log_capture;
 use crate::named_environment::NamedEnvironment;
-use crate::notes;
+use crate::offending_operations::operations_blamed;
 use crate::outcome::{Outcome, Verdict};
-use crate::story_options::StoryOptions;
+use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
 /// Builds a trace from the engine's events.
@@ -59,7 +59,7 @@ pub(crate) struct RunRecorder {
     sent: Option<OutgoingMessage>,
     open: BTreeMap<RequestId, OpenOperation>,
     lines: SourceLocationRecorder,
-    excerpt: Excerpt,
+    excerpt: TraceCaptureOptions,
     /// The protocol's function that selects fields and log entries for display, if those are being recorded.
     highlight: Option<DisplayedStateFn>,
     /// Set when the number of recorded events exceeds the limit in `excerpt`.
@@ -94,19 +94,22 @@ impl RunRecorder {
     pub(crate) fn for_causal_trace(
         environment: NamedEnvironment,
         facts: &ProtocolMetadata,
-        excerpt: &Excerpt,
+        excerpt: &TraceCaptureOptions,
     ) -> Self {
         let highlight = excerpt.has_highlights.then_some(facts.highlight);
         Self { highlight, ..Self::new(environment, facts.messages, excerpt.clone(), None) }
     }
 
     /// Creates a recorder for a text trace.
-    pub(crate) fn for_text_trace(environment: NamedEnvironment, options: &StoryOptions) -> Self {
+    pub(crate) fn for_text_trace(
+        environment: NamedEnvironment,
+        options: &TextTraceOptions,
+    ) -> Self {
         let trace_buffer = TraceBuffer::new(&environment, options);
         Self::new(
             environment,
             &[],
-            Excerpt { has_states: false, ..Excerpt::default() },
+            TraceCaptureOptions { has_states: false, ..TraceCaptureOptions::default() },
             Some(trace_buffer),
         )
     }
@@ -114,7 +117,7 @@ impl RunRecorder {
     fn new(
         environment: NamedEnvironment,
         kinds: &'static [&'static str],
-        excerpt: Excerpt,
+        excerpt: TraceCaptureOptions,
         trace_buffer: Option<TraceBuffer>,
     ) -> Self {
         Self {
@@ -186,7 +189,7 @@ impl RunRecorder {
 
     /// Whether an event should be recorded.
     fn is_wanted(&self, time: Time, what: &EngineEvent<'_>) -> bool {
-        let Excerpt { from, until, .. } = self.excerpt;
+        let TraceCaptureOptions { from, until, .. } = self.excerpt;
         let always = matches!(
             what,
             EngineEvent::FaultBegins { .. }
@@ -319,7 +322,7 @@ impl RunRecorder {
         if self.now.is_none() {
             return;
         }
-        for note in notes::take() {
+        for note in log_capture::take() {
             let (op, line_style) = match note.level {
                 Level::ERROR => ("error", LineStyle::Warning),
                 Level::WARN => ("warning", LineStyle::Warning),
@@ -350,7 +353,7 @@ impl Observer for RunRecorder {
             {
                 self.seats[seat.index()].role = process.role;
             }
-        } else if notes::logs_precede(what) {
+        } else if log_capture::logs_precede(what) {
             self.record(time, what);
             self.attach_log_messages();
         } else {
@@ -359,7 +362,7 @@ impl Observer for RunRecorder {
         }
     }
 
-    fn caused_by(&mut self, place: Endpoint, lines: &[lines::SourceLocation]) {
+    fn caused_by(&mut self, place: Endpoint, lines: &[source_locations::SourceLocation]) {
         self.lines.set_pending(place, lines);
     }
 
@@ -368,6 +371,6 @@ impl Observer for RunRecorder {
         self.now = None;
         self.sent = None;
         self.trace_buffer.close(number, time);
-        notes::clear();
+        log_capture::clear();
     }
 }

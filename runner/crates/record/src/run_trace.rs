@@ -12,10 +12,10 @@ mod forged;
 mod headline;
 mod highlights;
 mod in_flight;
-#[doc(hidden)]
-pub mod lines;
-mod numbered;
+mod indexed_list;
 mod recorder;
+#[doc(hidden)]
+pub mod source_locations;
 mod state_changes;
 mod suspects;
 mod unanswered;
@@ -32,12 +32,12 @@ use sim_core::{Duration, RequestId, Time};
 use crate::outcome::Outcome;
 use sim_text::names::Names;
 
-pub use chain::Chain;
+pub use chain::{CausalEventChain, Chain};
 #[doc(hidden)]
 pub use headline::WORLD;
-pub use lines::{EffectSourceLocations, Lines};
 pub(crate) use recorder::RunRecorder;
-pub use state_changes::Part;
+pub use source_locations::{EffectSourceLocations, Lines};
+pub use state_changes::{Part, StateFieldChange};
 
 /// The events, messages and client operations of one run, with their causal links.
 #[derive(Clone, Debug)]
@@ -68,7 +68,7 @@ pub use self::RunTrace as Chronicle;
 /// Selects which part of a run to record. Faults, crashes, restarts and the violation are always included.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub struct Excerpt {
+pub struct TraceCaptureOptions {
     /// The start of the time range.
     pub from: Time,
     /// The end of the time range, inclusive.
@@ -76,13 +76,16 @@ pub struct Excerpt {
     /// Whether to record process states, which is far slower than recording everything else.
     pub has_states: bool,
     /// Whether to also record the fields and log entries that the protocol selects for display. They are stored as
-    /// extra [state entries](Part) whose paths start with `@`.
+    /// extra [state entries](StateFieldChange) whose paths start with `@`.
     pub has_highlights: bool,
     /// The maximum number of events to record.
     pub most_events: usize,
 }
 
-impl Default for Excerpt {
+/// The former name of [`TraceCaptureOptions`], kept for backward compatibility.
+pub use self::TraceCaptureOptions as Excerpt;
+
+impl Default for TraceCaptureOptions {
     /// Returns options that record the whole run, including the states of processes.
     fn default() -> Self {
         Self {
@@ -124,7 +127,7 @@ pub struct Event {
     /// The effects of the event, in order.
     pub effects: Vec<Effect>,
     /// The changes to the node's state. For a start event, this is the entire state.
-    pub changed: Vec<Part>,
+    pub changed: Vec<StateFieldChange>,
 }
 
 /// The kind of an event, with its data.

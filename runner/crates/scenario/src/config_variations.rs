@@ -7,10 +7,13 @@ use sim_yaml::{Node, Value, scalar};
 
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
-pub struct Knobs {
+pub struct ConfigVariations {
     keep_each: Chance,
     knobs: Vec<VariableSetting>,
 }
+
+/// The former name of [`ConfigVariations`], kept for backward compatibility.
+pub use self::ConfigVariations as Knobs;
 
 /// One protocol setting, and the values that it can take.
 #[derive(Clone, Debug)]
@@ -19,7 +22,7 @@ struct VariableSetting {
     values: Vec<Node>,
 }
 
-impl Knobs {
+impl ConfigVariations {
     /// Reads `swarm.config` from a scenario.
     pub(super) fn of(tree: &Node) -> Self {
         let Some(swarm) = tree.get("swarm") else { return Self::default() };
@@ -86,7 +89,7 @@ impl Knobs {
 }
 
 /// Returns 0 to leave the setting unchanged, or the 1-based index of a random value.
-fn pick_value(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
+fn pick_value(key: Key, knobs: &ConfigVariations, values: &[Node]) -> usize {
     let mut draw = key.draw();
     let is_set = !values.is_empty() && draw.chance(knobs.keep_each);
     let pick = |place| usize::try_from(place).expect("the index fits in usize") + 1;
@@ -116,9 +119,9 @@ mod tests {
     use super::super::tree_of;
     use super::*;
 
-    fn knobs() -> Knobs {
+    fn knobs() -> ConfigVariations {
         let text = "swarm: { keep_each: 50%, config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";
-        Knobs::of(&tree_of(text))
+        ConfigVariations::of(&tree_of(text))
     }
 
     fn said(config: &Node) -> Vec<String> {
