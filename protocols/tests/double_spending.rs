@@ -36,8 +36,8 @@ fn chain(run: &Run, node: NodeId) -> impl Iterator<Item = &Block> {
     tree.chain(tree.tip()).map(AsRef::as_ref)
 }
 
-/// Runs an attack. Returns how many blocks the attacker was behind when its payment was confirmed, and whether it
-/// reversed the payment.
+/// Runs a double-spending attack. Returns how many blocks the attacker was behind the honest chain when its payment was
+/// confirmed, and whether the attacker managed to reverse the payment.
 fn double_spend(mut run: Run, confirmations: u32) -> (i32, bool) {
     let is_attacking =
         |run: &Run| run.process(MachineId(0)).is_some_and(|node| node.role() == "thief");
@@ -105,7 +105,8 @@ fn selfish_mining_earns_the_computed_share() {
         let blocks = miners.len() as f64;
         let own = miners.iter().filter(|miner| **miner == ATTACKER).count() as f64;
         let expected = laws::selfish_revenue(f64::from(percent) / 100.0, 0.0);
-        // A miner's blocks come in streaks, which reduces the effective sample size.
+        // A miner's blocks come in streaks and are not independent samples, so use a quarter of the block count as the
+        // effective sample size.
         assert_about(own / blocks, expected, blocks / 4.0, &format!("{percent} %"));
     }
 }

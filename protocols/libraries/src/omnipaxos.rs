@@ -47,8 +47,8 @@ pub(crate) struct OmniPaxosNode {
     store: KvStore,
 }
 
-/// The adapter's settings. They have the same names as in the built-in `raft` protocol, so that its scenarios can be
-/// reused.
+/// The adapter's settings. They use the same names as the settings of the built-in `raft` protocol, so that `raft`
+/// scenarios can be reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -167,7 +167,7 @@ impl Protocol for OmniPaxosNode {
 }
 
 impl OmniPaxosNode {
-    /// Calls the library, and persists its changes before sending any message or reply.
+    /// Runs `act` on the library, and persists the resulting state changes before sending any messages or replies.
     fn call(
         &mut self,
         cx: &mut Context<Self>,
@@ -195,9 +195,9 @@ impl OmniPaxosNode {
         }
     }
 
-    /// Returns the leader to redirect clients to, if this node is already accepting entries from it. A candidate that
-    /// has only received this node's promise is not returned, because it may have lost the election and would redirect
-    /// clients back here.
+    /// Returns the leader to redirect clients to, but only once this node is accepting entries from that leader. Having
+    /// promised a candidate's ballot is not enough: the candidate may have lost the election, in which case it would
+    /// redirect clients back here.
     fn known_leader(&self) -> Option<NodeId> {
         let (leader, accepts) = self.library.get_current_leader()?;
         node(leader).filter(|_| accepts)
@@ -217,7 +217,8 @@ impl OmniPaxosNode {
         if changes.is_empty() {
             return;
         }
-        // The decided index need not be flushed, because a node that loses it learns it again.
+        // Skip the flush if only the decided index changed. A node that loses this index in a crash will learn it
+        // again.
         let is_needed = changes.iter().any(|change| !matches!(change, StorageChange::Decided(_)));
         cx.write(changes.into());
         if is_needed && self.config.flaw != Some(LibraryMisuse::NoFsync) {
@@ -241,7 +242,7 @@ impl OmniPaxosNode {
     }
 }
 
-/// Creates a library instance that resumes from `disk`.
+/// Creates an `OmniPaxos` instance that recovers its state from `disk`.
 fn start(
     me: NodeId,
     nodes: u32,

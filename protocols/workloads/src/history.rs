@@ -5,7 +5,8 @@ use std::fmt::Debug;
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
 
-/// Checks that each reply matches its request, and then runs an inner checker.
+/// A history checker that first verifies that each reply is of the right kind for its request, and then runs the
+/// checker that it wraps.
 pub(crate) struct ReplyMatcher<O, R> {
     pub(crate) answers: fn(&O, &R) -> bool,
     pub(crate) check: Box<dyn HistoryChecker<O, R>>,

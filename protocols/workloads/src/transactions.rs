@@ -1,9 +1,8 @@
-//! Transactions over several keys, each of which holds a list that starts empty.
+//! A workload of multi-key transactions. Each key holds a list, which is initially empty.
 //!
-//! A transaction reads all its keys, and then appends its own [`RequestId`] to those in `appends`.
-//! The reply has each key with the list that was read, which lets the checkers infer the order of
-//! the transactions. To abort a transaction, call `cx.redirect(id, None)`. The client then tries
-//! again with the same id.
+//! A transaction reads all of its keys, and then appends its own [`RequestId`] to each key in `appends`. The reply
+//! contains the list that was read from each key, and the checkers use these lists to infer the order of the
+//! transactions. To abort a transaction, call `cx.redirect(id, None)`. The client then retries with the same ID.
 //!
 //! In a scenario's script, a transaction is written as `read x,y`, `append x,y` or `append x reading y`, and its
 //! expected result as `x [c1#1 c2#1], y []`.

@@ -1,14 +1,15 @@
-//! The workloads on which `sim` is compared with other simulators, and one that scales with the cluster. They run like
-//! any scenario: from YAML, on the fault-injecting network, and with the fingerprint, counters and limits enabled.
+//! Benchmark workloads for comparing `sim` with other simulators, plus a workload that scales with the size of the
+//! cluster. They run like any other scenario: they are loaded from YAML, use the fault-injecting network, and have
+//! fingerprinting, counters and limits enabled.
 //!
 //! ```text
 //! cargo build --release --example peer
 //! target/release/examples/peer w1|w2|w3|w4|w5 N SEED
 //! ```
 //!
-//! Prints one line of JSON: the number of delivered messages, of fired timers, and of timers that were reset while
-//! pending; the simulated time; and the time that it took. `sim-core/benches/peers.sh` compares it with the other
-//! simulators, `sim-core/benches/instructions.sh` counts its instructions.
+//! Prints one line of JSON with the number of messages delivered, timers fired and pending timers reset, along with the
+//! simulated time and the real time taken. `sim-core/benches/peers.sh` compares this program with the other simulators,
+//! and `sim-core/benches/instructions.sh` counts the instructions that it executes.
 
 mod run;
 mod subject;

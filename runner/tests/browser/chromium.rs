@@ -20,7 +20,7 @@ pub(super) struct Chromium {
     calls: u64,
     /// The page's exceptions, console messages, and requests for external URLs.
     errors: VecDeque<String>,
-    /// The URL prefix that the page may request. Empty for a local file.
+    /// The page is allowed to request URLs that start with this prefix. It is empty if the page is a local file.
     site: String,
     /// The browser's standard error, which is kept open so that writes to it do not fail.
     _stderr: Lines<BufReader<ChildStderr>>,
@@ -88,7 +88,7 @@ impl Chromium {
         self.navigate(&format!("file://{}", file.display()));
     }
 
-    /// Opens a URL, and allows the page to make further requests under it.
+    /// Opens `url`, and allows the page to request other URLs that start with it (ignoring the query string).
     pub(super) fn visit(&mut self, url: &str) {
         self.site = url.split('?').next().unwrap_or(url).into();
         self.navigate(url);
@@ -115,7 +115,7 @@ impl Chromium {
     }
 
     fn leave(&mut self, go: impl FnOnce(&mut Self)) {
-        // Ignore the URL fragment, which the page changes before it navigates.
+        // Leave the URL fragment out of the comparison, because the page changes the fragment before it navigates away.
         let address = "location.pathname + location.search";
         let from = self.text(address);
         go(self);
@@ -170,14 +170,14 @@ impl Chromium {
         value.as_str().unwrap_or_else(|| panic!("{expression}: {value}")).into()
     }
 
-    /// The texts of all elements that match a selector.
+    /// Returns the text content of each element that matches `selector`.
     pub(super) fn texts(&mut self, selector: &str) -> Value {
         self.eval(&format!(
             "[...document.querySelectorAll({selector:?})].map(it => it.textContent)"
         ))
     }
 
-    /// The name of the view that is shown.
+    /// Returns the name of the view that is currently selected on the page.
     pub(super) fn view(&mut self) -> String {
         self.text("document.querySelector('#views [aria-pressed=true]').textContent")
     }

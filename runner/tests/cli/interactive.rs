@@ -25,7 +25,7 @@ struct TerminalSession {
     child: Box<dyn Child + Send + Sync>,
 }
 
-/// The byte sequence that a terminal sends for the Enter key. Other special keys follow.
+/// The byte sequences that a terminal sends for Enter and other special keys.
 const ENTER: &str = "\r";
 const RIGHT: &str = "\x1b[C";
 const DOWN: &str = "\x1b[B";
@@ -123,7 +123,7 @@ fn a_run_is_stepped_through_forward_and_backward() {
     terminal.wait_for("position 3 of ");
     terminal.press(LEFT);
     terminal.wait_for("position 2 of ");
-    // Jump to the violation, which shows the state of the node that detected it.
+    // Jump to the violation. The screen should then show the state of the node on which the violation was detected.
     terminal.press("v");
     let shown = terminal.wait_for("188.194ms D    VIOLATED");
     assert!(shown.contains("D      leader") && shown.contains("B      leader"), "{shown}");

@@ -1,4 +1,4 @@
-//! Tests the files that a sweep writes, and the errors when it cannot write them.
+//! Tests the result files that a sweep writes, and the errors that it reports when they cannot be written.
 
 use std::fs;
 use std::path::Path;
@@ -121,7 +121,7 @@ fn an_unwritable_folder_is_detected_before_the_sweep() {
     }
 }
 
-/// A file size limit simulates a disk that fills up while the results are written.
+/// Uses a file size limit to simulate a disk that fills up while the results are being written.
 #[test]
 #[cfg(unix)]
 fn a_full_disk_changes_the_exit_code_but_not_the_verdict() {

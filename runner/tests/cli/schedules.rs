@@ -143,8 +143,8 @@ fn the_plan_of_a_saved_failure_is_a_scenario_too() {
     assert!(output.out.contains("one_holder violated on seed 7"), "{}", output.out);
 }
 
-/// A four-node Raft scenario with a bug that lets two nodes elect a leader. Its only random decisions concern messages
-/// and timers.
+/// A four-node Raft scenario with a bug that treats two nodes as enough to elect a leader. The only randomness in the
+/// scenario comes from message delivery and timers.
 const HALVES: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
@@ -166,7 +166,7 @@ fn other_decisions_of_a_saved_run_become_a_schedule() {
         .next()
         .expect("a failure was saved");
     let file = file.expect("the folder can be listed").path();
-    // With another seed, every random choice differs from the recording.
+    // Change the seed in the saved failure, so that every newly drawn random value differs from the recorded value.
     let mut kept: serde_json::Value =
         serde_json::from_str(&std::fs::read_to_string(file).expect("the file is accessible"))
             .expect("valid JSON");

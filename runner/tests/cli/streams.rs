@@ -17,7 +17,7 @@ fn a_closed_pipe_is_not_an_error() {
     assert_eq!(output.err, "");
 }
 
-/// Every command reports an error if standard output is a full device.
+/// Every command must report an error if writing to standard output fails because the device is full.
 #[test]
 #[cfg(target_os = "linux")]
 fn output_that_cannot_be_printed_is_an_error() {
@@ -79,6 +79,6 @@ fn a_sweep_works_with_closed_streams() {
     }
     #[cfg(target_os = "linux")]
     let _ = sandbox.shell(&format!("{run} --seeds 400 2>/dev/full")).assert_code(0);
-    // An error still sets the exit code when its message cannot be printed.
+    // The exit code must indicate an error even if the error message cannot be printed.
     let _ = sandbox.shell("exec \"$SIM\" run scenarios/none.yaml 2>&-").assert_code(2);
 }

@@ -204,7 +204,8 @@ fn nondeterminism_is_detected() {
     assert_eq!(output.last_line(), "INCONCLUSIVE: two runs of seed 0 differ");
     assert!(output.out.contains("they diverge at event 1:"), "{}", output.out);
     assert!(output.out.contains("n0 start: n0 timer WorkDone in "), "{}", output.out);
-    // A sweep of a hundred seeds automatically repeats the first one, and mentions this only if the runs differ.
+    // A sweep of 100 seeds automatically runs its first seed twice to check determinism. The output mentions this check
+    // only if the two runs differ.
     let unasked = ["run", "scenarios/ring.yaml", "--seeds", "100"];
     let output = sandbox.ring(&[&unasked[..], &flaw].concat()).assert_code(3);
     assert_eq!(output.last_line(), "INCONCLUSIVE: two runs of seed 0 differ");
@@ -246,7 +247,7 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
         "--for",
         "2s",
     ]);
-    // Coverage points are only enforced with at least twenty seeds, and this sweep has five.
+    // Coverage points are only enforced when a sweep has at least 20 seeds, and this sweep has only five.
     let output = output.assert_code(3);
     let why = output.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(

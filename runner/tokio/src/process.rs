@@ -1,4 +1,5 @@
-//! Child processes. These types let libraries compile, but spawning a process always fails.
+//! Stubs for tokio's child process API. They allow libraries that use the API to compile, but spawning a process always
+//! fails.
 
 use std::ffi::OsStr;
 use std::io;
@@ -114,7 +115,7 @@ impl Command {
         self
     }
 
-    /// Records the setting, which has no effect in a simulation.
+    /// Sets the kill-on-drop flag. The flag is stored, but has no effect in a simulation.
     pub const fn kill_on_drop(&mut self, kills: bool) -> &mut Self {
         self.kills_on_drop = kills;
         self

@@ -23,9 +23,8 @@
 //! A refused operation definitely had no effect, and is ignored. An operation with an unknown outcome (one that timed
 //! out, or was still pending at the end) may take effect at any time after its invocation, or never.
 //!
-//! The checker does not know the protocol, never reads a clock, and draws no random number: the
-//! verdict, the counterexample and the number of configurations explored are functions of the
-//! history alone.
+//! The checker is independent of the protocol, and uses neither clocks nor randomness. The verdict, the counterexample
+//! and the number of configurations explored therefore depend only on the history.
 
 mod bits;
 mod counterexample;
@@ -55,7 +54,7 @@ use self::trial::{SearchBuffers, WindowTester};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
 
-/// A sequential specification: the effect of every operation when no other runs at the same time.
+/// A sequential specification, which defines what each operation does when operations run one at a time.
 ///
 /// The model must be deterministic, and each operation must access exactly one key.
 ///
@@ -121,8 +120,11 @@ pub trait Model {
     }
 }
 
-/// Checks histories for linearizability, reusing its buffers between them. Once these have grown, checking a
-/// linearizable history allocates nothing, unless the model's states do or the search is hard.
+/// Checks histories for linearizability.
+///
+/// The checker reuses its buffers from one history to the next. Once the buffers are large enough, checking a
+/// linearizable history does not allocate, unless the model's states allocate or the history needs an unusually long
+/// search.
 ///
 /// ```
 /// use sim_core::Simulation;
@@ -169,7 +171,8 @@ impl<M: Model> Checker<M> {
         }
     }
 
-    /// Checks a history. A violation on one key takes precedence over an unfinished search on another.
+    /// Checks whether a history is linearizable. If any key has a violation, it is reported even if the search ran out
+    /// of budget on another key.
     ///
     /// The keys are searched in rounds, and the budget per key grows in each round. An obvious violation on one key is
     /// therefore found without waiting for a long search on another.
@@ -226,7 +229,7 @@ impl<M: Model> Checker<M> {
             if budget == self.budget || !should_continue() {
                 break Verdict::Unknown { explored: explored + given_up };
             }
-            // If only one key is left, there is no other key to delay, so use the full budget.
+            // If only one key is left, give it the full budget, since a long search can no longer hold up other keys.
             budget = match open.len() {
                 1 => self.budget,
                 _ => self.budget.min(budget.saturating_mul(GROWTH)),
@@ -298,7 +301,8 @@ pub fn judge<M: Model + 'static>() -> Box<dyn HistoryChecker<M::Operation, M::Re
     Box::new(Checker::<M>::new(BUDGET))
 }
 
-/// The budget of [`judge`] for each key, which corresponds to about 20 MB and tens of milliseconds.
+/// The number of configurations that [`judge`] may visit per key. A search of this size takes about 20 MB of memory and
+/// tens of milliseconds.
 const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
@@ -315,7 +319,8 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
     }
 }
 
-/// The factor by which a key's budget grows in each round. All rounds together cost little more than the last two.
+/// The factor by which a key's search budget grows from one round to the next. Because the growth is geometric, the
+/// last two rounds account for nearly all of the cost.
 const GROWTH: u64 = 8;
 
 impl<M: Model> fmt::Debug for Checker<M> {
@@ -349,7 +354,7 @@ pub enum Verdict {
     Linearizable,
     /// No order of the operations is consistent with both the model and real time.
     Violated(Counterexample),
-    /// The budget ran out on some key before the answer was found, and no other key is violated.
+    /// The search ran out of budget on at least one key, and found no violation on any other key.
     Unknown {
         /// The total number of configurations explored across all keys.
         explored: u64,

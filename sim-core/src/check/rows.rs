@@ -8,7 +8,7 @@ use crate::values::id::RequestId;
 /// The maximum line width, which leaves room for four spaces of indentation.
 pub(super) const COLUMNS: usize = 76;
 
-/// One operation, formatted as four cells.
+/// A table row that describes one operation in four columns.
 pub(super) struct Row {
     id: String,
     interval: String,

@@ -1,8 +1,9 @@
 //! The random decisions of a run, and an interface to override them.
 //!
 //! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`Decider`], which
-//! can record or replace it. Without a decider, this costs one branch per decision. Two kinds are not passed on: clock
-//! errors, which can be fixed in the settings, and the order of simultaneous events (rule 7 in the crate docs).
+//! can record or override it. If there is no decider, the overhead is one branch per decision. The decider is not
+//! consulted about clock errors, which can be given fixed values in the settings, or about the order of simultaneous
+//! events (rule 7 in the crate docs).
 
 use std::cell::{RefCell, RefMut};
 use std::fmt;
@@ -33,7 +34,8 @@ use crate::values::time::Duration;
 /// ```
 pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 
-/// Overrides random decisions. Each method gets the drawn value, and returns the one to use.
+/// Overrides random decisions. Each method receives the randomly chosen value as `drawn`, and returns the value that
+/// the simulation should use.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -63,7 +65,8 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
 /// ```
 pub trait Decider {
-    /// Decides whether and when a message, request or reply arrives. A cut link cannot be overridden.
+    /// Decides whether and when a message, request or reply arrives. A decider cannot force delivery over a link that
+    /// has been cut.
     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let _ = sent;
         drawn
@@ -81,7 +84,8 @@ pub trait Decider {
         drawn
     }
 
-    /// Decides a process's choice among `of` alternatives. A value out of range is ignored.
+    /// Decides which alternative a process gets when it makes a random choice. `of` is the number of alternatives. If
+    /// the returned value is out of range, it is ignored.
     fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
         let _ = (seat, of);
         drawn
@@ -93,8 +97,9 @@ pub trait Decider {
         drawn
     }
 
-    /// Decides whether an unscheduled crash interrupts a step. `drawn` is the crash that an event-triggered fault has
-    /// requested, if any. Called after the handler has returned, but before any of its effects is applied.
+    /// Decides whether to interrupt a step with a crash that is not in the fault schedule. If an event-triggered fault
+    /// has requested a crash, it is passed in as `drawn`. This method is called after the handler has returned, but
+    /// before any of the handler's effects are applied.
     fn crash(
         &mut self,
         step: &PendingStep<'_>,
@@ -104,13 +109,15 @@ pub trait Decider {
         drawn
     }
 
-    /// Decides the random key that determines whether an event-triggered fault (a trap) fires, and what it does.
+    /// Decides the random key (the seed) for a trap, which is an event-triggered fault. The key determines whether the
+    /// trap fires and what it does.
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
         let _ = trap;
         drawn
     }
 
-    /// Decides how many effects are applied before a scheduled mid-step crash.
+    /// When a crash is scheduled for the middle of a step, decides how many of the step's effects are applied before
+    /// the crash.
     fn crash_point(&mut self, seat: MachineId, effects: usize, drawn: usize) -> usize {
         let _ = (seat, effects);
         drawn
@@ -129,14 +136,14 @@ pub trait Decider {
         drawn
     }
 
-    /// Decides the random key from which a client generates a task or chooses nodes.
+    /// Decides the random key (the seed) that a client uses to generate a task or to choose which nodes to contact.
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
         let _ = client;
         drawn
     }
 }
 
-/// The endpoints and kind of a message, request or reply on the network.
+/// The sender, receiver and kind of a message, request or reply on the network.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -178,7 +185,7 @@ pub struct TrafficHeader {
 /// The former name of [`TrafficHeader`], kept for backward compatibility.
 pub use self::TrafficHeader as Sent;
 
-/// The kind of content that travels on the network.
+/// Distinguishes messages between nodes from client requests and replies.
 ///
 /// ```
 /// use sim_core::decide::TrafficKind;
@@ -196,9 +203,9 @@ pub use self::TrafficHeader as Sent;
 pub enum TrafficKind {
     /// A message of this kind between nodes.
     Message(MessageKindId),
-    /// The request of a client.
+    /// A request from a client.
     Request,
-    /// The answer to a client: a reply or a redirect.
+    /// A response to a client, which is either a reply or a redirect.
     Reply,
 }
 
@@ -266,11 +273,11 @@ pub enum StepCause<'a> {
     Start,
     /// A message of this kind arrived.
     Message(MessageKindId),
-    /// A timer of this name fired.
+    /// The timer with this name fired.
     Timer(&'a dyn fmt::Debug),
     /// A client sent a request.
     Request,
-    /// A sync ended.
+    /// A disk sync finished.
     Disk,
 }
 
@@ -294,15 +301,16 @@ pub enum StepCause<'a> {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct MidStepCrash {
-    /// The number of effects that take place first. A step with fewer effects does not crash.
+    /// How many of the step's effects are applied before the crash. If the step has fewer effects than this, the
+    /// process does not crash.
     pub after: usize,
-    /// The time from the crash to the restart; `None` if only the fault schedule restarts the
-    /// process.
+    /// How long the process stays down before it restarts. If `None`, it stays down unless the fault schedule restarts
+    /// it.
     pub lasting: Option<Duration>,
 }
 
-/// The unsynced writes that survive a crash or a failed sync. This describes either a whole log, or one sector or
-/// metadata change on a disk with [`files`](crate::files).
+/// Specifies which unsynced writes survive a crash or a failed sync. For a disk that holds a log, one value covers the
+/// whole log. For a disk with [`files`](crate::files), each sector and each metadata change has its own value.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -337,9 +345,10 @@ pub struct MidStepCrash {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SurvivingWrites {
-    /// The number of writes that survive, from the oldest.
+    /// The number of writes that survive, counting from the oldest unsynced write.
     pub kept: u64,
-    /// Whether the next write is torn. In a log it leaves a damaged record, and in a file only its first half.
+    /// Whether the write that follows the surviving writes is torn. A torn write to a log leaves a damaged record. A
+    /// torn write to a file stores only the first half of the data.
     pub torn: bool,
 }
 
@@ -365,7 +374,8 @@ pub(crate) fn ask<T>(
     }
 }
 
-// Not inlined, so that the borrow check is not duplicated for every protocol and kind of decision.
+// This function is kept out of line so that the `RefCell` borrow check is not duplicated for every protocol and every
+// kind of decision.
 #[inline(never)]
 fn borrowed(decider: &SharedDecider) -> RefMut<'_, dyn Decider> {
     decider.borrow_mut()

@@ -1,8 +1,9 @@
 //! Encodes randomly generated requests as script lines, so that they can be replayed without a parser.
 //!
-//! `sim shrink` writes the requests of a run into a script. That needs a parser that accepts what `Debug` prints, which
-//! is not the case if `Debug` is derived. Such a request is written with the arguments of
-//! [`Operations::draw`](crate::subject::Operations::draw) instead, which generate the same value again:
+//! `sim shrink` writes the requests of a run into a script. Reading them back normally requires the protocol's parser
+//! to accept their `Debug` output, but the parser will not accept the output of a derived `Debug`. In that case, the
+//! script line records the arguments that were passed to [`Operations::draw`](crate::subject::Operations::draw), so
+//! that the same request can be generated again:
 //!
 //! ```text
 //! Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]
@@ -20,7 +21,7 @@ const MARK: &str = " [drawn ";
 /// The arguments from which a request was generated.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct GeneratorArgs {
-    /// The index of the operation's name.
+    /// The kind of operation, as an index into `Operations::names`.
     kind: usize,
     id: RequestId,
     scope: OperationBounds,

@@ -1,7 +1,7 @@
-//! Checks the event logs of other implementations against a protocol's invariants.
+//! Checks a protocol's invariants against event logs produced by external implementations of that protocol.
 //!
-//! Each logged event updates a reconstructed state of its node. The invariants observe that state after every event,
-//! just as they observe a process after every simulated step.
+//! Each node's state is reconstructed from the events that it logged. The invariants are checked against that state
+//! after every event, just as they are checked after every step of a simulation.
 
 use std::any::Any;
 
@@ -77,7 +77,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
     ///
     /// # Errors
     ///
-    /// If the event is inconsistent with the earlier events.
+    /// Returns an error if the event is inconsistent with earlier events.
     fn apply(
         &mut self,
         node: NodeId,
@@ -85,7 +85,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
         named: &mut dyn FnMut(&str) -> NodeId,
     ) -> Result<(&P, u32), String>;
 
-    /// Returns the events that take a node from its previous state to `state`.
+    /// Returns the events that a node would log when changing from its previous state to `state`.
     fn tell(
         &mut self,
         node: NodeId,
@@ -143,7 +143,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 ///
 /// # Panics
 ///
-/// If a name in [`TracedNodes::JUDGES`] is not one of the protocol's invariants.
+/// Panics if an invariant named in [`TracedNodes::JUDGES`] is not one of the protocol's invariants.
 #[must_use]
 pub fn tracer<S: RunnableSubject, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);

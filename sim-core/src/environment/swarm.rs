@@ -1,5 +1,5 @@
-//! Swarm testing: each seed first selects which kinds of faults are enabled, and then how severe they are (Groce et al.
-//! 2012, "Swarm Testing").
+//! Swarm testing (Groce et al. 2012, "Swarm Testing"). Each run uses its seed to choose which kinds of faults to
+//! enable, and then how severe to make them.
 //!
 //! The fault schedule is generated before the run, from separate random streams. It therefore does not depend on what
 //! happens in the run, and can be printed, saved and shrunk.
@@ -44,7 +44,7 @@ pub type Span<T> = (T, T);
 /// A function that adds one kind of fault to the environment.
 type FaultGenerator = fn(&Swarm, &mut World, &mut KeyedRng);
 
-/// The kinds of faults that may be generated for a seed, and their bounds.
+/// Specifies which kinds of faults may be generated for a run, and the limits on each kind.
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -81,9 +81,10 @@ type FaultGenerator = fn(&Swarm, &mut World, &mut KeyedRng);
 /// ```
 #[derive(Clone, Debug)]
 pub struct Swarm {
-    /// The probability with which each kind of fault is independently enabled in a run.
+    /// The probability that a given kind of fault is enabled in a run. This is decided independently for each kind.
     pub keep_each: Chance,
-    /// The cluster sizes to choose from uniformly. If empty, the scenario's size is used.
+    /// The possible cluster sizes. Each run picks a size uniformly at random. If the list is empty, the size from the
+    /// scenario is used.
     pub node_count: Vec<u32>,
     /// The range from which a run's maximum latency is chosen. The minimum latency is the lower end of this range.
     pub latency: Option<Span<Duration>>,
@@ -107,7 +108,7 @@ pub struct Swarm {
     pub pause: Option<OutageSettings>,
     /// Links that temporarily hold back their messages.
     pub clog: Option<LinkStallSettings>,
-    /// Clocks that stop.
+    /// Faults that stop a node's clock.
     pub clock_stops: Option<OutageSettings>,
     /// Disk faults.
     pub disks: DiskFaultSettings,
@@ -119,7 +120,8 @@ pub struct Swarm {
     pub traps: Option<TriggeredFaultSettings>,
     /// How long a closed-loop client waits between a reply and its next request.
     pub think: Option<Span<Duration>>,
-    /// The key counts to choose from uniformly. If empty, the scenario's count is used.
+    /// The possible values for the number of keys. Each run picks a value uniformly at random. If the list is empty,
+    /// the number from the scenario is used.
     pub keys: Vec<u32>,
     /// Whether clients use a random subset of their operations. Each is kept with probability `keep_each`. If the
     /// subset turns out empty, all operations are used.
@@ -127,8 +129,8 @@ pub struct Swarm {
     /// The protocol's [`buggify`](crate::Context::buggify) sites, which guard rarely taken code paths. Each is enabled
     /// in a quarter of the runs.
     pub sites: Vec<&'static str>,
-    /// The fraction of runs in which only a bare majority of the nodes works after the fault phase. The other nodes
-    /// fail permanently.
+    /// The fraction of runs in which nodes fail permanently, leaving only a bare majority working after the fault
+    /// phase.
     pub remains: Chance,
     /// The fraction of runs in which more nodes may fail than the protocol tolerates. These runs only check safety.
     pub excess: Chance,
@@ -136,8 +138,8 @@ pub struct Swarm {
     pub chaos: Time,
 }
 
-/// The features that are independently enabled for each run. A feature's discriminant selects its random stream, so the
-/// order of the variants must not change.
+/// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's
+/// discriminant determines which random stream it uses.
 #[derive(Clone, Copy)]
 enum Feature {
     NodeCount,
@@ -243,7 +245,7 @@ impl Swarm {
     ///
     /// # Panics
     ///
-    /// If a range is reversed, or the list of partition shapes is empty.
+    /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
     pub fn draw(&self, base: &World, keys: &RootKeys) -> World {
         let mut world = base.clone();
@@ -285,7 +287,8 @@ impl Swarm {
                 &mut keys.nemesis.about(Feature::PermanentFailures as u64).draw(),
             );
         }
-        // A stable sort, like `sort_by_key`, that instantiates far less code for a large type.
+        // `sort_by_cached_key` is stable like `sort_by_key`, but generates far less code when the element type is
+        // large.
         world.faults.sort_by_cached_key(|fault| fault.at);
         world
     }
@@ -353,7 +356,8 @@ impl Swarm {
         }
     }
 
-    /// Applies the degraded link settings as a fault, so that they end with the fault phase.
+    /// Adds a fault that applies the degraded link settings. Using a fault ensures that the links return to normal when
+    /// the fault phase ends.
     fn draw_network(&self, world: &mut World, link: LinkSettings) {
         let seats = (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
@@ -382,7 +386,7 @@ impl Swarm {
     }
 }
 
-/// Decides whether to enable a feature that has its own probability.
+/// Decides whether to enable a feature, using the probability `share` instead of the usual `keep_each`.
 fn happens(feature: Feature, share: Chance, key: Key) -> bool {
     !share.is_never() && key.about(feature as u64).draw().chance(share)
 }
@@ -553,8 +557,8 @@ mod tests {
             let which = [[40, 0, 60], [40, 0, 0], [0, 0, 60]].iter().position(|one| *one == *mix);
             count[which.expect("the mix is one of the listed subsets")] += 1;
         }
-        // Expect 500, 250 and 250, within four standard deviations. The full mix is twice as likely, because it is also
-        // used when neither operation is selected.
+        // Expect counts of 500, 250 and 250, within four standard deviations. Using both operations is twice as likely
+        // as using either alone, because both are also used when neither is selected.
         assert!((437..563).contains(&count[0]), "{count:?}");
         assert!(count[1..].iter().all(|count| (195..305).contains(count)), "{count:?}");
     }

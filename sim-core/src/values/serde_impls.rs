@@ -13,7 +13,8 @@ use crate::values::units::{
     Bandwidth, ClockJump, DelayParameters, Drift, InclusiveRange, Ppm, Rate, UnitError,
 };
 
-/// Implements `Deserialize` through `FromStr`, given a description of the expected syntax.
+/// Implements `Deserialize` for each type using its `FromStr` implementation. The string after each type describes the
+/// expected syntax, for use in error messages.
 macro_rules! deserialize_from_str {
     ($($of:ty: $expecting:literal,)*) => {$(
         impl<'de> Deserialize<'de> for $of {
@@ -117,8 +118,8 @@ impl<'de> Visitor<'de> for DelayVisitor {
     }
 }
 
-/// The name of a delay's parameter. An unknown name is rejected here, so that the error points to
-/// the key.
+/// The name of a parameter of a delay distribution. Unknown names are rejected while the map key is being deserialized,
+/// so that the error points at the key.
 struct ParameterName(String);
 
 impl<'de> Deserialize<'de> for ParameterName {

@@ -1,4 +1,4 @@
-//! Each kind of Byzantine behaviour, in a cluster whose nodes broadcast consecutive numbers.
+//! Tests each kind of Byzantine behaviour, using a cluster whose nodes broadcast consecutive numbers.
 
 use crate::common::*;
 use sim_core::adversary::{Attack, ByzantineBehaviour};
@@ -7,8 +7,8 @@ use sim_core::fault::{FaultCategory, FaultKind};
 use sim_core::world::World;
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
-/// Every 10 ms, persists a record and broadcasts a counter prefixed with the node's ID, so 1003 is n1's third message.
-/// Also stores every number received.
+/// A handler that persists a record and broadcasts a number every 10 ms. The number combines the node's ID with a
+/// counter: for example, 1003 is n1's third message. The handler also stores every number that it receives.
 fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => cx.set_timer(1, ms(10)),
@@ -35,7 +35,7 @@ fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> World {
     with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
 
-/// The numbers that a node received from n1, in order.
+/// Returns the numbers that the given node received from n1, in order of arrival.
 fn received(run: &TestSimulation, seat: u32) -> Vec<u64> {
     let memory = &run.process(MachineId(seat)).unwrap().memory;
     memory.iter().filter(|&&it| it / 1_000_000 == 1).map(|&it| it % 1_000_000).collect()
@@ -113,7 +113,7 @@ fn the_forgeries_of_a_protocol_are_chosen_by_name() {
     let (run, _) = simulate(setup);
     assert_eq!(received(&run, 0), sent());
     assert_eq!(received(&run, 2)[2..6], [1_503, 1_504, 1_505, 1_506]);
-    // Equivocation uses the first forgery.
+    // If several forgery functions are configured, an equivocating node uses the first.
     let mut setup =
         test_setup(1, &byzantine_world(ByzantineBehaviour::Equivocate, Some(&[2])), counts);
     setup.forgeries = vec![("less", |_, it| Some(it - 1)), ("more", |_, it| Some(it + 500))];
@@ -157,7 +157,8 @@ fn a_node_with_amnesia_restarts_with_an_empty_disk() {
     assert_eq!(run.process(MachineId(1)).unwrap().found.len(), 3);
 }
 
-/// Records which nodes are reported as Byzantine, and fails if it is shown any of their later steps.
+/// An invariant that records which nodes are reported as Byzantine. It fails if it is later asked to check a step taken
+/// by one of these nodes.
 #[derive(Default)]
 struct NoByzantineSteps(Vec<NodeId>, std::rc::Rc<std::cell::RefCell<Vec<NodeId>>>);
 
@@ -213,7 +214,7 @@ fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
         assert_eq!(calm.timed(seat), one.timed(seat));
         assert_eq!(calm.timed(seat), two.timed(seat));
     }
-    // The second fault only mutes n1 towards n2, so n0 receives the same replayed messages.
+    // The second fault only suppresses messages from n1 to n2, so n0 receives the same replayed messages in both runs.
     let to_n0 = |log: &EventLog| log.timed("s0 <- s1");
     assert_eq!(to_n0(&one), to_n0(&two));
     assert!(to_n0(&one).len() > to_n0(&calm).len());

@@ -1,5 +1,5 @@
-//! Tests determinism in many random environments: a run is a pure function of the build, environment and seed, and does
-//! not affect later runs of the same `Simulation`.
+//! Tests determinism in many randomly generated environments. A run must depend only on the build, the environment and
+//! the seed, and must not affect later runs that reuse the same `Simulation`.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -20,7 +20,7 @@ use sim_core::trap::Trigger;
 use sim_core::world::{RequestPacing, World};
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
-/// Uses nearly every operation that a context offers.
+/// An input handler that exercises nearly every method of `Context`.
 fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => {
@@ -164,7 +164,7 @@ fn drawn_setup(seed: u64) -> TestSetup {
     setup
 }
 
-/// Runs a seed without tracing.
+/// Runs a simulation with the given seed and with tracing disabled.
 fn run(seed: u64) -> TestSimulation {
     let mut run = Simulation::new(drawn_setup(seed));
     run.run();
@@ -210,7 +210,8 @@ fn the_worlds_of_these_tests_contain_every_kind_of_event() {
 fn a_reused_simulation_runs_like_a_new_one() {
     let mut served: TestSimulation = Simulation::new(drawn_setup(1_000));
     for seed in 0..60 {
-        // Abandon the previous run at various points, and sometimes end it with a panic.
+        // First start an unrelated run and abandon it after a varying number of events. For some seeds, make that run
+        // panic.
         let left_after = [0, 5, 0, 300, 100][seed as usize % 5];
         served.restart(drawn_setup(seed + 500));
         (0..left_after).for_each(|_| assert!(served.next_event()));
@@ -227,7 +228,7 @@ fn a_reused_simulation_runs_like_a_new_one() {
     }
 }
 
-/// Runs a seed, switching to other seeds at the given times.
+/// Runs a simulation that starts with `seed` and switches to a new seed at each of the times in `reseeds`.
 fn reseeded(seed: u64, reseeds: &[Reseed]) -> (TestSimulation, EventLog) {
     simulate(TestSetup { reseeds: reseeds.to_vec(), ..drawn_setup(seed) })
 }
@@ -288,7 +289,7 @@ fn fingerprints_differ_from_the_first_different_event_on() {
         DIVERGES_AT.set(Some(at(millis)));
         let (_, diverging) = simulate(drawn_setup(seed));
         DIVERGES_AT.set(None);
-        // A crash or Byzantine behaviour may have suppressed the message.
+        // Skip this seed if the extra message was never sent, which can happen if the node crashed or was Byzantine.
         let Some(&sent_at) = diverging.when_nanos("s1: -> * 1000").first() else { continue };
         seeds += 1;
         let (straight, diverging) = (straight.events.borrow(), diverging.events.borrow());

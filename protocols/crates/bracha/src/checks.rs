@@ -6,8 +6,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{BroadcastId, Message, Value};
 use super::{Bracha, BroadcastState};
 
-/// Returns the broadcasts for which `step` sent a message or delivered a value. These are the only ones that need to be
-/// checked again.
+/// Returns the broadcasts for which the node sent a message or delivered a value during `step`. No other broadcasts
+/// need to be rechecked after this step.
 fn changed_broadcasts<'a>(
     step: &'a Step<'_, Bracha>,
 ) -> impl Iterator<Item = (BroadcastId, Option<&'a BroadcastState>)> + 'a {
@@ -138,7 +138,8 @@ struct DeliveryTracker {
     required: BTreeMap<BroadcastId, NodeSet>,
     /// The broadcasts that must be delivered, but that some running node has not delivered yet.
     undelivered: SortedSet<BroadcastId>,
-    /// The time since which every running node has delivered every required broadcast.
+    /// The time at which the running nodes last finished delivering all required broadcasts, or `None` if a delivery is
+    /// still outstanding.
     since: Option<Time>,
 }
 
@@ -245,8 +246,8 @@ pub struct Validity {
 
 impl LivenessChecker<Bracha> for Validity {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
-        // Require delivery only if this node really sent `Initial`, because a Byzantine node can invent a broadcast in
-        // its name.
+        // Require delivery only if this node really sent the `Initial` message. A Byzantine node can make up a
+        // broadcast and claim that it came from this node.
         let begun = |id: BroadcastId| {
             step.messages().any(|sent| matches!(sent, Message::Initial { .. }) && id_of(sent) == id)
         };

@@ -196,8 +196,8 @@ impl LivenessChecker<Cache> for CacheConvergence {
                 let known = self.copies.entry(step.node).or_default();
                 known.clear();
                 known.extend(copies);
-                // Only this node needs checking: the others matched the database before this step, and have not
-                // changed.
+                // Check only this node. The other nodes' caches matched the database before this step, and the step did
+                // not change them.
                 if self.since.is_some()
                     && known.iter().all(|(key, row)| self.rows.get(key) == Some(row))
                 {

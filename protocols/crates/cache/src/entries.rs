@@ -16,15 +16,15 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns whether the cached row may be older than `version`. This is true of an empty entry, because a message
-    /// that fills it with an older row may still be in flight.
+    /// Returns whether the cached row may be older than `version`. An empty entry always counts as possibly older,
+    /// because a message that would fill it with an older row may still be in flight.
     fn may_be_older(&self, version: u64) -> bool {
         self.row.is_none_or(|row| row.version < version)
     }
 }
 
 impl CacheNode {
-    /// Returns the cached row for `key`, or a lease with which to fill it.
+    /// Returns the cached row for `key`. On a cache miss, returns a lease that allows the caller to fill the entry.
     pub(super) fn get(&mut self, cx: &mut Cx, key: Key) -> Result<Row, Lease> {
         let (now, expires) = (cx.now(), self.expiry(cx));
         if self.entries.get(&key).is_none_or(|entry| now >= entry.expires) {
@@ -56,7 +56,7 @@ impl CacheNode {
         }
     }
 
-    /// Fills an entry, if its lease is valid.
+    /// Stores `row` in the entry for `key`, provided that `lease` is still valid.
     pub(super) fn fill(&mut self, cx: &mut Cx, key: Key, row: Row, lease: Lease) {
         let Some(entry) = self.leased_entry(cx, key, lease) else {
             cx.reached("late_fill");
@@ -70,7 +70,7 @@ impl CacheNode {
         self.entries.insert(key, entry);
     }
 
-    /// Drops the entry for `key` if it may be older than `version`, which also revokes its lease.
+    /// Drops the entry for `key` if it may be older than `version`. Dropping an entry also revokes its lease.
     pub(super) fn invalidate(&mut self, cx: &mut Cx, key: Key, version: u64) {
         if self.entries.get(&key).is_some_and(|entry| entry.may_be_older(version)) {
             cx.reached("invalidated");

@@ -7,7 +7,7 @@ use sim_protocol_parts::ring::{Places, place};
 
 use super::{Config, DATABASE};
 
-/// A fixed hash ring, which memoises the replicas of each position that it looks up.
+/// A hash ring with fixed membership. The result of each replica lookup is memoised.
 #[derive(Clone, Hash, CustomDebug)]
 #[debug("{places:?}")]
 pub(super) struct HashRing {
@@ -25,7 +25,7 @@ impl HashRing {
         Self { places, replica_count, lookups: BTreeMap::new() }
     }
 
-    /// Returns the replicas for position `at`, in clockwise order.
+    /// Returns the nodes that replicate the keys at ring position `at`, in clockwise order.
     pub(super) fn replicas(&mut self, at: u64) -> &Arc<[NodeId]> {
         self.lookups
             .entry(at)

@@ -21,7 +21,8 @@ pub enum ConflictResolution {
 }
 
 impl ConflictResolution {
-    /// Returns the resolved values of `siblings`, in ascending order.
+    /// Resolves the conflict between the concurrent writes in `siblings`, and returns the resulting values in ascending
+    /// order.
     #[must_use]
     pub fn values(self, siblings: &Siblings) -> Vec<u64> {
         let mut values: Vec<u64> = siblings.iter().filter_map(|write| write.value).collect();
@@ -53,7 +54,8 @@ mod tests {
         for (resolve, values) in [
             (ConflictResolution::Siblings, vec![3, 5]),
             (ConflictResolution::Sum, vec![8]),
-            // The timestamps are equal, so the highest node ID wins, and that node deleted the key.
+            // The timestamps are equal, so the write from the node with the highest ID wins. That write deleted the
+            // key.
             (ConflictResolution::LastWriter, vec![]),
         ] {
             assert_eq!(resolve.values(&one), values, "{resolve:?}");

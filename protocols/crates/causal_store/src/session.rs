@@ -32,7 +32,8 @@ impl Session<CausalStore, Command> for CausalContext {
 pub struct OperationResult {
     /// The values, in ascending order.
     pub values: Vec<u64>,
-    /// The version vector of the values. Equality ignores it, because a scenario cannot state it in an expected result.
+    /// The version vector of the values. This field is ignored when results are compared, because a scenario has no way
+    /// to specify an expected version vector.
     pub seen: VersionVector,
 }
 

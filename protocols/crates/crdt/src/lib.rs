@@ -9,8 +9,8 @@
 //! types are:
 //!
 //! * A **G-counter** holds the sum of all increments, and never decreases. A **PN-counter** also supports decrements.
-//! * An **OR-set** holds the elements that have been added and not removed. A removal cancels only the additions that
-//!   its node had received, so a concurrent addition wins.
+//! * An **OR-set** holds the elements that have been added and not removed. Removing an element cancels only the
+//!   additions that the removing node has already seen, so a concurrent addition wins.
 //! * An **LWW-register** holds the latest write. When two writes are concurrent, the one with the earlier timestamp is
 //!   lost.
 //!
@@ -36,12 +36,14 @@
 //!
 //! # Differences from the papers
 //!
-//! * Every node has one object of each type. Their product is also a semilattice, with a single causal context. The
-//!   `type` setting restricts the cluster to one of them.
-//! * Counter and register updates also have dots. This lets checkers determine which updates a replica has received,
-//!   and verify its state against them.
-//! * A replica buffers only the new part of a delta, and never sends it back to its source (Enes et al. 2019).
-//! * A write's timestamp is later than that of every write its node has received, even if the clock is behind.
+//! * Every node has one object of each data type. The objects share a single causal context, and together they also
+//!   form a semilattice. The `type` setting restricts the cluster to one data type.
+//! * Counter and register updates also have unique IDs (dots). This lets checkers determine which updates a replica has
+//!   received, and verify that its state matches those updates.
+//! * When a replica receives a delta, it buffers only the part that it did not already have, and never sends that part
+//!   back to the sender (Enes et al. 2019).
+//! * A node gives each new write a later timestamp than any write that it has received, even if its own clock is
+//!   behind.
 //!
 //! # Read first
 //!

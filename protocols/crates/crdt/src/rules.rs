@@ -13,7 +13,8 @@ use super::{CounterEntry, CrdtState, Dot, DotSet, Flaw, Replica};
 pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw>) -> CounterEntry {
     let joined = ours.join(theirs);
     match flaw {
-        // Bug: comparing net values loses decrements, because a decrement makes the newer entry the smaller one.
+        // Bug: keep the entry with the larger net value. This loses decrements, because after a decrement the newer
+        // entry has the smaller value.
         Some(Flaw::MergesBalances) if theirs.value() > ours.value() => theirs,
         Some(Flaw::MergesBalances) => ours,
         Some(Flaw::AddsUpTallies) => CounterEntry {
@@ -24,14 +25,15 @@ pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw
     }
 }
 
-/// Returns whether a set addition is new to a replica. One that the replica already knows must be ignored, because it
-/// may have been removed since.
+/// Returns whether a replica is seeing this set addition for the first time. An addition that the replica has already
+/// seen must be ignored, because the element may have been removed in the meantime.
 pub(super) fn is_new(addition: Dot, known: &DotSet, flaw: Option<Flaw>) -> bool {
     !known.contains(addition) || flaw == Some(Flaw::RemovedComesBack)
 }
 
-/// Returns the timestamp for a register write: the clock time, raised above every write that the node has seen. The
-/// write therefore replaces the current value even if clocks are wrong.
+/// Returns the timestamp for a register write. This is the current clock time, increased if necessary so that it is
+/// later than every write that the node has seen. The new write therefore replaces the current value even if clocks are
+/// wrong.
 pub(super) fn time_of_write(clock: u64, last: Option<RegisterWrite>, flaw: Option<Flaw>) -> u64 {
     let earliest = last.map_or(0, |last| last.stamp.millis + 1);
     let time = clock.max(earliest);
@@ -60,7 +62,7 @@ impl Replica {
 
 /// Rules for updates.
 impl Replica {
-    /// Returns the ID under which this replica records its updates, which must be unique.
+    /// Returns the ID with which this replica labels its updates. No two replicas may use the same ID.
     pub(super) fn identity(&self) -> NodeId {
         if !self.has_flaw(Flaw::SharesAnIdentity) {
             return self.me;
@@ -96,13 +98,15 @@ impl Replica {
         }
     }
 
-    /// Returns whether to record an addition. An element is added even if it is already present, so that it survives a
-    /// concurrent removal that saw only the earlier addition.
+    /// Returns whether a request to add `element` must be recorded as a new addition. It must be, even if the element
+    /// is already in the set. Otherwise, a concurrent removal that saw only the earlier addition would remove the
+    /// element.
     pub(super) fn adds(&self, element: Key) -> bool {
         !(self.has_flaw(Flaw::IgnoresAddingAgain) && self.state.set.contains(element))
     }
 
-    /// Makes an update durable before the reply. Otherwise a crash could lose the update, and its ID would be reused.
+    /// Makes an update durable before replying to the client. Otherwise, a crash could lose the update, and the node
+    /// would then reuse its ID.
     #[track_caller]
     pub(super) fn make_update_durable(&self, cx: &mut Context<Self>) {
         if !self.has_flaw(Flaw::AnswersBeforeSync) {
@@ -113,7 +117,7 @@ impl Replica {
 
 /// Rules for reads.
 impl Replica {
-    /// Returns the elements to list in a reply, which must be the entire set.
+    /// Returns the elements to send to a client that reads the set. Every element must be included.
     pub(super) fn listed(&self) -> impl Iterator<Item = Key> + '_ {
         self.state.set.iter().skip(usize::from(self.has_flaw(Flaw::SkipsTheFirst)))
     }
@@ -129,8 +133,8 @@ impl Replica {
         }
     }
 
-    /// Returns whether a peer needs the full state because it is missing more deltas than are buffered, for example
-    /// after a crash.
+    /// Returns whether to send a peer the full state instead of deltas. This is necessary if the peer is missing deltas
+    /// that are no longer in this replica's buffer, for example after a crash.
     pub(super) fn needs_full_state(&self, missing: usize, buffered: usize) -> bool {
         missing > buffered && !self.has_flaw(Flaw::TellsOnlyTheLatest)
     }

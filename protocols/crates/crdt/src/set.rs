@@ -4,10 +4,11 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Dot, DotSet, Flaw, rules};
 
-/// An observed-remove set, which stores each element with the additions that no removal has cancelled.
+/// An observed-remove set. For each element, it stores the IDs of the additions that inserted the element and have not
+/// been cancelled by a removal.
 ///
-/// An addition that is in the replica's causal context but not in this set has been removed. This is how a removed
-/// element is distinguished from one that has not arrived yet.
+/// If the replica's causal context contains the ID of an addition but this set does not, then a removal has cancelled
+/// that addition. This is how a replica tells a removed element from an element that it has not received yet.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct OrSet {
     elements: SortedMap<Key, SortedSet<Dot>>,
@@ -37,7 +38,7 @@ impl OrSet {
         self.elements.is_empty()
     }
 
-    /// Returns the additions of `element` that have not been removed.
+    /// Returns the IDs of the additions that inserted `element` and have not been cancelled by a removal.
     pub(super) fn additions(&self, element: Key) -> impl Iterator<Item = Dot> + '_ {
         self.elements.get(&element).into_iter().flatten().copied()
     }
@@ -51,8 +52,9 @@ impl OrSet {
         self.elements.get(&element).is_some_and(|additions| additions.contains(&addition))
     }
 
-    /// Merges `other`, keeping each addition unless one side knows of it but has removed it. Returns the additions that
-    /// this set gained and those that it lost.
+    /// Merges `other` into this set. An addition is dropped if either replica has seen it and then removed it; all
+    /// other additions are kept. Returns the additions that the merge inserted into this set, and the additions that it
+    /// dropped from this set.
     pub(super) fn join(
         &mut self,
         known: &DotSet,

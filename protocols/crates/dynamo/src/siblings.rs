@@ -1,12 +1,13 @@
 //! A key's values and their causal context (Preguiça et al. 2012).
 //!
-//! The causal context is an explicit set of write IDs (*dots*), rather than a version vector as in `causal_store`,
-//! because it can have gaps: a coordinator that is not a replica may have dropped its own earlier writes to the key.
+//! The causal context is stored as an explicit set of write IDs (*dots*). A version vector, as used in `causal_store`,
+//! would not work here because the context can have gaps. Gaps arise when a coordinator is not one of the key's
+//! replicas, and has discarded its own earlier writes to that key.
 
 use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
 
-/// The current values of a key. Concurrent writes leave more than one.
+/// The current values of a key. A key can have several values if it was written concurrently.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
     seen: DotSet,
@@ -14,7 +15,8 @@ pub struct Siblings {
 }
 
 impl Siblings {
-    /// Creates the state that results from a single write with version `dot`, which replaces the writes in `over`.
+    /// Creates the state that results from a single write. `dot` is the write's version, and `over` holds the versions
+    /// that it overwrites.
     #[must_use]
     pub fn written(dot: Dot, over: &DotSet, value: Option<u64>) -> Self {
         let mut copy = Self { seen: over.clone(), values: BTreeMap::new() };
@@ -53,7 +55,7 @@ impl Siblings {
             })
     }
 
-    /// Merges two shared copies, reusing one of them if it already equals the result.
+    /// Merges two reference-counted sets of siblings. If either input already equals the result, it is reused.
     pub(super) fn union(one: &Rc<Self>, other: &Rc<Self>) -> Rc<Self> {
         if Rc::ptr_eq(one, other) || one.subsumes(other) {
             return one.clone();
@@ -94,8 +96,8 @@ mod tests {
     fn a_write_replaces_only_the_values_that_were_seen_whatever_else_its_coordinator_wrote() {
         let dot = |number| Dot { by: NodeId(0), number };
         let mut replica = Siblings::written(dot(1), &DotSet::default(), Some(7));
-        // The second write does not know of the first, as when a coordinator that is not a replica has dropped the key
-        // in between.
+        // The second write's causal context does not include the first write. This happens when the coordinator is not
+        // a replica of the key, and discards the key between the two writes.
         replica.merge(&Siblings::written(dot(2), &DotSet::default(), Some(8)));
         assert_eq!(format!("{replica:?}"), "7 (1/n0), 8 (2/n0)");
         let over = [dot(2)].into_iter().collect();

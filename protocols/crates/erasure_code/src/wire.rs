@@ -8,8 +8,8 @@ use super::Shard;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by:?}")]
 pub struct Version {
-    /// The version number, which is higher than that of every write that finished before this one began. Zero means
-    /// that the object does not exist.
+    /// The version number. A write gets a higher number than every write that finished before it began. Zero means that
+    /// the object does not exist.
     pub number: u64,
     /// The node that coordinated the write.
     pub by: NodeId,
@@ -25,9 +25,9 @@ impl Default for Version {
 /// The shards of an object that one disk stores.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Object {
-    /// The latest version that is known to be complete: a write quorum has its shards.
+    /// The latest version that is known to be complete, meaning that a write quorum of disks has stored its shards.
     pub complete: Version,
-    /// This disk's shards of the complete version and any later ones.
+    /// The shards that this disk holds for the `complete` version and for any later versions.
     pub shards: BTreeMap<Version, Shard>,
 }
 
@@ -36,7 +36,7 @@ pub struct Object {
 pub enum OperationId {
     /// A client's request.
     Request(RequestId),
-    /// A repair of the coordinator's missing shard of this object.
+    /// A repair, in which the coordinator rebuilds its own missing shard of the object with this key.
     Heal(Key),
 }
 
@@ -47,7 +47,7 @@ pub enum Message {
     Find(OperationId, Key),
     /// A disk's response to `Find`.
     Found(OperationId, Object),
-    /// A coordinator sends a disk its shard of a version.
+    /// A coordinator asks a disk to store one shard of the given version of an object.
     Store(OperationId, Key, Version, Shard),
     /// Acknowledges that the disk has stored the shard, or already has a later complete version.
     Stored(OperationId, Version),
@@ -60,7 +60,8 @@ pub enum Message {
 /// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// Triggers sending this node's list of objects to a peer, which then rebuilds any shards that it is missing.
+    /// When this timer fires, the node sends its list of objects to a peer. The peer then rebuilds any shards that it
+    /// is missing.
     Heal,
 }
 

@@ -51,9 +51,10 @@ fn predicted_hops(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
 /// Returns the mean number of hops from a random node to the node closest to a key, averaged over `keys` keys. Each
 /// bucket is assumed to hold `k` random nodes from its range.
 ///
-/// A node's next hop is the closest of the `k` contacts in its first non-empty bucket towards the key. Those contacts
-/// are a random sample of the `m` nodes closest to the key, for some `m`. Each node's expected hop count therefore
-/// depends only on those of closer nodes, and can be computed in order of increasing distance from the key.
+/// To make a hop, a node takes its first non-empty bucket in the direction of the key, and picks whichever of the `k`
+/// contacts is closest to the key. The bucket's contacts are a random sample of the `m` nodes closest to the key, for
+/// some `m`. A node's expected hop count therefore depends only on the hop counts of nodes that are closer to the key,
+/// so the counts can be computed in order of increasing distance.
 pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
     let ids: Vec<Id> = (0..nodes).map(|node| Id::of(NodeId(node))).collect();
     let mean = |key: Id| {
@@ -66,8 +67,8 @@ pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
             let bit = (distances[at] ^ distances[0]).ilog2();
             let end = distances[at] >> bit << bit;
             let fit = distances[..at].partition_point(|distance| *distance < end);
-            // A node with fewer than `k` closer contacts lets that bucket overflow. It then knows every node in the
-            // bucket's range, and needs only one hop.
+            // A bucket may exceed its capacity if the node has fewer than `k` contacts in closer buckets. In that case,
+            // the node knows every node in the bucket's range, so the lookup takes only one hop.
             let subtree =
                 distances[fit..].partition_point(|distance| distance >> bit == end >> bit);
             hops[at] = 1.0;
@@ -82,7 +83,8 @@ pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
     sum / f64::from(keys)
 }
 
-/// Returns the expected value of the earliest element in a sample of `k` drawn from `values` without replacement.
+/// Suppose that `k` elements are drawn from `values` at random, without replacement. Returns the expected value of the
+/// drawn element that has the lowest index.
 fn expected_first_of_sample(values: &[f64], k: usize) -> f64 {
     let (mut left, mut mean) = (1.0, 0.0);
     for (at, value) in values.iter().enumerate() {
@@ -102,7 +104,7 @@ mod tests {
     fn hops_are_a_logarithm_of_the_number_of_nodes() {
         let rounded = |nodes, k| (expected_hops(nodes, k, 200) * 100.0).round() / 100.0;
         assert_eq!(rounded(1, 3), 0.0);
-        // Every node knows all the others, so all but the closest need one hop.
+        // Every node knows every other node, so a lookup takes one hop unless it starts on the node closest to the key.
         assert_eq!(rounded(10, 20), 0.9);
         let grows = |k| expected_hops(1_000, k, 50) - expected_hops(10, k, 50);
         assert!((grows(1) - 100_f64.log2() / 2.0).abs() < 0.3, "each hop settles two bits");

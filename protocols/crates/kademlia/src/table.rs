@@ -13,9 +13,10 @@ pub struct BucketEntry {
     pub contact: Contact,
     /// When the contact's last message arrived.
     pub at: Time,
-    /// Whether a request to the contact has timed out since its last message.
+    /// Whether a request to this contact has timed out since we last heard from it.
     pub silent: bool,
-    /// Whether the contact was added to a full bucket because fewer than `k` contacts were closer.
+    /// Whether the contact was added even though its bucket was full. This is allowed when the closer buckets hold
+    /// fewer than `k` contacts in total.
     pub is_neighbor: bool,
 }
 
@@ -25,14 +26,14 @@ pub struct BucketEntry {
 pub struct Bucket {
     /// The contacts, least recently seen first.
     pub contacts: Vec<BucketEntry>,
-    /// A new contact that did not fit in the bucket, and the old contact that it will replace if a ping goes
-    /// unanswered.
+    /// A new contact that did not fit in the bucket, paired with the existing contact that is being pinged. If the ping
+    /// times out, the new contact replaces the existing one.
     pub(super) waiting: Option<(BucketEntry, Contact)>,
-    /// When a lookup last targeted this bucket's range.
+    /// When this node last looked up an identifier in this bucket's range.
     looked_up: Option<Time>,
 }
 
-/// The outcome of offering a contact to the routing table.
+/// The result of trying to add a contact to the routing table.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum TableUpdate {
     /// The contact was already known, or there was no room for it.
@@ -53,13 +54,14 @@ pub struct RoutingTable {
     flaw: Option<Flaw>,
     /// Bucket `i` holds the contacts whose distance has `i` as its highest set bit.
     buckets: Vec<Bucket>,
-    /// The index of the closest non-empty bucket. With n nodes, only about the last log n buckets are used.
+    /// The index of the closest non-empty bucket. In a network of `n` nodes, roughly the last `log n` buckets have
+    /// contacts, and the rest are empty.
     first_used: usize,
     /// The contact that was evicted in the latest step.
     pub(super) removed: Option<BucketEntry>,
 }
 
-/// Omits `first_used`, which follows from the buckets.
+/// Omits `first_used`, because it can be derived from `buckets`.
 impl fmt::Debug for RoutingTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("RoutingTable")
@@ -123,8 +125,8 @@ impl RoutingTable {
             self.removed = Some(removed);
             return TableUpdate::New;
         }
-        // Let the bucket exceed its capacity while fewer than `k` contacts are closer. The node then knows every node
-        // in its neighbourhood, including the closest nodes to each document that it holds.
+        // Let the bucket exceed its capacity if the closer buckets hold fewer than `k` contacts in total. This ensures
+        // that the node knows all of its near neighbours, including the nodes closest to each document that it stores.
         if closer[self.first_used..].iter().map(|bucket| bucket.contacts.len()).sum::<usize>() < k {
             bucket.contacts.push(BucketEntry { is_neighbor: true, ..seen });
             return TableUpdate::New;
@@ -137,7 +139,7 @@ impl RoutingTable {
         TableUpdate::Ping(first.contact.node, index)
     }
 
-    /// Fills the buckets with random contacts, as in a long-running network.
+    /// Fills the buckets with random contacts, as if the network had already been running for a long time.
     pub(super) fn populate(&mut self, mut others: Vec<Contact>, order: u64, now: Time) {
         others.sort_by_cached_key(|peer| (self.bucket_index(peer.id), content(&(order, peer.id))));
         for contact in others {
@@ -154,13 +156,14 @@ impl RoutingTable {
         }
     }
 
-    /// Handles the timeout of a ping. If the pinged contact has not replied, replaces it with the waiting newcomer and
-    /// returns that newcomer.
+    /// Handles a ping timeout. If the pinged contact has not replied, it is replaced by the contact that was waiting
+    /// for a place in the bucket. Returns the newly added contact, if any.
     pub(super) fn on_ping_timeout(&mut self, index: u8) -> Option<Contact> {
         let bucket = &mut self.buckets[usize::from(index)];
         let (mut newcomer, pinged) = bucket.waiting.take()?;
-        // Being first in the bucket does not prove that the pinged contact failed to reply: it may be the only contact,
-        // or all others may have been seen since. So also check when it was last seen.
+        // Check when the pinged contact was last seen, as well as its position. A reply moves a contact to the back of
+        // the bucket, but it can still be first if it is the only contact, or if all the other contacts were seen more
+        // recently.
         let is_silent = |first: &&BucketEntry| first.contact == pinged && first.at < newcomer.at;
         let first = *bucket.contacts.first().filter(is_silent)?;
         if bucket.contacts.iter().any(|entry| entry.contact == newcomer.contact) {
@@ -178,9 +181,10 @@ impl RoutingTable {
     #[must_use]
     pub fn closest(&self, to: Id, count: usize) -> Vec<Contact> {
         let mut closest = Vec::with_capacity(count + self.config.k());
-        // The contacts in bucket `i` first differ from this node in bit `i`. If the target differs in that bit too,
-        // they are closer to it than this node, and the higher the bit, the closer they are. All other contacts are
-        // farther away.
+        // Visit the buckets in order of their distance from the target. The IDs in bucket `i` first differ from this
+        // node's ID at bit `i`. If the target also differs from this node's ID at that bit, the bucket's contacts are
+        // closer to the target than this node is, and a higher `i` means closer. The contacts in all other buckets are
+        // farther from the target than this node is.
         let difference = self.me.distance(to);
         let closer = (self.first_used..64).rev().filter(|bit| difference >> bit & 1 == 1);
         let farther = (self.first_used..64).filter(|bit| difference >> bit & 1 == 0);
@@ -212,7 +216,8 @@ impl RoutingTable {
         }
     }
 
-    /// Returns the buckets that need a refresh: those beyond the closest contact that have had no recent lookup.
+    /// Returns the indices of the buckets that need a refresh. A bucket needs one if it is farther away than the
+    /// closest contact and no identifier in its range has been looked up recently.
     pub(super) fn outdated(&self, now: Time) -> Vec<u8> {
         let is_outdated = |bucket: &Bucket| {
             bucket.looked_up.is_none_or(|at| now.since(at) >= self.config.refresh)

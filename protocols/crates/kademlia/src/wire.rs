@@ -56,11 +56,12 @@ pub struct OperationId(pub u64);
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
-    /// Requests the receiver's closest contacts to an identifier.
+    /// Asks the receiver for the contacts in its routing table that are closest to the given identifier.
     FindNode(OperationId, Id),
-    /// Requests a document or, if the receiver does not have it, the closest contacts to its key.
+    /// Asks the receiver for a document. If the receiver does not have the document, it replies with the contacts that
+    /// are closest to the document's key.
     FindValue(OperationId, Document),
-    /// The closest nodes that the sender knows.
+    /// A reply that lists the sender's contacts that are closest to the requested identifier.
     Nodes(OperationId, Rc<[Contact]>),
     /// Returns the requested document.
     Value(OperationId, Document),
@@ -79,13 +80,13 @@ pub enum Message {
 /// A timer of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The node joins, or refreshes its buckets.
+    /// Makes the node join the network or refresh its buckets.
     Join,
     /// Checks a lookup for queries that have timed out.
     Lookup(OperationId),
-    /// The timeout for the acknowledgements of a store operation.
+    /// Fires when a store operation has waited too long for its acknowledgements.
     Store(OperationId),
-    /// The timeout for the ping to the oldest contact in this bucket.
+    /// Fires when a ping to a bucket's least recently seen contact times out. The field is the bucket's index.
     Ping(u8),
     /// Republishes replicas and drops expired cached copies.
     Republish,
@@ -111,7 +112,7 @@ pub enum Reply {
     /// The document that was asked for.
     #[debug("{_0:?}")]
     Found(Document),
-    /// None of the closest nodes has the document.
+    /// The document was not found on any of the nodes closest to its key.
     #[debug("nothing")]
     Nothing,
 }

@@ -12,7 +12,8 @@ use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{FencingToken, Reply, Request};
 use super::{LockService, Operation};
 
-/// A lock table that replays committed entries one at a time, because a single step may commit several.
+/// Replays committed log entries on a separate lock table. A node may commit several entries in one step, so they are
+/// replayed one at a time in order to check each of them.
 #[derive(Clone, Default, Hash, Debug)]
 struct TableReplay {
     table: LockTable,
@@ -156,7 +157,7 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
                 _ => None,
             };
             let waited = ended.time.since(operation.invoked.time);
-            // Allow for a manager's clock that runs up to 1 % fast.
+            // Allow 1% of slack, because the lock manager's clock may run fast.
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
@@ -169,7 +170,8 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
     }
 }
 
-/// A manager's replies must match its lock table, and the store's must match the tokens it has seen.
+/// A lock manager's replies must be consistent with its lock table. The store's replies must be consistent with the
+/// fencing tokens that it has seen.
 impl ReplyOracle for LockService {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request) {

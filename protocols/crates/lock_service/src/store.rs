@@ -35,7 +35,8 @@ impl Store {
         if self.is_fenced(token, latest) {
             return cx.reply(id, Reply::Fenced);
         }
-        // Equal tokens come from the same client, whose delayed earlier write must not overwrite a later one.
+        // Writes with the same token come from the same client. Compare their request numbers, so that a delayed write
+        // cannot overwrite a newer write.
         if token != latest || id.number > last.number || !self.written.contains_key(&key) {
             cx.persist(Record::Written { key, token, id });
             self.written.insert(key, (token, id));

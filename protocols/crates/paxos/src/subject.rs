@@ -43,9 +43,9 @@ impl Subject for PaxosSubject {
         NodesByRole::of(cluster).acceptors.len() / 2 + 1
     }
 
-    /// Acceptors that do not propose are interchangeable. Proposers are not, because their IDs break ties between
-    /// ballots. Some flaws remove all symmetry, because they count a duplicate as a reply from the next acceptor in ID
-    /// order.
+    /// Returns whether two nodes are interchangeable. Acceptors that never propose are interchangeable, but proposers
+    /// are not, because their IDs break ties between ballots. With certain flaws enabled, no nodes are interchangeable:
+    /// those flaws count a duplicate reply as if it came from the acceptor with the next ID.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         const BY_NAME: [Flaw; 3] =
             [Flaw::CopiedPromisesCounted, Flaw::ExerciseAsWritten, Flaw::LectureAsWritten];

@@ -6,7 +6,7 @@ use sim_protocol_parts::testing::TestNode;
 use super::flaw::Flaw;
 use super::{Ballot, Config, Paxos, Proposal, Value};
 
-/// A cluster of nodes that have all three roles.
+/// Returns a cluster in which every node is a proposer, an acceptor and a learner.
 pub(super) fn cluster(nodes: usize) -> Cluster<Config> {
     Cluster::new(vec![Config::default(); nodes])
 }

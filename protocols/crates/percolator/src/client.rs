@@ -26,7 +26,7 @@ struct ActiveTransaction {
     /// The nodes that have not answered in this phase.
     awaited: NodeSet,
     start: Timestamp,
-    /// The lists read so far.
+    /// The value of each key that the transaction has read so far.
     found: SortedMap<Key, List>,
 }
 
@@ -38,7 +38,7 @@ enum TransactionPhase {
     Locks,
     End,
     Commits(Timestamp),
-    /// Backing off after a conflict, before starting again.
+    /// The client is backing off after a conflict, and will then restart the transaction.
     Pause,
 }
 
@@ -74,7 +74,8 @@ impl Client<Percolator> for TransactionClient {
             return;
         };
         let Answer::Reply(reply) = answer else { return };
-        // Delayed replies may belong to an earlier attempt, which had a different start timestamp.
+        // Match each reply against the current start timestamp, because a delayed reply may belong to an earlier
+        // attempt.
         let this = running.start;
         let is_this = |start| start == this;
         match (running.phase, reply) {
@@ -144,7 +145,7 @@ impl TransactionClient {
 }
 
 impl ActiveTransaction {
-    /// Enters a phase, and sends its requests.
+    /// Moves the transaction to `phase`, and sends the requests for that phase.
     fn enter(
         &mut self,
         cx: &mut ClientContext<Percolator, TransactionClient>,
@@ -164,7 +165,7 @@ impl ActiveTransaction {
         self.send_requests(cx);
     }
 
-    /// Sends the request of this phase to the nodes that have not answered.
+    /// Sends the current phase's request to each node that has not answered yet.
     fn send_requests(&self, cx: &mut ClientContext<Percolator, TransactionClient>) {
         let start = self.start;
         for node in self.awaited.iter() {
@@ -198,8 +199,8 @@ impl ActiveTransaction {
         cx.set_timer(self.deadline.since(cx.now()).min(after));
     }
 
-    /// Sends the outcome to every node that may hold locks, apart from `except`. It is sent only once, because a node
-    /// that misses it will ask.
+    /// Sends the transaction's outcome to every node that may hold its locks, other than `except`. The message is not
+    /// retried, because a node that misses it will ask for the outcome later.
     fn announce_outcome(
         &self,
         cx: &mut ClientContext<Percolator, TransactionClient>,
@@ -213,14 +214,14 @@ impl ActiveTransaction {
         }
     }
 
-    /// Notes that a node has answered, and returns whether it was the last one.
+    /// Records a reply from node `from`. Returns `true` if all the expected replies have now arrived.
     fn is_last_answer(&mut self, from: NodeId) -> bool {
         self.awaited.remove(from);
         self.awaited.is_empty()
     }
 
-    /// Returns the keys that the transaction must lock: those that it appends to and, if it uses locking reads, those
-    /// that it reads.
+    /// Returns the keys that the transaction must lock. It always locks the keys that it appends to. If it uses locking
+    /// reads, it also locks the keys that it reads.
     fn keys_to_lock(&self) -> impl Iterator<Item = Key> {
         let Transaction { appends, reads, locks } = &self.transaction;
         appends.iter().chain(reads.iter().filter(|_| *locks && !appends.is_empty())).copied()

@@ -13,7 +13,7 @@ use super::wire::{Reply, Timestamp};
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{keys:?} at {at:?}")]
 pub struct SnapshotRead {
-    /// The snapshot to read, which is the transaction's start timestamp.
+    /// The timestamp of the snapshot to read from. This is the transaction's start timestamp.
     pub at: Timestamp,
     /// The keys to read.
     pub keys: Vec<Key>,
@@ -78,7 +78,7 @@ mod tests {
         )
     }
 
-    /// Returns a node on which an append to `x` started at `@1` and committed at `@3`.
+    /// Returns a node on which one transaction has appended to key `x`, with start timestamp 1 and commit timestamp 3.
     fn written(flaw: Option<Flaw>) -> Node {
         let mut node = node(0, flaw);
         node.deliver_request(1, prewrite(1, X, &[7]));

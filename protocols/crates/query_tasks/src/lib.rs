@@ -2,8 +2,9 @@
 //!
 //! # Guarantees
 //!
-//! A query returns the same result as on a single machine: each row counts once, however often its task ran. Queries
-//! complete as long as the coordinator, the exchange and one worker are up.
+//! A query returns the same result as it would on a single machine. Each row is counted exactly once, no matter how
+//! many times its task was executed. Queries complete as long as the coordinator, the exchange and at least one worker
+//! are up.
 //!
 //! # How it works
 //!
@@ -17,7 +18,8 @@
 //!
 //! With `retry: query`, a single timeout discards all outputs and reruns the whole query.
 //!
-//! A restarted coordinator has forgotten its queries. When clients retry, it executes them under new IDs.
+//! The coordinator loses all running queries when it restarts. When the clients retry, it executes their queries again
+//! with new execution IDs.
 //!
 //! # Assumptions
 //!
@@ -29,8 +31,8 @@
 //!
 //! # Differences from Trino
 //!
-//! * A query has a single stage. In Trino, tasks also read the outputs of other tasks, and select attempts by the same
-//!   rule.
+//! * A query has a single stage. In Trino, a task can also read the outputs of other tasks, and it too uses only one
+//!   attempt's output from each of those tasks.
 //! * Trino backs off between attempts, and fails a query once a task has failed four times.
 //! * The table never changes.
 //!
@@ -69,9 +71,9 @@ pub use self::worker::Worker;
 
 sim_protocol_parts::engine!(QueryTasksSubject);
 
-/// The coordinator: the first node.
+/// The ID of the coordinator, which is always the first node.
 pub const COORDINATOR: NodeId = NodeId(0);
-/// The node that stores task outputs, which Trino calls the exchange. All later nodes are workers.
+/// The ID of the node that stores task outputs. Trino calls this the exchange. All nodes with higher IDs are workers.
 pub const EXCHANGE: NodeId = NodeId(1);
 
 type Cx = Context<Node>;

@@ -14,7 +14,7 @@ pub struct ShardState {
     pub(super) locks: SortedMap<Key, Transaction>,
     /// The request number and version of each client's last write.
     pub(super) sessions: SortedMap<ClientId, (u32, Version)>,
-    /// Whether each finished transaction committed.
+    /// For each finished transaction, `true` if it committed and `false` if it aborted.
     pub(super) outcomes: BTreeMap<Transaction, bool>,
 }
 
@@ -45,10 +45,10 @@ impl ShardState {
         }
     }
 
-    /// Splits off the rows starting at `from`, and returns them as the state of a new shard.
+    /// Removes the rows whose keys are greater than or equal to `from`, and returns them as the state of a new shard.
     ///
-    /// The new shard starts in a later epoch, because a row's versions must keep increasing, and because the epoch
-    /// distinguishes the transactions of different coordinators.
+    /// The new shard starts in the next epoch. This ensures that each row's version keeps increasing. It also keeps the
+    /// transactions of different coordinators distinct, since they are told apart by epoch.
     pub(super) fn split(&mut self, from: Key) -> Self {
         Self {
             version: Version { epoch: Epoch(self.version.epoch.0 + 1), length: 0 },
@@ -75,7 +75,8 @@ impl ShardState {
         self.sessions.get(&id.client).is_some_and(|(last, _)| *last >= id.number)
     }
 
-    /// Returns the version that request `id` wrote, if it is the client's last executed write.
+    /// Returns the version that request `id` wrote, or `None` if `id` is not the most recently executed write from its
+    /// client.
     pub(super) fn written(&self, id: RequestId) -> Option<Version> {
         let (last, version) = self.sessions.get(&id.client)?;
         (*last == id.number).then_some(*version)

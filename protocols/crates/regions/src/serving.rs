@@ -138,7 +138,7 @@ impl Server {
         }
     }
 
-    /// Sends the reply through the node that received the request.
+    /// Sends a reply to the client by way of the node that originally received the request.
     fn answer(
         &mut self,
         cx: &mut Cx,

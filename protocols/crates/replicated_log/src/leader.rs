@@ -13,8 +13,8 @@ use super::{CONTROLLER, ReplicatedLog};
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct LeaderState {
-    /// The end of the log when this broker became leader. Earlier records may be committed even if they are above its
-    /// high watermark.
+    /// The log end offset at the time this broker became leader. A previous leader may already have committed the
+    /// records before this offset, even if they are above this broker's high watermark.
     pub(super) start: u64,
     followers: SortedMap<NodeId, FollowerProgress>,
     /// The in-sync replicas in the pending `AlterIsr` request, if any.
@@ -75,7 +75,7 @@ impl Broker {
         self.advance(cx);
     }
 
-    /// Reads the record at `offset`, or the latest readable record if there is no offset.
+    /// Reads the record at `offset`. If `offset` is `None`, reads the latest record that consumers are allowed to see.
     fn consume(&self, cx: &mut Context<ReplicatedLog>, id: RequestId, offset: Option<u64>) {
         let end = self.readable();
         let offset = offset.or_else(|| end.checked_sub(1)).filter(|offset| *offset < end);
@@ -162,7 +162,8 @@ impl Broker {
         }
     }
 
-    /// Records that a follower has replicated `follower_end` records. Returns the highest count that it has reported.
+    /// Notes that a follower has replicated `follower_end` records. Returns the largest number of records that this
+    /// follower has reported so far.
     fn count(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, follower_end: u64) -> u64 {
         let Some(leadership) = &mut self.leadership else { return follower_end };
         let new = FollowerProgress { end: 0, due: leadership.start, waits: false };
@@ -196,7 +197,7 @@ impl Broker {
         }
     }
 
-    /// Sends the latest records to the followers that wait for them.
+    /// Sends the latest records to each follower whose fetch request is being held.
     fn answer_waiting_fetches(&mut self, cx: &mut Context<ReplicatedLog>) {
         let Some(leadership) = &mut self.leadership else { return };
         let mut waiting = Vec::new();
@@ -216,7 +217,7 @@ impl Broker {
         Message::Fetched { epoch, after: follower_end, records, high_watermark }
     }
 
-    /// Commits the records that all in-sync replicas have, and answers their producers.
+    /// Commits the records that have reached every in-sync replica, and acknowledges them to their producers.
     pub(super) fn advance(&mut self, cx: &mut Context<ReplicatedLog>) {
         let Some(leadership) = &self.leadership else { return };
         if self.state.isr.len() < self.config.min_insync_replicas.get() {
@@ -265,8 +266,8 @@ impl Broker {
         }
     }
 
-    /// Handles a new set of in-sync replicas, which may differ from the requested one. Any pending request is dropped,
-    /// because its version is now outdated.
+    /// Handles a change to the set of in-sync replicas. The new set may differ from the set that this leader requested.
+    /// Any pending `AlterIsr` request is dropped, because it refers to an outdated version.
     pub(super) fn on_isr(&mut self, cx: &mut Context<ReplicatedLog>) {
         if let Some(leadership) = &mut self.leadership {
             leadership.requested_isr = None;
@@ -282,7 +283,8 @@ mod tests {
     use super::super::wire::DiskRecord;
     use super::*;
 
-    /// Returns the leader of epoch 5, with one recovered record for each element of `epochs`.
+    /// Returns a broker that is the leader in epoch 5. Its log is recovered from disk, and `epochs` gives the epoch of
+    /// each record in it.
     fn leader(epochs: &[u64], isr: &[u32], flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));
@@ -320,7 +322,7 @@ mod tests {
 
     #[test]
     fn a_follower_with_records_of_an_unknown_epoch_must_remove_them() {
-        // The follower has a record of epoch 2 where this log has one of epoch 1.
+        // The follower's last record is from epoch 2, but the leader's record at the same offset is from epoch 1.
         let diverges = |node: &mut Node| fetches(node, 2, 3, 2);
         let mut node = leader(&[1, 1, 1, 5], &[1, 2], None);
         let shared = "-> n2 Diverged(epoch 5, 3 (epoch 2), shared up to 3 (epoch 1))";

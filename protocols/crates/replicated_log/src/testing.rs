@@ -9,7 +9,7 @@ use super::{Config, Log, ReplicatedLog};
 
 pub(super) type Node = TestNode<ReplicatedLog>;
 
-/// Creates node `me` in a four-node cluster whose first node is the controller.
+/// Creates node `me` of a four-node cluster, in which node 0 is the controller.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }

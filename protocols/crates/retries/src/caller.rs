@@ -19,21 +19,22 @@ pub struct Caller {
 struct PendingCall {
     /// The number of calls made so far.
     attempts: u32,
-    /// When the last call was made or, if it has failed, when it timed out.
+    /// The time at which the latest attempt was sent. If that attempt has timed out, this is the time of the timeout
+    /// instead.
     since: Time,
 }
 
 /// Statistics about a caller's calls since it started.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct RetryStatistics {
-    /// The number of calls for each finished request.
+    /// The number of attempts that each finished request took.
     pub(super) attempts: Vec<u32>,
     /// The time of each retry, and the back-off that preceded it.
     pub(super) retries: Vec<(Time, Duration)>,
 }
 
 impl Config {
-    /// Returns the minimum back-off after `failed` failed calls.
+    /// Returns the minimum time to wait before retrying, given the number of attempts that have failed so far.
     pub(super) fn pause_after(&self, failed: u32) -> Duration {
         Duration::from_nanos(self.base.as_nanos().saturating_mul(1 << (failed - 1).min(16)))
     }
@@ -57,7 +58,7 @@ impl Caller {
         cx.set_timer(Timer::Silence(attempt.id), self.config.timeout);
     }
 
-    /// Completes a request. A reply to any of its attempts counts.
+    /// Completes a request when the service replies, even if the reply is to an earlier attempt.
     pub(super) fn on_answer(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
         if self.calls.contains_key(&attempt.id) {
             cx.cancel_timer(Timer::Silence(attempt.id));
@@ -79,7 +80,7 @@ impl Caller {
         cx.set_timer(Timer::Pause(id), least..=least.saturating_add(self.config.jitter));
     }
 
-    /// Retries a call after its back-off.
+    /// Retries a call once its back-off delay has elapsed.
     pub(super) fn on_pause_over(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
         let Some(&PendingCall { attempts, since }) = self.calls.get(&id) else { return };
         cx.reached("retried");

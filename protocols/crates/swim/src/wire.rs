@@ -2,7 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// The health of a member. Within one incarnation, a later variant overrides an earlier one.
+/// The health of a member. If two updates have the same incarnation number, the variant that is declared later in this
+/// enum takes precedence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Health {
     /// The member is responding.
@@ -13,13 +14,14 @@ pub enum Health {
     Dead,
 }
 
-/// A member's incarnation number and health. A greater status overrides a lesser one.
+/// A member's incarnation number and health. When two statuses conflict, the status that compares greater takes
+/// precedence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{health:?} {incarnation}")]
 pub struct MemberStatus {
     /// The incarnation that this status refers to.
     pub incarnation: u32,
-    /// The health of that incarnation.
+    /// The member's health in that incarnation.
     pub health: Health,
 }
 
@@ -49,7 +51,7 @@ pub enum Payload {
     Ping {
         /// The probe's sequence number, which the acknowledgement repeats.
         number: u32,
-        /// The member that requested this ping, if it is indirect.
+        /// For an indirect ping, the member on whose behalf the ping is sent.
         asked_by: Option<NodeId>,
     },
     /// Asks the receiver to ping a member on the sender's behalf.
@@ -65,7 +67,7 @@ pub enum Payload {
         number: u32,
         /// The member that was pinged.
         of: NodeId,
-        /// The member that requested the ping, if it was indirect.
+        /// For an indirect ping, the member on whose behalf the ping was sent.
         asked_by: Option<NodeId>,
     },
 }
@@ -85,12 +87,12 @@ pub enum Timer {
     Period,
     /// The timeout for a direct ping has expired.
     Timeout,
-    /// The time for refuting a suspicion has expired.
+    /// A suspected member has run out of time to refute the suspicion.
     #[debug("Suspicion({of}, {incarnation})")]
     Suspicion {
         /// The suspected member.
         of: NodeId,
-        /// The suspected incarnation.
+        /// The incarnation number that the member had when it became suspected.
         incarnation: u32,
     },
 }

@@ -1,10 +1,10 @@
-//! The table's invariants. Serializability is checked on the history.
+//! The table's invariants. Serializability is checked separately, against the history of client operations.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{FileId, Files, Message, Node, Record, Snapshot};
 
-/// The snapshots that the catalogue wrote in a step.
+/// Returns the snapshots that the catalogue wrote to disk during `step`.
 fn committed<'a>(step: &Step<'a, Node>) -> impl Iterator<Item = &'a Snapshot> {
     step.records().filter_map(|record| match record {
         Record::Snapshot(_, snapshot) => Some(snapshot),
@@ -63,7 +63,7 @@ impl Invariant<Node> for NoMissingFiles {
 /// `names_are_new`: a query engine never uses the same attempt or file number for two requests, even
 /// after a restart.
 ///
-/// Otherwise a delayed reply could be matched to the wrong attempt, or a file could be overwritten.
+/// If a number were reused, a delayed reply could be matched to the wrong attempt, or a file could be overwritten.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct UniqueFileAndAttemptIds(SortedMap<NodeId, SortedMap<u64, RequestId>>);
 

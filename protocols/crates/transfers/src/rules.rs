@@ -13,8 +13,8 @@ pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {
     if flaw != Some(Flaw::LocksPayerFirst) { ordered } else { (one, other) }
 }
 
-/// A transfer checks the balance while holding the lock, because transfers ahead of it in the queue may have spent the
-/// money since it arrived.
+/// A transfer must check the balance after it acquires the lock. The balance at the time the request arrived may be
+/// stale, because transfers ahead in the queue may have spent the money.
 pub(super) fn balance_to_check(
     request: Request,
     locked: i64,
@@ -27,13 +27,15 @@ pub(super) fn balance_to_check(
     if matches!(request, Request::Transfer { .. }) { on_arrival } else { locked }
 }
 
-/// Reads wait for the lock too, because a transfer may already be visible to clients on its second shard.
+/// Reads must also wait for the account's lock. The transfer that holds the lock may already be visible to clients on
+/// the other shard, so reading without waiting could return a stale balance.
 pub(super) fn waits_for_lock(request: Request, flaw: Option<Flaw>) -> bool {
     !matches!((request, flaw), (Request::Balance(_), Some(Flaw::ReadsLockedAccounts)))
 }
 
 impl Ledger {
-    /// Each transaction is decided only once, although the first shard resends it until it receives the outcome.
+    /// Returns whether the transaction has yet to be decided. The first shard keeps resending a transaction until it
+    /// receives the outcome, and these duplicates must not be decided again.
     pub(super) fn is_new(&self, transaction: &PreparedTransaction, flaw: Option<Flaw>) -> bool {
         let latest = self.latest_lock_number(transaction.first);
         transaction.lock_number > latest

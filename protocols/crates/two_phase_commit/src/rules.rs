@@ -10,7 +10,8 @@ use super::wire::{Outcome, Record};
 use super::{Coordinator, Participant, TwoPhaseCommit};
 
 impl Coordinator {
-    /// A missing vote may be a no, so the transaction aborts.
+    /// Returns the outcome of a transaction when a participant's vote does not arrive. The transaction must abort,
+    /// because that participant may have voted no.
     pub(super) fn outcome_without_vote(&self) -> Outcome {
         if self.flaw != Some(Flaw::SilenceIsConsent) {
             Outcome::Aborted
@@ -19,8 +20,9 @@ impl Coordinator {
         }
     }
 
-    /// Logs a decision durably before it is announced. After a crash, the coordinator presumes that a transaction
-    /// without a logged decision has aborted, and treats a retry of its request as new.
+    /// Writes a decision durably to the log before it is announced. Otherwise a crash could lose the decision: the
+    /// restarted coordinator would presume that the transaction had aborted, and would treat a retry of the request as
+    /// a new transaction.
     #[track_caller]
     pub(super) fn log(&self, cx: &mut Context<TwoPhaseCommit>, outcome: Outcome, decided: Record) {
         let skips_record = self.flaw == Some(Flaw::AbortNotDurable) && outcome == Outcome::Aborted;
@@ -32,8 +34,9 @@ impl Coordinator {
         }
     }
 
-    /// Returns whether to remember a transaction until all participants have acknowledged it. A commit must be
-    /// remembered, or a participant that missed the decision would be told that it aborted.
+    /// Returns whether the coordinator must remember an outcome until all participants have acknowledged it. Commits
+    /// must be remembered. Otherwise, a participant that missed the decision and asks about it later would be told that
+    /// the transaction aborted.
     pub(super) fn remembers(&self, outcome: Outcome) -> bool {
         outcome == Outcome::Committed && self.flaw != Some(Flaw::ForgetsUnacknowledged)
     }
@@ -49,8 +52,8 @@ impl Participant {
         }
     }
 
-    /// Asks for the decision again. A participant in doubt cannot decide alone, since the others may have committed or
-    /// aborted.
+    /// Asks the coordinator for its decision again. A participant that has voted yes cannot decide on its own, because
+    /// it does not know whether the other participants have committed or aborted.
     #[track_caller]
     pub(super) fn wait(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         if !matches!(self.flaw, Some(Flaw::AbortsWhenBlocked | Flaw::CommitsWhenBlocked)) {

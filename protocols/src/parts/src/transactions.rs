@@ -29,11 +29,11 @@ pub struct Transaction {
     pub locks: bool,
 }
 
-/// The value of a key: the transactions that have appended to it, in order.
+/// The value of a key, which lists the IDs of the transactions that have appended to it, in order.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct List(pub Arc<[RequestId]>);
 
-/// The keys that a transaction read, with their lists.
+/// The keys that a transaction read, each paired with the list that the read returned.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct ReadResults(pub Vec<(Key, List)>);
 
@@ -47,8 +47,8 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
     ..Operations::NONE
 };
 
-/// Creates a checker for an isolation level. `required_order` selects the ordering that must also be respected, such as
-/// real time.
+/// Creates a checker for an isolation level. `required_order` adds a constraint on the order of transactions, such as
+/// real-time order.
 #[must_use]
 pub fn consistent(
     level: ConsistencyModel,
@@ -72,7 +72,8 @@ impl List {
     }
 }
 
-/// Generates a transaction over two random keys, or over one if they coincide.
+/// Generates a transaction over two randomly chosen keys. If the same key is chosen twice, the transaction uses only
+/// that key.
 fn draw(
     operation: usize,
     scope: OperationBounds,
@@ -156,7 +157,7 @@ fn reading(
     }
 }
 
-/// Prints the transaction in script syntax.
+/// Formats the transaction as it would be written in a scenario's script.
 impl fmt::Debug for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names =
@@ -178,7 +179,7 @@ impl fmt::Debug for List {
     }
 }
 
-/// Prints the results in script syntax.
+/// Formats the results as they would be written in a scenario's script.
 impl fmt::Debug for ReadResults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lists: Vec<String> =

@@ -52,16 +52,17 @@ use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 pub trait Specification: 'static {
     /// The name to pass to `--model`.
     const NAME: &'static str;
-    /// The names of the functions. The model is detected automatically if a history calls only these.
+    /// The names of the data type's functions. This model is selected automatically for a history that calls no other
+    /// functions.
     const FUNCTIONS: &'static [&'static str];
     /// The state of one object. The initial state is the default value.
     type State: Clone + Default + Eq + Hash + fmt::Debug;
 
     /// Applies a call, and returns the new state and the result.
     ///
-    /// A function without a result should return `Nil`. That also matches a recorded result that repeats the argument,
-    /// which is Jepsen's convention. A call whose condition fails, such as an unsuccessful compare-and-set, should
-    /// return `Value::Name("declined")`.
+    /// A function that has no result should return `Nil`. Jepsen records the argument as the result of such a call, so
+    /// `Nil` also matches a recorded result that equals the argument. A call whose condition fails, such as an
+    /// unsuccessful compare-and-set, should return `Value::Name("declined")`.
     fn apply(state: &Self::State, function: &str, argument: &Value) -> (Self::State, Value);
 }
 
@@ -196,7 +197,8 @@ fn check<S: Specification>(
     })
 }
 
-/// Translates a call and its result. Returns `None` if the call had no effect.
+/// Converts a recorded call and its result into the form that the linearizability checker uses. Returns `None` if the
+/// call had no effect.
 fn translate<S: Specification>(
     recorded: &RecordedHistory,
     call: &Call,
@@ -213,7 +215,7 @@ fn translate<S: Specification>(
     }
     let (response, repeats) = match result {
         CallResult::Declined => (Some(Value::Name("declined".to_owned())), false),
-        // A counter that was never written reads as nil in many stores.
+        // Many stores return nil for a counter that has never been written, so treat nil as zero.
         CallResult::Value(Symbol::NIL)
             if name == "read" && Model::specified::<S>().is_built_in_counter() =>
         {

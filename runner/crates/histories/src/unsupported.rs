@@ -35,7 +35,8 @@ fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
             "the file is test.jepsen, Jepsen's binary record of a whole test",
             "pass the history.edn or jepsen.log in the same folder",
         ),
-        // Without a byte order mark, ASCII text in UTF-16 has a zero in every other byte.
+        // Detect UTF-16 either by its byte order mark, or by the zero that appears in every other byte when it encodes
+        // ASCII text.
         [0xff, 0xfe, ..]
         | [0xfe, 0xff, ..]
         | [0, 1..=255, 0, 1..=255, ..]

@@ -14,10 +14,10 @@ const MIB: u64 = 1 << 20;
 /// The address range of the main thread's stack. The unmapped gaps around it catch overflows.
 pub(crate) const STACK: Range<u64> = GUEST_END - 9 * MIB..GUEST_END - MIB;
 
-/// The vDSO is in the gap above the stack.
+/// The address of the vDSO, which is placed in the gap above the stack.
 pub(crate) const VDSO: u64 = GUEST_END - MIB / 2;
 
-/// New mappings are placed downwards from the end of this range.
+/// The address range available for new mappings. They are allocated from the top down.
 const MAPPINGS: Range<u64> = 0x1_0000..STACK.start - MIB;
 
 /// The load address of a position-independent executable.
@@ -30,7 +30,7 @@ pub(crate) enum MemoryBacking {
     Private(Tid),
     /// The shared anonymous mapping with this number.
     Anonymous(u64),
-    /// A System V segment.
+    /// A System V shared memory segment.
     Segment(i32),
     File(InodeId),
 }

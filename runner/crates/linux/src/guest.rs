@@ -1,4 +1,4 @@
-//! A machine with its running programs, and its interface to the simulation.
+//! A simulated Linux machine, and the interface through which the simulation runs programs on it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -24,10 +24,10 @@ use crate::termination::{SyscallError, Termination};
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
 
-/// The id of the first program's process.
+/// The process ID of the first program that is started.
 const FIRST_PID: Tid = 100;
 
-/// The id of the guest's user and group.
+/// The user ID and group ID under which guest programs run.
 pub(crate) const USER: u32 = 1_000;
 
 /// The configuration of a simulated Linux machine.
@@ -39,7 +39,7 @@ pub struct GuestOptions {
     pub node: u32,
     /// Additional read-only files, by absolute path.
     pub files: BTreeMap<String, String>,
-    /// Whether the machine runs a server, which gets a larger disk and coarser timers.
+    /// Whether the machine runs a server. If so, it gets a larger disk and lower-resolution timers.
     pub is_server: bool,
     /// If set, syncing a file does not make its directory entry durable.
     pub strict_fsync: bool,
@@ -66,7 +66,7 @@ pub struct Command {
     pub is_server: bool,
 }
 
-/// A program that the simulation has started, with all the processes that descend from it.
+/// Identifies a job, which consists of a program started by the simulation and all of its descendant processes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct JobId(pub(crate) Tid);
 
@@ -96,7 +96,7 @@ pub struct Guest {
     pub(crate) zombies: BTreeMap<Tid, Zombie>,
     /// The threads of all processes.
     pub(crate) threads: BTreeMap<Tid, Thread>,
-    /// The running thread, or the one that ran last and may since have exited.
+    /// The thread that is running or that ran most recently. It may already have exited.
     pub(crate) current: Tid,
     pub(crate) last_tid: Tid,
 }
@@ -173,7 +173,7 @@ impl Guest {
         Ok(JobId(pid))
     }
 
-    /// Sends `SIGTERM` to the first process of a job, if that is still running.
+    /// Sends `SIGTERM` to a job's main process if it is still running.
     pub fn terminate(&mut self, job: JobId) {
         self.signal_from_kernel(job.0, libc::SIGTERM);
     }
@@ -196,7 +196,7 @@ impl Guest {
         self.sockets.network.on_packet(from, packet);
     }
 
-    /// Removes and returns the packets for other machines.
+    /// Removes and returns the packets that are waiting to be sent to other machines.
     pub fn take_packets(&mut self) -> Vec<(NodeId, Packet)> {
         std::mem::take(&mut self.sockets.outgoing)
     }
@@ -210,7 +210,7 @@ impl Guest {
     }
 }
 
-/// Fills a new file system, and returns the home directory.
+/// Populates a new file system with its initial files, and returns the inode of the home directory.
 fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &[Call]) -> sim_os::Result<InodeId> {
     image::install_builtins(fs, options)?;
     let home = fs.resolve(InodeId::ROOT, image::HOME, true)?;

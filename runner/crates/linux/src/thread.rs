@@ -1,4 +1,4 @@
-//! Guest threads, which are saved register sets rather than real threads.
+//! The threads of guest programs. Each is represented by a set of saved registers, and has no host thread of its own.
 
 use sim_os::SyncTicket;
 
@@ -54,7 +54,7 @@ pub(crate) struct SyscallState {
     pub(crate) deadline: Option<u64>,
     /// The number of bytes written so far.
     pub(crate) written: u64,
-    /// The sync that the call has started.
+    /// Identifies the disk sync that this call has started, if any.
     pub(crate) ticket: Option<SyncTicket>,
     /// The thread or process that the call has created.
     pub(crate) child: Option<Tid>,
@@ -62,7 +62,7 @@ pub(crate) struct SyscallState {
     pub(crate) paths: Vec<String>,
 }
 
-/// The event that a thread is blocked on, in addition to its deadline and signals.
+/// The event that a blocked thread is waiting for. The wait may also end because of a timeout or a signal.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum WaitCondition {
     /// Waits only for the deadline or a signal.
@@ -79,6 +79,6 @@ pub(crate) enum WaitCondition {
     Child,
     /// Waits until the given `vfork` child calls `execve` or exits. Signals cannot interrupt this.
     Vfork(Tid),
-    /// The awaited futex or child event has occurred.
+    /// The wait is over: the futex wake-up or child process event that the thread was waiting for has occurred.
     Woken,
 }

@@ -1,4 +1,4 @@
-//! Parses replies to clients, and validates them against the workload's schema.
+//! Parses the replies that nodes send to clients, and validates them against the workload's schema.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -11,7 +11,8 @@ use crate::wide;
 /// The result of an operation.
 #[derive(Clone, PartialEq, Eq)]
 pub enum OperationResult {
-    /// The value that the reply carries; `null` if it is a plain acknowledgement, or if a key does not exist.
+    /// The value in the reply. This is `null` if the reply is a plain acknowledgement, or if the requested key does not
+    /// exist.
     Value(Value),
     /// The reply does not match the schema for its request. Contains the reason and the reply's text.
     ///
@@ -50,8 +51,9 @@ impl OperationResult {
             let Some(code) = fields.get("code").and_then(Value::as_u64) else {
                 return malformed("an error needs a whole number as its `code`");
             };
-            // A read of a missing key succeeds with `null`. Maelstrom treats it as a failed read, but Maelstrom never
-            // crashes nodes. Here a crash can lose a key, so the result must be checked.
+            // Treat a read of a missing key as a successful read of `null`, so that the result gets checked. Maelstrom
+            // treats it as a failed read, but Maelstrom never crashes nodes, whereas here the key may have been lost in
+            // a crash.
             if code == NO_SUCH_KEY && matches!(operation, Operation::Read(_)) {
                 return ReplyOutcome::Done(Self::Value(Value::Null));
             }
@@ -102,8 +104,9 @@ impl OperationResult {
         let is_allowed = |name: &str, other: &Value| match (operation, name) {
             // These operations are not part of Maelstrom, so their replies may have extra fields.
             (Operation::Acquire | Operation::Get(..) | Operation::Propose(..), _) => true,
-            // The `broadcast` and `g-set` workloads send the same read request. A reference solution with no data and
-            // no configured `workload` cannot tell them apart, so allow both reply fields if they are empty.
+            // The `broadcast` and `g-set` workloads send the same read request, but expect different reply fields. A
+            // reference solution cannot tell which workload is running if it has no data yet and `workload` is not
+            // configured. A reply may therefore contain both fields, as long as they are empty.
             (Operation::Messages(_) | Operation::Elements(_), "messages" | "value") => {
                 *other == value && value.as_array().is_some_and(Vec::is_empty)
             }
@@ -123,7 +126,8 @@ fn entries(value: &Value) -> Option<impl Iterator<Item = &Value>> {
     Some(value.as_object()?.values())
 }
 
-/// Returns whether the value is a list. Go encodes an empty list as `null`, which Maelstrom accepts.
+/// Returns whether the value is a list. `null` also counts, because Go encodes an empty list that way and Maelstrom
+/// accepts it.
 fn is_list(value: &Value) -> bool {
     value.is_array() || value.is_null()
 }

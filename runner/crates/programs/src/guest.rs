@@ -20,7 +20,7 @@ use crate::program::WasiModule;
 use crate::running::{RunningProgram, Termination};
 use crate::wasi::WasiState;
 
-/// The instruction and stack limits, which the interpreter and the compiler each enforce with their own mechanism.
+/// The limits on instruction count and stack size. The interpreter and the compiler enforce them in different ways.
 const MAX_INSTRUCTIONS: u64 = WasmLimit::Instructions.maximum();
 const MAX_STACK: usize = WasmLimit::Stack.maximum() as usize;
 
@@ -63,10 +63,10 @@ pub(crate) struct WasiProcess {
     instance: Box<dyn Instance>,
 }
 
-/// An instantiated module in one of the runtimes.
+/// A WebAssembly module that has been instantiated by either the interpreter or the compiler.
 trait Instance {
-    /// Resumes the program if its blocked call has completed, and runs it until it blocks again. Must not be called
-    /// after the program has ended.
+    /// If the call on which the program is blocked has completed, resumes the program and runs it until it blocks
+    /// again. This must not be called after the program has ended.
     fn resume(&mut self) -> Result<(), Termination>;
 }
 
@@ -90,8 +90,8 @@ impl WasiProcess {
         disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
-        // Directories are not stored on the disk, because the extra writes would stop failures saved by earlier
-        // versions from replaying.
+        // Do not store directories on the disk. Doing so would add disk writes, and failures that were saved by earlier
+        // versions of `sim` would no longer replay.
         let settings = FileSystemSettings {
             sync_covers_names: options.fsync == FsyncSemantics::Ext4,
             stores_directories: false,
@@ -151,7 +151,8 @@ impl RunningProgram for WasiProcess {
     }
 }
 
-/// A runtime-independent trap, so that a failure has the same message in both runtimes.
+/// A WebAssembly trap. Both runtimes convert their own traps to this type, so that they report the same message for the
+/// same failure.
 #[derive(Clone, Copy)]
 enum Trap {
     Unreachable,

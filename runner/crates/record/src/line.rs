@@ -13,7 +13,7 @@ pub(crate) struct TraceLine {
     pub(crate) sort: LineKind,
     pub(crate) line_style: LineStyle,
     pub(crate) request: Option<RequestId>,
-    /// The number of receivers of the message that this line sends.
+    /// If this line shows a message being sent, the number of recipients.
     pub(crate) receivers: usize,
     pub(crate) fates: Vec<(Endpoint, NetworkFault)>,
     /// Whether the line is omitted from summaries.
@@ -27,7 +27,7 @@ pub(crate) enum LineStyle {
     Plain,
     /// A detail that can be skipped.
     Dim,
-    /// The name of the acting node or client.
+    /// The name of the node or client that performs the action.
     Strong,
     /// A notable event: a role change, a coverage point or a log message.
     Milestone,
@@ -59,7 +59,7 @@ pub(crate) enum LineKind {
     Violation,
 }
 
-/// A fault that the network imposes on a message.
+/// A network fault that affects a single message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum NetworkFault {
     Lost,
@@ -132,8 +132,9 @@ impl TraceLine {
 
 /// Replaces control characters, which could break the layout or be interpreted by the terminal.
 fn printable(text: String) -> String {
-    // This is a hot path and control characters are rare, so first scan for their leading UTF-8 bytes. A slice pattern
-    // is far cheaper than an iterator in unoptimised builds.
+    // This is a hot path and control characters are rare, so first check for any byte that could start a control
+    // character in UTF-8. The loop uses a slice pattern because that is far cheaper than an iterator in unoptimised
+    // builds.
     let mut rest = text.as_bytes();
     while let [byte, later @ ..] = rest {
         if matches!(byte, 0..0x20 | 0x7f | 0xc2) {
@@ -144,7 +145,7 @@ fn printable(text: String) -> String {
     text
 }
 
-/// The leading identifier of a formatted value.
+/// Returns the identifier at the start of `text`.
 fn first_word(text: &str) -> &str {
     let end = text.find(|letter: char| !letter.is_alphanumeric() && letter != '_');
     &text[..end.unwrap_or(text.len())]

@@ -1,4 +1,5 @@
-//! The result of each property over a sweep. Both the report's rows and the verdict are derived from these.
+//! Computes each property's overall result across the runs of a sweep. These results determine both the rows of the
+//! report and the final verdict.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -25,7 +26,7 @@ pub struct PropertyResult {
     pub broken: u64,
     /// The number of runs in which the checker gave up.
     pub undecided: u64,
-    /// The total number of hits, for coverage points.
+    /// For a coverage point, the total number of times that it was reached.
     pub times: u64,
 }
 
@@ -69,7 +70,7 @@ pub enum ExpectationStatus {
     Broken,
     /// An expected event never happened.
     Unmet,
-    /// Too few runs checked the property.
+    /// The property was checked in too few runs to draw a conclusion.
     NotJudged,
     /// The checker gave up in some runs, and found no violation in the others.
     Undecided,
@@ -94,7 +95,8 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
     let mut rows: Vec<PropertyResult> = Vec::new();
     rows.extend(expectations.always.iter().map(|property| always(summary, property)));
-    // The script and the built-in properties are checked even if the scenario does not list them.
+    // The script's expected results and the built-in properties are always checked, so they may need a row even if the
+    // scenario does not list them.
     let listed = |property: &str| {
         expectations.always.contains(&property)
             || summary.is_lesson(property)
@@ -163,7 +165,8 @@ fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
     PropertyResult { tense: ExpectationKind::Sometimes, how, runs, times, ..always(summary, point) }
 }
 
-/// Checks that enough runs reached a coverage point. A shortfall only counts as unmet once enough seeds have run.
+/// Checks that enough runs reached a coverage point. If too few did, the expectation is reported as unmet only if the
+/// sweep was large enough to draw that conclusion.
 fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> PropertyResult {
     let row = sometimes(summary, point);
     let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
@@ -174,8 +177,8 @@ fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> Property
     PropertyResult { tense: ExpectationKind::Often, how, ..row }
 }
 
-/// Checks that a measured value is in its expected range. An estimate from few seeds is imprecise, so a value outside
-/// the range only counts as unmet once enough seeds have run.
+/// Checks that a measured value is in its expected range. Estimates from small sweeps are imprecise, so an out-of-range
+/// value fails the expectation only if enough seeds were run.
 fn measured(summary: &Summary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
     let how = match found.value() {
         Some(value) if expected.includes(value) => ExpectationStatus::Held,

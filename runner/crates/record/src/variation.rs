@@ -1,4 +1,5 @@
-//! Lists the decisions of a run, and describes variations of the run that override some of them.
+//! Records the random decisions made during a run, and defines variations, which repeat a run with some of those
+//! decisions overridden.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -37,7 +38,7 @@ impl RunVariation {
 pub struct RandomDecision {
     /// The decision and its outcome.
     pub chosen: ScheduledDecision,
-    /// The number of alternatives for a choice, or zero for other kinds of decisions.
+    /// If the decision chose among several alternatives, this is the number of alternatives. Otherwise it is zero.
     pub of: u64,
     /// The 1-based number of the engine event in which the decision was made.
     pub event: u64,
@@ -48,14 +49,15 @@ pub struct RandomDecision {
 /// The former name of [`RandomDecision`], kept for backward compatibility.
 pub use self::RandomDecision as Decision;
 
-/// Records the decisions of a run, after the schedule has been applied.
+/// Records the final outcome of each random decision in a run, including any override from the scenario's schedule.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
     messages: BTreeMap<TrafficHeader, u64>,
     timers: BTreeMap<(MachineId, String), u64>,
     syncs: BTreeMap<MachineId, u64>,
     choices: BTreeMap<MachineId, u64>,
-    /// The decisions of the current event, each with its number of alternatives.
+    /// The decisions made while handling the current event, each paired with the number of alternatives that were
+    /// available.
     open: Vec<(ScheduledDecision, u64)>,
     noted: Vec<RandomDecision>,
 }
@@ -67,8 +69,8 @@ impl DecisionRecorder {
     }
 }
 
-/// Converts the outcome of sending a message into a scheduled decision. Returns `None` if the link was cut, because
-/// that depends on the faults rather than on chance.
+/// Converts a message's delivery outcome into a scheduled decision. Returns `None` if the link was cut, because in that
+/// case a fault determined the outcome and no random decision was involved.
 pub(crate) const fn chosen_fate(
     sent: &TrafficHeader,
     nth: u64,

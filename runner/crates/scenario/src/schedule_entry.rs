@@ -12,7 +12,7 @@ use sim_text::names::{self, Names};
 /// The keys and values of a schedule entry, such as `message: A -> B Vote#3` and `delay: 5ms`.
 pub type ScheduleEntryFields = Vec<(&'static str, String)>;
 
-/// The `kept` and `torn` keys, which describe the writes that survived a crash.
+/// Returns the `kept` and `torn` fields of a schedule entry, which describe the disk writes that survived a crash.
 fn left(left: &Left) -> ScheduleEntryFields {
     let torn = left.torn.then(|| ("torn", String::from("true")));
     [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
@@ -70,7 +70,7 @@ pub fn entry_of(
     }
 }
 
-/// The name of a step in scenario syntax.
+/// Returns the name of a step as it is written in a scenario file.
 pub fn step_name(step: &StepName, messages: &[&'static str]) -> String {
     match step {
         StepName::Start => "start".into(),
@@ -87,7 +87,8 @@ pub fn as_node(pairs: &[(&str, String)]) -> Node {
     map(pairs.iter().map(|(key, text)| (*key, scalar(text.as_str()))))
 }
 
-/// Builds the schedule entry that crashes a node during a step, once `after` of the step's effects have been applied.
+/// Builds a schedule entry that crashes a node in the middle of a step. `after` is the number of the step's effects
+/// that are applied before the crash.
 pub fn mid_step_crash(node: &str, step: &str, after: usize, lasting: Option<Duration>) -> Node {
     let when = map([("step", scalar(step)), ("after_effect", scalar(after.to_string()))]);
     let mut crash = map([("crash", scalar(node))]);

@@ -18,7 +18,7 @@ use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
 
 const DOUBT: Style = AnsiColor::Magenta.on_default().bold();
 
-/// A checked history, with everything that its report shows.
+/// The result of checking a history, along with all the other data needed for the report.
 pub struct CheckedHistory {
     /// The name of the file, as shown to the user.
     pub file: String,
@@ -31,13 +31,14 @@ pub struct CheckedHistory {
     pub consistency: Guarantee,
     /// The result of the check.
     pub verdict: Verdict,
-    /// Why the verdict is unknown, if it is.
+    /// If the check was inconclusive, the reason for that.
     pub why: String,
     /// The assumptions that the verdict depends on.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, but that a user may want to know about.
     pub notes: Vec<Explanation>,
-    /// After a violation, the strongest common consistency model that the history satisfies.
+    /// If the check found a violation, this is the strongest of the commonly used consistency models that the history
+    /// still satisfies.
     pub keeps: Option<Guarantee>,
     /// All anomalies, if `--anomalies` was passed.
     pub anomalies: Vec<Explanation>,
@@ -57,7 +58,7 @@ pub struct ModelsByVerdict {
 }
 
 impl ModelsByVerdict {
-    /// The non-empty lists, with their headings.
+    /// Iterates over the non-empty lists of models, pairing each list with its heading in the report.
     fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let lists = [
             ("Consistency models violated", &self.ruled_out),
@@ -122,7 +123,8 @@ pub fn text(checked: &CheckedHistory) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-/// Groups anomalies by kind, as (kind, count, explanation of the first).
+/// Groups anomalies by kind. For each kind, returns its name, the number of occurrences, and the explanation of the
+/// first occurrence.
 fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
     let mut kinds: Vec<(&str, usize, &str)> = Vec::new();
     for Explanation { anomaly, because, .. } in found {
@@ -153,7 +155,7 @@ fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
 
 /// Formats the list of all anomalies, with the location and explanation of each.
 fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
-    // A single anomaly has already been shown with the verdict.
+    // Omit the list if there is only one anomaly, because that anomaly has already been shown with the verdict.
     if anomalies.len() < 2 {
         return Vec::new();
     }
@@ -265,7 +267,7 @@ pub fn json(checked: &CheckedHistory) -> Json {
     object
 }
 
-/// Adds an anomaly and the operations that prove it to a JSON object.
+/// Adds fields to `object` that describe an anomaly and the operations that demonstrate it.
 fn evidence(object: &mut Json, found: &Explanation) {
     let operation =
         |FormattedOperation { process, line, returned, words, .. }: &FormattedOperation| json!({ "process": process, "line": line, "returned": returned, "operation": words });

@@ -65,7 +65,7 @@ fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
     }
 }
 
-/// The key whose entries are always written on one line each.
+/// Each list item under this key is written on a single line, regardless of its length.
 const SCRIPT: &str = "script";
 
 /// Whether a value is a list of maps, such as a list of faults. Such lists are always written in block style.
@@ -73,7 +73,8 @@ fn is_list_of_maps(node: &Node) -> bool {
     node.items().iter().any(|item| matches!(item.value, Value::Map(_)))
 }
 
-/// Writes the entries of a map, indented to `column`. `first` replaces the indentation of the first line.
+/// Writes the entries of a map, indented to `column`. The first line starts with the prefix `first` instead of the
+/// usual indentation.
 fn block(out: &mut String, entries: &[(Node, Node)], column: usize, first: &str) {
     let indent = " ".repeat(column);
     for (place, (key, value)) in entries.iter().enumerate() {
@@ -127,7 +128,8 @@ const fn is_scalar(node: &Node) -> bool {
     matches!(node.value, Value::Null | Value::Scalar { .. })
 }
 
-/// Formats a scalar, quoting it if the context requires that.
+/// Formats a scalar, adding quotes if needed. `in_brackets` says whether the scalar is inside a flow collection, where
+/// the quoting rules differ.
 fn word(node: &Node, in_brackets: bool) -> String {
     match &node.value {
         Value::Scalar { text, quoted } => {

@@ -27,8 +27,9 @@ pub(super) fn draw(
     Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
 }
 
-/// Records the run again, this time with the key state fields ("highlights") that the protocol selects for the
-/// timeline. Returns `None` if the trace already has them, if it has no node states, or if the second run differs.
+/// Repeats the run in order to record its "highlights", which are the state fields that the protocol chooses to show on
+/// the timeline. Returns `None` if the trace already has highlights or contains no node states, or if the second run
+/// differs from the first.
 fn with_highlights(origin: &RunOrigin<'_>, run: &RunTrace) -> Option<RunTrace> {
     if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
         return None;

@@ -1,7 +1,8 @@
 //! Small programs that must produce the same output on tokio and on sim-tokio.
 //!
-//! `cargo test` runs them on sim-tokio in this folder, and on the real tokio in `real/`. Both compare the output with
-//! `notes.txt`. The real tokio is the reference: `BLESS=1 cargo test` in `real/` regenerates that file.
+//! Run `cargo test` in this folder to test the programs on sim-tokio, or in `real/` to test them on the real tokio. In
+//! both cases, the output is compared with `notes.txt`. That file holds the real tokio's output; to regenerate it, run
+//! `BLESS=1 cargo test` in `real/`.
 
 mod files;
 mod select;

@@ -28,7 +28,8 @@ pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
     fs.set_date(nanos(date));
     let mounted = fs.install("tmp", BuiltinEntry::Directory).and_then(|()| fs.mount(disk));
     mounted.expect("only a limit can make mounting fail");
-    // A fixed seed is fine. The generator only backs the random device, which this file system does not have.
+    // A fixed seed is fine, because this generator is only used for the random device, and this file system has no such
+    // device.
     Machine::new(fs, ChaCha8Rng::seed_from_u64(0))
 }
 
@@ -68,7 +69,8 @@ pub(super) fn at<T>(
     on_disk(format_args!("{path:?}"), |machine| operation(machine, path))
 }
 
-/// Runs a file system operation. Errors include `what`, and make clear that they concern the simulated disk.
+/// Runs a file system operation. If it fails, the error message includes `what` and says that the error came from the
+/// simulated disk.
 pub(super) fn on_disk<T>(
     what: fmt::Arguments<'_>,
     operation: impl FnOnce(&mut Machine) -> sim_os::Result<T>,
@@ -96,7 +98,7 @@ impl OpenFile {
         })
     }
 
-    /// Applies an operation to the open file, which has its own position and flags.
+    /// Runs `operation` on this file's handle, which tracks the file position and open flags.
     pub(super) fn call<T>(
         &self,
         operation: impl FnOnce(&mut Machine, sim_os::FileHandle) -> sim_os::Result<T>,

@@ -157,8 +157,8 @@ macro_rules! receivers {
             }
 
             pub async fn recv(&mut self) -> Option<T> {
-                // Only add a random delay if a message is ready. Otherwise, the task has to wait anyway, and can be
-                // delayed when it is woken.
+                // Add a random delay only if a message is already waiting. If the channel is empty, the task blocks
+                // anyway, and the scheduler can delay it when it wakes up.
                 if !self.is_empty() {
                     delay::before("Receiver::recv").await;
                 }

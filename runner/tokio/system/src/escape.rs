@@ -1,4 +1,4 @@
-//! Describes calls that would affect the real machine.
+//! Describes `libc` calls that would escape the simulation and affect the real machine.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -11,15 +11,15 @@ pub enum Escape<'a> {
     Read(&'a Path),
     /// Create, change or remove a file or directory.
     Write(&'a Path),
-    /// Give a socket a local address.
+    /// Bind a socket to a local address.
     Bind(&'a Address),
     /// Connect or send to an address.
     Send(&'a Address),
     /// Start a thread.
     Thread,
-    /// Start a process, with its program if the call names one.
+    /// Start a process. Contains the path of the program, if the call specifies it.
     Process(Option<&'a Path>),
-    /// Block the thread for a limited time. If refused, the call times out immediately.
+    /// Block the thread for a limited time. If the simulator does not allow the call, it times out immediately.
     Sleep,
 }
 
@@ -42,11 +42,12 @@ impl std::fmt::Display for Address {
     }
 }
 
-/// A call after which the simulation cannot continue, because C functions cannot unwind.
+/// A `libc` call that ends the simulation. It cannot be turned into a recoverable panic, because panics cannot unwind
+/// through C functions.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum FatalCall {
-    /// The thread has waited this long for another one, in real time.
+    /// The thread has been blocked waiting for another thread for this much real time.
     Blocked(std::time::Duration),
     /// The program called libc's `exit` with this code.
     Exit(i32),

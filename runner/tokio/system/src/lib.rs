@@ -56,24 +56,27 @@ pub trait System: Sync {
     fn allows(&self, _function: &'static str, _escape: Escape<'_>) -> bool {
         true
     }
-    /// Advances the clocks to the end of a wait that was refused.
+    /// Called when a real sleep or timed wait was not allowed. Advances the simulated clocks as if the wait had taken
+    /// place.
     fn skip(&self, _time: Duration) {}
-    /// Offers bytes written to standard output or error, and returns whether they were captured.
+    /// Called with the bytes that the program writes to standard output or standard error. Returns `true` if the
+    /// handler has captured them.
     fn takes_output(&self, _bytes: &[u8]) -> bool {
         false
     }
-    /// Handles `std::process::exit`. Unlike the other methods, it may unwind. If it returns, the call is [`FatalCall`].
+    /// Handles a call to `std::process::exit`. Unlike the other methods, this method may unwind. If it returns
+    /// normally, the exit is treated as a [`FatalCall`].
     fn exit(&self, _code: i32) {}
-    /// Reports a fatal call. If it returns, the call goes ahead.
+    /// Reports a call that the simulation cannot recover from. If this method returns, the original call proceeds.
     fn fail(&self, _call: FatalCall) {}
 }
 
 /// A clock of the operating system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clock {
-    /// The time since 1970, which can jump.
+    /// The wall clock, which measures the time since 1970 and can jump.
     Wall,
-    /// The time since an arbitrary starting point, which never decreases.
+    /// The monotonic clock, which measures the time since an arbitrary starting point and never goes backwards.
     Monotonic,
 }
 
@@ -125,7 +128,7 @@ pub fn answer_with(system: &'static dyn System) {
     SYSTEM.get_or_init(|| system);
 }
 
-/// Ends the process with a message, without taking any lock that a blocked thread could hold.
+/// Prints `message` and exits the process. This avoids taking any lock that a blocked thread might be holding.
 pub fn terminate(message: &str, code: i32) -> ! {
     print_error(message);
     #[cfg(unix)]
@@ -185,7 +188,8 @@ fn with_system<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> 
 /// ```
 ///
 /// # Panics
-/// If the closure panics, or the thread cannot be spawned.
+///
+/// Panics if the closure panics, or if the thread cannot be spawned.
 pub fn on_new_thread(run: &mut dyn FnMut()) {
     struct SendClosure<'a>(&'a mut dyn FnMut());
     // SAFETY: the calling thread is blocked until the new thread has finished, including its thread-local destructors.
@@ -193,7 +197,8 @@ pub fn on_new_thread(run: &mut dyn FnMut()) {
 
     let lent = SendClosure(run);
     let run = move || {
-        // Capture the whole wrapper, because its field alone is not `Send`.
+        // The braces make the closure capture the whole wrapper. Otherwise it would capture only the inner field, which
+        // is not `Send`.
         let SendClosure(run) = { lent };
         run();
     };

@@ -11,7 +11,7 @@ use crate::{ChaCha8Rng, EventCounts, MS, Message, SEC, SeedableRng, other_node, 
 
 /// The duration of a run.
 pub const LENGTH: u64 = 10 * SEC;
-/// The interval at which each node starts a new operation, abandoning any unfinished one.
+/// How often each node starts a new operation. If the node's previous operation has not finished, it is abandoned.
 pub const PERIOD: u64 = 100 * MS;
 
 const QUERY: u64 = 0;
@@ -50,7 +50,7 @@ pub fn outages(seed: u64) -> impl Iterator<Item = Outage> {
 /// The state of a run that survives crashes.
 #[derive(Default)]
 struct RunState {
-    /// The version on each node's disk. It also serves as the register's value.
+    /// The version number stored on each node's disk. The version number doubles as the register's value.
     disks: [u64; NODES],
     /// The highest version that a completed operation has read or written.
     latest: u64,
@@ -72,7 +72,8 @@ pub struct Replica {
     awaited: u64,
     replies: usize,
     version: u64,
-    /// The latest completed version when the operation began. Returning an older one would not be linearizable.
+    /// The highest version that any completed operation had read or written when this operation began. Returning an
+    /// older version would violate linearizability.
     oldest_allowed: u64,
 }
 
@@ -153,10 +154,12 @@ pub fn others(me: usize) -> impl Iterator<Item = usize> {
     (0..NODES).filter(move |node| *node != me)
 }
 
-/// The `main` function for this workload. `simulate` runs one seed.
+/// The entry point for this workload. `simulate` must run one simulation with the given seed.
 ///
 /// # Panics
-/// Panics if the share of completed operations shows that the network or the faults were not simulated.
+///
+/// Panics if the percentage of operations that complete is outside the expected range. That would mean that the network
+/// or the faults were not simulated.
 pub fn run(simulate: impl Fn(u64)) -> ExitCode {
     crate::measure("register", |_, runs, seed| {
         crate::sweep(runs, seed, |seed| {

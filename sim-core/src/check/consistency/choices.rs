@@ -1,15 +1,17 @@
-//! Resolves ambiguous reads, whose value was written more than once or is also the initial value.
+//! Determines which write each ambiguous read observed. A read is ambiguous if the value that it returned was written
+//! more than once, or was written and also equals the initial value.
 //!
-//! Such a read may have observed any of those writes. The history is valid if it is valid under some assignment of
-//! writers to reads. The most likely writer is tried first: the last one to be invoked before the read returned.
+//! An ambiguous read may have observed any write of that value. The history is valid if at least one way of matching
+//! reads to writers makes it valid. For each read, we first try the most likely writer, which is the last writer
+//! invoked before the read returned.
 
 use super::Transaction;
 use super::reads::CandidateWriters;
 
-/// The currently assumed writer for each ambiguous read.
+/// Records which writer each ambiguous read is currently assumed to have read from.
 pub(super) struct WriterAssignment(Vec<AmbiguousRead>);
 
-/// A read with several possible writers, and the one that is currently assumed.
+/// A read whose value could have come from several writers, together with the writer that is currently being tried.
 struct AmbiguousRead {
     /// The index of the read.
     read: usize,
@@ -23,7 +25,7 @@ impl WriterAssignment {
         let mut choices = Vec::new();
         for (index, read) in sources.reads() {
             let is_initial = sources.may_be_initial(read);
-            // In the common case, the value has a single source.
+            // Skip reads that are not ambiguous. Most values can only have come from one source.
             if sources.is_written_once(index) && !is_initial || !sources.is_written(index) {
                 continue;
             }
@@ -53,7 +55,7 @@ impl WriterAssignment {
         self.0.iter().map(|choice| (choice.read, choice.sources[choice.chosen]))
     }
 
-    /// Moves to the next combination. Returns `false` if all have been tried.
+    /// Advances to the next assignment of writers to reads. Returns `false` if every assignment has been tried.
     pub(super) fn advance(&mut self) -> bool {
         for choice in &mut self.0 {
             choice.chosen += 1;

@@ -1,9 +1,11 @@
 //! The search for a linearization: Wing & Gong's algorithm, with Lowe's just-in-time linearization and memoisation.
 //!
-//! The search advances from one return event to the next. The operation that returns next must be linearized, and may
-//! be preceded by any pending required operation and any optional operation that has been invoked. Three rules prune
-//! the search without making it incomplete. In their proofs, a *solution* of a configuration is a sequence of
-//! operations that leads from that configuration to the end of the history.
+//! The search advances through the history from one return event to the next. At each event, the returning operation
+//! must be linearized. Before it, the search may linearize any required operation that is still pending, and any
+//! optional operation that has already been invoked. (An optional operation may or may not have taken effect.)
+//!
+//! Three rules prune the search without making it incomplete. In the proofs below, a *solution* of a configuration is a
+//! sequence of operations that leads from that configuration to the end of the history.
 //!
 //! 1. *A pending read whose result matches the state is linearized immediately* (`settle`). Moving the read to the
 //!    front of any solution does not change the state that any other operation sees. (Deleting a missing key does not
@@ -48,7 +50,8 @@ pub(super) struct SearchLimits<'a> {
 #[derive(Clone)]
 pub(super) struct StartConfiguration<S> {
     pub(super) state: S,
-    /// A bitset of the optional operations that have already been used. May be empty if there are none.
+    /// A bitset of the optional operations that have already been linearized. The vector may be empty if no bits are
+    /// set.
     pub(super) used: Vec<u64>,
 }
 
@@ -64,8 +67,8 @@ pub(super) enum SearchOutcome {
     Stalled,
 }
 
-/// The furthest point that the search reached: all operations that returned earlier were linearized, but the next one
-/// to return could not be.
+/// The furthest point that the search reached in the history. The operation that returns at this point could not be
+/// linearized, although all operations that returned earlier could.
 #[derive(Clone)]
 pub(super) struct DeadEnd<S> {
     /// The index of the return event that the search could not get past.
@@ -73,7 +76,7 @@ pub(super) struct DeadEnd<S> {
     /// Up to [`MAX_REPORTED_STATES`] states that were reached at this event. The returning operation does not produce its recorded
     /// result in any of them.
     pub(super) states: Vec<S>,
-    /// A partial linearization that ends in the first of `states`, as indexes into the history.
+    /// A partial linearization that leads to `states[0]`. Each element is the index of an operation in the history.
     pub(super) order: Vec<u32>,
 }
 
@@ -83,7 +86,8 @@ pub(super) struct Search<S> {
     path: Vec<SearchFrame>,
     /// The operations that have been linearized on the current path, as indexes into the history.
     order: Vec<u32>,
-    /// The bitset of the configuration under construction: first the pending operations, then the optional ones.
+    /// The bitset for the configuration that is being built. The bits for pending operations come first, followed by
+    /// the bits for optional operations.
     bits: Vec<u64>,
     stuck: DeadEnd<S>,
     relevant: RelevantOperations<S>,
@@ -92,7 +96,7 @@ pub(super) struct Search<S> {
     /// The total number of calls to [`Model::apply`]. `before` holds its value at the start of the current search.
     steps: u64,
     before: u64,
-    /// The number of candidates considered so far.
+    /// The number of candidate operations that the search has considered so far.
     turns: u64,
 }
 
@@ -103,10 +107,11 @@ struct SearchFrame {
     choice: usize,
     /// The number of operations linearized before this configuration.
     placed: usize,
-    /// The previous configuration, if this one was reached by an optional operation. In that case, the next operation
-    /// must observe the change of state.
+    /// If the last operation to be linearized was optional, this is the configuration just before it. The next
+    /// operation must then depend on the state change that the optional operation made.
     before_optional: Option<u32>,
-    /// Whether one of the interchangeable optional operations has already been tried.
+    /// Whether the search has already tried an interchangeable optional operation from this configuration. These
+    /// operations are equivalent, so trying one is enough.
     tried_interchangeable: bool,
 }
 
@@ -133,9 +138,10 @@ where
 impl<S: Clone + Eq + Hash> Search<S> {
     /// Searches for a linearization of all operations in `plan`, visiting at most `budget` configurations.
     ///
-    /// Proving that no order exists normally requires visiting every configuration. So whenever the search stalls,
-    /// `prove` looks for a few operations that prove the violation, using at most a quarter of the steps taken so far.
-    /// If that fails, the search restarts after identifying interchangeable writes.
+    /// Proving that no linearization exists normally requires visiting every configuration. As a shortcut, whenever the
+    /// search stalls, `prove` looks for a small set of operations that is enough to prove a violation. It may use at
+    /// most a quarter as many steps as the search has taken so far. If it finds no proof, the search works out which
+    /// writes are interchangeable and then restarts.
     pub(super) fn order<M: Model<State = S>>(
         &mut self,
         plan: &mut SearchPlan,
@@ -205,12 +211,13 @@ impl<S: Clone + Eq + Hash> Search<S> {
         SearchOutcome::DeadEnd
     }
 
-    /// The number of configurations that the last search visited, not counting forced steps.
+    /// Returns the number of configurations that the last search visited, excluding those in which it had no choice to
+    /// make.
     pub(super) fn explored(&self) -> u64 {
         self.visited.len() as u64
     }
 
-    /// The number of times that all runs so far applied an operation to a state.
+    /// Returns how many times an operation has been applied to a state, summed over all searches so far.
     pub(super) fn steps(&self) -> u64 {
         self.steps
     }
@@ -281,7 +288,8 @@ impl<S: Clone + Eq + Hash> Search<S> {
         ControlFlow::Continue(())
     }
 
-    /// Takes all forced steps, until the search reaches a new configuration, a known one, or the end of the history.
+    /// Advances the search for as long as there is no choice to make. Stops at a new configuration, at a configuration
+    /// that was already visited, or at the end of the history.
     fn arrive<M: Model<State = S>>(
         &mut self,
         problem: &SearchInput<'_, M>,
@@ -316,7 +324,8 @@ impl<S: Clone + Eq + Hash> Search<S> {
         ControlFlow::Continue(())
     }
 
-    /// Advances to the next return that offers a choice. Yields `None` if the search gets stuck first.
+    /// Advances to the next return event at which there is a choice of operations to linearize. Yields `None` if the
+    /// search gets stuck before then.
     fn settle<M: Model<State = S>>(
         &mut self,
         problem: &SearchInput<'_, M>,
@@ -348,7 +357,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
                 state = after;
                 self.order.push(due.operation);
             }
-            // Free the slot for the next operation that uses it.
+            // The operation has returned, so clear its bit. A later operation may reuse the same slot.
             unset(&mut self.bits, due.slot as usize);
             event += 1;
         }
@@ -379,7 +388,8 @@ impl<S: Clone + Eq + Hash> Search<S> {
 }
 
 impl<S: Clone + Eq> DeadEnd<S> {
-    /// Records a partial linearization that could not be extended, unless another one got further.
+    /// Records a partial linearization that could not be extended. Does nothing if an earlier attempt got further
+    /// through the history.
     fn note(&mut self, event: usize, state: &S, order: &[u32]) {
         if event > self.event || self.states.is_empty() {
             self.event = event;
@@ -397,7 +407,8 @@ impl<S: Clone + Eq> DeadEnd<S> {
 /// The maximum number of states to list in a counterexample.
 pub(super) const MAX_REPORTED_STATES: usize = 4;
 
-/// The number of candidates between two checks for cancellation, which is a few milliseconds of work.
+/// How many candidate operations the search tries between checks for cancellation. This amounts to a few milliseconds
+/// of work.
 const POLL_INTERVAL: u64 = 1 << 12;
 
 /// How many configurations a search may visit without progress before it switches to more expensive techniques.

@@ -1,11 +1,12 @@
 //! Tests whether a subset of a key's operations is enough to prove that its history is not linearizable.
 //!
-//! Simply removing a write from a history proves nothing, because the reads that saw it would then look wrong. The
-//! operations outside the subset, which is called a *window*, are therefore kept, but their constraints are *relaxed*:
+//! The subset being tested is called a *window*. We cannot simply remove the operations outside it: if a write were
+//! removed, correct reads of its value would look wrong. Instead, we keep those operations but *relax* their
+//! constraints:
 //!
-//! * The window may start in any state that earlier operations can produce from the initial state. Those that returned
-//!   before the window may be applied any number of times and in any order, and those that were still pending at most
-//!   once.
+//! * The window may start in any state that earlier operations can produce from the initial state. Operations that
+//!   returned before the window began may be applied any number of times and in any order. Operations that were still
+//!   pending may be applied at most once.
 //! * All remaining operations outside the window are treated as if their outcome were unknown: they may take effect at
 //!   any time after their invocation, with any result, or not at all.
 //!
@@ -16,9 +17,10 @@
 //! A window is *contradictory* if it cannot be linearized even under these relaxed constraints. Relaxing an operation
 //! only adds possible orders, so a contradictory window proves that the whole history is not linearizable.
 //!
-//! The window of all operations is contradictory, and adding an operation to a contradictory window usually keeps it
-//! so. The exception is when the larger window starts earlier: a write that returned before the smaller window may then
-//! count as pending, and explain a later read.
+//! The window that contains all operations is contradictory, and a contradictory window usually stays contradictory
+//! when an operation is added to it. The exception is when the added operation makes the window start earlier. A write
+//! that returned before the old start may be pending at the new start, and can then account for the value of a later
+//! read.
 
 use std::hash::Hash;
 
@@ -48,10 +50,11 @@ impl<S: Clone + Eq + Hash> Default for SearchBuffers<S> {
     }
 }
 
-/// Tests whether subsets (windows) of a history's operations prove a violation, within a budget of model steps.
+/// Tests whether a subset of a history's operations, called a window, is enough to prove a violation. The number of
+/// operations that it may apply to the model is limited by a budget.
 pub(super) struct WindowTester<'a, M: Model> {
     key: &'a M::Key,
-    /// The events up to the moment at which the search was stuck.
+    /// The history's events, up to the point at which the linearizability search got stuck.
     events: &'a [Event],
     operations: &'a [Operation<M::Operation, M::Result>],
     buffers: &'a mut SearchBuffers<M::State>,
@@ -67,12 +70,12 @@ pub(super) struct WindowTester<'a, M: Model> {
     writes: Vec<u32>,
     /// The remaining budget, in calls to [`Model::apply`].
     effort: u64,
-    /// Whether any test was abandoned for lack of budget.
+    /// Whether any test was abandoned because the budget ran out.
     cut_short: bool,
 }
 
 impl<'a, M: Model> WindowTester<'a, M> {
-    /// Prepares to test windows of one key's history, in which `due` could not be linearized.
+    /// Creates a tester for the history of one key. `due` is the operation that the search failed to linearize.
     pub(super) fn new(
         key: &'a M::Key,
         events: &'a [Event],
@@ -111,8 +114,7 @@ impl<'a, M: Model> WindowTester<'a, M> {
         }
     }
 
-    /// The operations that returned by the moment at which the search was stuck, in order of
-    /// return.
+    /// Returns the operations that had completed by the time the search got stuck, in order of completion.
     pub(super) fn returned(&self) -> &[u32] {
         &self.returned
     }
@@ -131,7 +133,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         &self.operations[operation as usize]
     }
 
-    /// Whether any test was abandoned, in which case a smaller window may have been missed.
+    /// Returns whether any test ran out of budget. If so, there may be a smaller set of operations that also proves the
+    /// violation.
     pub(super) fn is_cut_short(&self) -> bool {
         self.cut_short
     }
@@ -141,8 +144,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         self.effort = effort;
     }
 
-    /// Whether the operations in `window` cannot be linearized, whatever the other operations did. Returns `false` if
-    /// the budget runs out.
+    /// Returns `true` if the operations in `window` cannot be linearized, no matter what the other operations did.
+    /// Returns `false` if the budget runs out.
     pub(super) fn is_contradictory(&mut self, window: &[u32]) -> bool {
         let mut required = window.to_vec();
         required.sort_unstable();
@@ -169,8 +172,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         matches!(end, SearchOutcome::DeadEnd)
     }
 
-    /// Whether the completed operations and the pending ones in `open` cannot be linearized, whatever the other pending
-    /// operations did. Returns `false` if the budget runs out.
+    /// Returns `true` if the pending operations in `open` cannot be linearized together with the completed operations,
+    /// no matter what the other pending operations did. Returns `false` if the budget runs out.
     pub(super) fn conflicts_with_completed(&mut self, open: &[u32]) -> bool {
         let excused = |position: &u32| self.open.contains(position) && !open.contains(position);
         self.buffers.plan.build::<M>(self.events, self.operations, |position, operation| {
@@ -214,8 +217,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         self.buffers.steps += steps;
     }
 
-    /// Returns the events starting at the invocation of `first`. They are preceded by the invocations of earlier
-    /// operations that can still take effect, because they are pending or have an unknown outcome.
+    /// Returns the events from the invocation of `first` onwards. Earlier operations can still take effect if they are
+    /// pending or their outcome is unknown, so their invocation events are added at the front.
     fn events_from(&self, first: u32) -> Vec<Event> {
         let begins = self.get(first).invoked.order;
         let moment = |event: &Event| match *event {
@@ -233,8 +236,8 @@ impl<'a, M: Model> WindowTester<'a, M> {
         earlier.into_iter().map(Event::Invoked).chain(later.iter().copied()).collect()
     }
 
-    /// Whether the start state is irrelevant to `window`. This is the case if its first operation is a blind write that
-    /// returns before any of the others is invoked.
+    /// Returns whether the first operation in `window` is a blind write that returns before any other operation in the
+    /// window is invoked. If so, it does not matter which state the window starts in.
     fn starts_with_blind_write(&self, window: &[u32]) -> bool {
         let first = self.get(window[0]);
         let is_later = |&other: &u32| returned(first) < self.get(other).invoked.order;
@@ -258,8 +261,9 @@ impl<'a, M: Model> WindowTester<'a, M> {
         StartConfiguration { state: M::initial(self.key), used: Vec::new() }
     }
 
-    /// Returns all states in which a window can start, or `None` if there are too many. A state is not listed again if
-    /// it was already reached using a subset of the optional operations.
+    /// Returns every state that the object could be in at the start of a window, or `None` if there are too many. Each
+    /// state comes with the optional operations that were used to reach it, and is omitted if it was already reached
+    /// using only a subset of those operations.
     fn starts(&mut self, begins: u64) -> Option<Vec<StartConfiguration<M::State>>> {
         if self.writes.is_empty() {
             self.writes = self.distinct_writes();

@@ -1,7 +1,7 @@
 //! Converts the engine's typed events into type-erased ones.
 //!
-//! The reverse is impossible: a [`Trace`] needs references to the protocol's own effects, requests and replies, which
-//! cannot be recovered from a `&dyn Debug`. This is why the engine emits typed events.
+//! The engine emits typed events because they cannot be rebuilt from type-erased events. A [`Trace`] needs references
+//! to the protocol's own effect, request and reply types, and these cannot be recovered from a `&dyn Debug`.
 
 use std::fmt::Debug;
 use std::panic::Location;

@@ -1,4 +1,4 @@
-//! Changes the seed in the middle of a run, to explore other ways in which it could have continued.
+//! Changes the seed in the middle of a run, in order to explore other ways in which the run could have continued.
 
 use super::Simulation;
 use crate::contract::client::Client;
@@ -9,9 +9,11 @@ use crate::values::time::Time;
 
 /// Switches to another seed at a given time.
 ///
-/// Earlier decisions are kept: the fault schedule, clock errors, the delivery of messages in flight, pending timers,
-/// and a client's choices for an operation in progress. Random numbers are keyed by their purpose (rule 6 in the crate
-/// docs), so switching to the run's own seed has no effect.
+/// Reseeding does not affect decisions that have already been made. These include the fault schedule, clock errors, the
+/// delivery of messages in flight, pending timers, and a client's choices for an operation in progress.
+///
+/// Each random number is derived from the seed and from what the number is used for (rule 6 in the crate docs), so
+/// switching to the seed that is already in use has no effect.
 ///
 /// ```
 /// use sim_core::sim::Reseed;
@@ -38,14 +40,16 @@ use crate::values::time::Time;
 pub struct Reseed {
     /// The first instant at which the new seed applies.
     pub at: Time,
-    /// The new seed. If several reseeds have the same instant, the last one counts.
+    /// The new seed. If several reseeds are scheduled for the same instant, the last one wins.
     pub seed: u64,
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Schedules the seed changes. They are not counted as events, and do not use up arrival numbers.
+    /// Adds the seed changes to the event queue. They do not count towards the number of events, and do not consume the
+    /// arrival numbers that order simultaneous events.
     pub(super) fn plan_reseeds(&mut self, reseeds: &[Reseed]) {
-        // Simultaneous entries leave the queue in slot order, which here is the order of insertion.
+        // Reseeds scheduled for the same instant are applied in the order given. The queue breaks such ties by slot
+        // index, and at this point slots are allocated in insertion order.
         for &Reseed { at, seed } in reseeds {
             self.queue.push_before_all(at, super::Event::Reseed { seed });
         }
@@ -77,13 +81,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The key from which a process's random numbers are derived.
+    /// Returns the key that seeds the random numbers of the process running on machine `seat`.
     pub(super) fn process_key(&self, seat: MachineId) -> Key {
         let incarnation = self.nodes[seat.index()].incarnation;
         self.state.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
     }
 
-    /// The key from which the random numbers of a node's adversaries are derived.
+    /// Returns the key that seeds the random choices of any Byzantine behaviour on machine `seat`.
     pub(super) fn adversary_key(&self, seat: MachineId) -> Key {
         self.state.keys.adversary.about(u64::from(seat.0))
     }

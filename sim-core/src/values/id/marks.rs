@@ -1,8 +1,9 @@
-//! Marks that distinguish a printed [`NodeId`] from text that merely looks like one.
+//! Wraps each printed [`NodeId`] in special delimiters, so that it can be told apart from other text that happens to
+//! look like a node ID.
 //!
-//! The runner displays a protocol's values using the node names from the scenario, but only has their `Debug` output.
-//! Replacing `n1` in that text could also corrupt user data, so node IDs can be printed with delimiters that identify
-//! them unambiguously.
+//! When the runner displays a protocol's values, it replaces node IDs with the names from the scenario. It only has the
+//! values' `Debug` output to work with, and blindly replacing `n1` in that text could corrupt user data. The delimiters
+//! identify the real node IDs unambiguously.
 
 use std::cell::Cell;
 use std::fmt;

@@ -8,14 +8,14 @@ use crate::rows::grow_to;
 
 /// A protocol that declares which timers it needs in order to make progress, so that [`NoMissingTimers`] can check them.
 pub trait RequiredTimers: Protocol {
-    /// Calls `needs` with each timer that must be set while the process is in this state, such as the election timer of
-    /// a follower, or the timer of each lease that it has granted.
+    /// Calls `needs` once for each timer that must be pending in the process's current state. For example, a follower
+    /// needs its election timer, and a process that grants leases needs a timer for each lease.
     fn needed_timers(&self, needs: &mut dyn FnMut(Self::Timer));
 }
 
 /// `timers_are_set`: a node that waits for something has set the timer that ends the wait.
 ///
-/// Without this check, a missing timer goes unnoticed whenever a later message happens to set it.
+/// Without this check, a forgotten timer goes unnoticed if the handler for a later message happens to set that timer.
 #[derive(CustomDebug, Described)]
 pub struct NoMissingTimers<P: RequiredTimers> {
     /// The pending timers of each process.

@@ -1,4 +1,5 @@
-//! Applies the same pseudo-random operations to the sorted vectors and to the standard library's B-trees.
+//! Tests the sorted-vector collections against the standard library's B-trees by applying the same pseudo-random
+//! operations to both.
 
 use std::ops::Bound::{Excluded, Included, Unbounded};
 

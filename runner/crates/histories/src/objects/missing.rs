@@ -1,7 +1,7 @@
-//! Finds reads of a set that lack an element.
+//! Finds reads of a set whose result is missing an element that should be present.
 //!
 //! An element that was added and never removed must appear in every later read. Checking this directly is much faster
-//! than searching all orders.
+//! than searching through all possible orders of the operations.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,8 @@ use super::members::ValueSet;
 use super::{Invocation, ObjectOperation, Response};
 use crate::symbols::Symbol;
 
-/// Returns (read, add) call indexes for each read that lacks a previously added element.
+/// Finds each read whose result is missing a previously added element. Each returned pair holds the index of the read
+/// and the index of the call that added the element.
 pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize)> {
     let operations = history.operations();
     let mut removed: Vec<(u32, Symbol)> = Vec::new();

@@ -1,4 +1,4 @@
-//! Creating, copying and controlling descriptors.
+//! System calls that create, duplicate and control file descriptors.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
 use sim_os::{FileHandle, ResourceLimit};
@@ -13,14 +13,14 @@ use crate::termination::{SyscallResult, fail, unsupported};
 pub(super) const O_LARGEFILE: i32 = 0o100_000;
 
 impl Guest {
-    /// Gives a new open file a descriptor, and applies `O_CLOEXEC` and `O_NONBLOCK`. The flags of
-    /// sockets, `eventfd` and `epoll` have the same values.
+    /// Allocates a descriptor for a newly opened file, and applies the `O_CLOEXEC` and `O_NONBLOCK` bits of `flags`.
+    /// This also works for sockets, `eventfd` and `epoll`, whose equivalent flags have the same numeric values.
     pub(super) fn add_descriptor(&mut self, handle: FileHandle, flags: i32) -> SyscallResult {
         self.machine.flags_mut(handle).nonblocking = flags & O_NONBLOCK != 0;
         Ok(self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?.into())
     }
 
-    /// Assigns descriptors to two open files, and writes them to the guest's `array`.
+    /// Allocates descriptors for two open files, and writes both descriptors to `array` in the guest's memory.
     pub(super) fn add_pair(
         &mut self,
         [one, other]: [FileHandle; 2],
@@ -152,7 +152,7 @@ impl Guest {
                 let available = self.sockets.available(&self.machine, handle);
                 self.tracee.put(argument, StructBuilder::default().u32(available as u32))
             }
-            // No simulated file is a terminal.
+            // Terminal requests always fail, because simulated files are never terminals.
             libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),
             // As on ext4, reflinks are not supported.
             libc::FICLONE => fail(libc::EOPNOTSUPP),

@@ -18,7 +18,7 @@ impl Guest {
         self.finish_locking(result, operation & libc::LOCK_NB == 0)
     }
 
-    /// Executes a command of `fcntl` whose argument is a `struct flock`.
+    /// Handles the `fcntl` commands that take a `struct flock` argument.
     pub(super) fn record_lock(
         &mut self,
         handle: FileHandle,
@@ -87,7 +87,8 @@ impl Guest {
     }
 }
 
-/// Builds the `struct flock` for `F_GETLK`. If there is no conflict, only the first field is written.
+/// Builds the `struct flock` that `F_GETLK` returns. If there is no conflicting lock, only the first field (`l_type`)
+/// is written.
 fn describe(conflict: Option<RecordLock>) -> StructBuilder {
     let Some(RecordLock { owner, mode, start, end }) = conflict else {
         return StructBuilder::default().u16(libc::F_UNLCK as u16);

@@ -1,4 +1,5 @@
-//! System V shared memory. PostgreSQL uses a segment to find out whether an earlier server is alive.
+//! System calls for System V shared memory. PostgreSQL uses a shared memory segment to detect whether a previous server
+//! instance is still running.
 
 use std::rc::Rc;
 
@@ -23,7 +24,7 @@ pub(crate) struct SharedMemorySegment {
     size: u64,
     permissions: u32,
     creator: Tid,
-    /// Whether the segment is freed when its last mapping is removed.
+    /// Whether the segment has been marked for removal. If so, it is freed once no process has it mapped.
     pub(crate) is_removed: bool,
 }
 

@@ -27,7 +27,7 @@ const SEPARATOR: &str = " // ";
 /// built-in directory.
 const IN_MEMORY: &str = "dev/shm/";
 
-/// The fixed overhead charged for each change, in addition to its data and names.
+/// The number of bytes that each change adds to the disk usage, on top of the size of its data and file names.
 const CHANGE_OVERHEAD: u64 = 64;
 
 /// The current disk usage, which is checked against the resource limits.
@@ -37,16 +37,16 @@ pub(super) struct DiskUsage {
     pub(super) bytes: u64,
     /// The number of files and directories.
     pub(super) entries: u64,
-    /// The size of all unsynced changes; `unsynced_names` is the part that changes directories. Writes to a removed
-    /// file stay in the disk's cache, and so still count.
+    /// The total size of all unsynced changes. `unsynced_names` counts only the changes to directories. Writes to a
+    /// file that has since been removed still count, because they stay in the disk's cache.
     unsynced: u64,
     unsynced_names: u64,
 }
 
 /// Writing to the disk.
 impl FileSystem {
-    /// Stores a change to the contents of a file. A file without a name cannot survive a crash, so
-    /// its changes are not stored.
+    /// Writes a change to a file's contents to the disk. Changes to an unlinked file are skipped, because the file
+    /// cannot survive a crash.
     pub(super) fn store_change(
         &mut self,
         ino: InodeId,
@@ -94,7 +94,8 @@ impl FileSystem {
     /// Asks the disk to sync all files and directories.
     pub fn sync_all(&mut self) -> Result<()> {
         self.write_back_all()?;
-        // A killed process may have left writes in the cache, so unchanged files are synced too.
+        // Sync even the files that appear unchanged, because a process that was killed earlier may have left unsynced
+        // writes in the cache.
         let is_file = |inode: &&mut Inode| matches!(inode.body, InodeData::File(_));
         for inode in self.inodes.values_mut().filter(is_file) {
             if let Some(file) = inode.stored_as.clone() {
@@ -105,8 +106,8 @@ impl FileSystem {
         self.sync(InodeId::ROOT)
     }
 
-    /// Returns calls that recreate all stored files on an empty disk. Zero pages become holes, because servers
-    /// preallocate their logs with zeros.
+    /// Returns the disk calls that would recreate all stored files on an empty disk. Pages that contain only zeros are
+    /// left as sparse holes, because servers preallocate their logs with zeros.
     #[must_use]
     pub fn snapshot(&self) -> Vec<Call> {
         let mut calls = Vec::new();
@@ -126,7 +127,7 @@ impl FileSystem {
         calls
     }
 
-    /// Sends a call to the disk, and returns the bytes charged for it.
+    /// Sends a call to the simulated disk, and returns the number of bytes that the call adds to the disk usage.
     fn emit(&mut self, call: Call) -> Result<u64> {
         let size = match &call {
             Call::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
@@ -142,7 +143,7 @@ impl FileSystem {
         Ok(cost)
     }
 
-    /// The name that an inode should have on the disk.
+    /// Returns the name under which an inode should be stored on the simulated disk.
     fn encode(&self, ino: InodeId) -> Option<String> {
         let inode = self.inodes.get(&ino).filter(|it| !it.is_fixed && !it.links.is_empty())?;
         let locations = inode.links.iter().map(|(parent, name)| {
@@ -176,15 +177,16 @@ impl FileSystem {
         }
     }
 
-    /// Frees the key of an empty directory that was removed or renamed.
+    /// Releases the key (the on-disk name prefix) of an empty directory that was removed or renamed, so that the key
+    /// can be reused.
     pub(super) fn release_key(&mut self, ino: InodeId) {
         if let InodeData::Directory(directory) = &self.inodes[&ino].body {
             self.keys.remove(&directory.key);
         }
     }
 
-    /// Updates a renamed directory's key to its new path, if it is empty. This keeps the on-disk names, which appear in
-    /// traces, equal to the paths.
+    /// If a renamed directory is empty, changes its key (its on-disk name prefix) to match its new path. On-disk names
+    /// appear in traces, so they should match the real paths where possible.
     pub(super) fn renew_key(&mut self, ino: InodeId, parent: InodeId, name: &str) -> Result<()> {
         if self.directory(ino).is_ok_and(|directory| directory.entries.is_empty()) {
             self.release_key(ino);
@@ -216,8 +218,8 @@ struct RecoveredDirectories<'a> {
 impl FileSystem {
     /// Loads the files that the engine recovered from the disk. Call this once, after installing the built-in entries.
     ///
-    /// A crash keeps an arbitrary subset of unsynced directory changes, so two files can claim the same path. One of
-    /// them wins, and the disk is repaired as `fsck` would do.
+    /// An arbitrary subset of the unsynced directory changes survives a crash, so two files can end up with the same
+    /// path. In that case, only one file keeps the path, and the disk is repaired much as `fsck` would repair it.
     pub fn mount(&mut self, disk: &[Call]) -> Result<()> {
         let (markers, regular): (Vec<_>, Vec<_>) =
             files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
@@ -263,7 +265,8 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Returns the permissions for a recovered inode, since the disk does not store any.
+    /// Returns the permissions to give an inode that was recovered from the disk. The simulated disk does not store
+    /// permissions.
     const fn recovered_permissions(&self, usual: u32) -> u32 {
         if self.journal.usage.is_server { usual & 0o700 } else { usual }
     }
@@ -304,7 +307,7 @@ impl FileSystem {
     }
 }
 
-/// Rebuilds the contents of each file from the recovered calls.
+/// Rebuilds the contents of each file by replaying the calls that were recovered from the disk.
 fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
     let mut files: BTreeMap<&str, Contents> = BTreeMap::new();
     for call in disk {

@@ -25,14 +25,15 @@ impl LockAttempt<'_> {
         result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
     }
 
-    /// Returns the time until which the client may rely on the lock. The client cannot know when the server started the
-    /// lease, so it counts from its own request (Gray and Cheriton 1989).
+    /// Returns the time until which the client can safely assume that it holds the lock. The client cannot know when
+    /// the server started the lease, so it measures the lease from the time it sent its request (Gray and Cheriton
+    /// 1989).
     fn safe_until(&self) -> Time {
         let expiry = self.acquire.invoked.time + LEASE;
         self.release.map_or(expiry, |release| expiry.min(release.invoked.time))
     }
 
-    /// Whether the server may still hold the lock for this client.
+    /// Returns whether the server might still consider this client to be the lock holder at `time`.
     fn may_last_until(&self, time: Time) -> bool {
         let Some(ended) = self.acquire.ended else { return true };
         let released = self.release.filter(|it| self.grant().is_some() && result(it).is_some());
@@ -41,7 +42,7 @@ impl LockAttempt<'_> {
     }
 }
 
-/// Groups the possibly successful `acquire` requests by client, in the order in which they were sent.
+/// Collects each client's `acquire` requests that may have succeeded, in the order in which they were sent.
 fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<LockAttempt<'_>>> {
     let mut claims: BTreeMap<ClientId, Vec<LockAttempt<'_>>> = BTreeMap::new();
     for entry in history {
@@ -69,7 +70,7 @@ fn grants(history: &[HistoryEntry]) -> Vec<(LockAttempt<'_>, u64, HistoryTimesta
     grants
 }
 
-/// Checks that no two clients can rely on the lock at the same time.
+/// Checks that two clients are never entitled to use the lock at the same time.
 pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
     let mut holder: Option<LockAttempt<'_>> = None;
     for (claim, _, arrived) in grants(history) {
@@ -96,10 +97,11 @@ pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that each grant has a higher token than all grants that completed before it was requested.
+/// Checks that fencing tokens increase: if one successful `acquire` completes before another is sent, the later request
+/// must get a higher token.
 pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
     let grants = grants(history);
-    // For each prefix of the grants, the grant with the highest token.
+    // `highest[i]` is the grant with the highest token in `grants[..=i]`.
     let mut highest: Vec<(&HistoryEntry, u64)> = Vec::new();
     for (claim, token, _) in &grants {
         let new = claim.acquire;
@@ -118,7 +120,7 @@ pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that the lock is refused only while another client may hold it.
+/// Checks that an `acquire` request is refused only if another client might be holding the lock at the time.
 pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), String> {
     let claims = claims(history);
     for refused in history {

@@ -9,7 +9,7 @@ use sim_runner_lib::summary::Summary;
 
 use crate::{init_ok, scripted_program, sweep, to, violation};
 
-/// A scenario in which a client sends these requests to n0, one every 100 ms.
+/// Builds a scenario in which a client sends `requests` to n0 at 100 ms intervals.
 fn script(requests: &[&str], property: &str) -> String {
     let line = |(at, request)| format!("{{ at: {at}00ms, through: n0, do: '{request}' }}");
     let lines: Vec<String> = (1..).zip(requests).map(line).collect();
@@ -25,7 +25,7 @@ fn reply(number: usize, mut body: Value) -> Value {
     to("c1", body)
 }
 
-/// A program that gives these replies, in order.
+/// Builds a program that answers successive requests with the given reply bodies.
 fn replying(bodies: &[Value]) -> String {
     let replies = (1..).zip(bodies).map(|(number, body)| vec![reply(number, body.clone())]);
     scripted_program(&[vec![init_ok()]].into_iter().chain(replies).collect::<Vec<_>>())
@@ -38,7 +38,8 @@ fn patched(program: &str, from: &str, to: &str) -> String {
     program.replace(&escaped(from), &escaped(to))
 }
 
-/// Describes the outcome as a string: the first violation, the reason why it is undecided, or `held` for a pass.
+/// Describes the outcome of a sweep. Returns the first violation if there is one, the reason if a check was undecided,
+/// or `held` if all checks passed.
 fn verdict(summary: &Summary) -> String {
     match (violation(summary), summary.undecided.values().next()) {
         (violation, _) if !violation.is_empty() => violation,
@@ -65,7 +66,7 @@ fn run(source: &Source) -> Summary {
     summary
 }
 
-/// Runs one seed of a shipped scenario, with the given program or the reference solution.
+/// Runs one of the built-in scenarios with a single seed. Uses the reference solution if `program` is `None`.
 fn shipped(name: &str, program: Option<&str>, overrides: &[&str]) -> Summary {
     let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
@@ -174,7 +175,8 @@ fn identifiers_beyond_64_bits_are_compared_exactly() {
 
 #[test]
 fn nodes_start_with_different_clocks() {
-    // Each node replies to its own client, `c#`, with an identifier that encodes its clock at start-up.
+    // Each node replies to its own client (`c#`) with an ID derived from the time that the node's clock showed at
+    // start-up.
     let generated = json!({ "type": "generate_ok", "id": "@@@@@@@@", "in_reply_to": 1 });
     let clock = r#"(import "wasi_snapshot_preview1" "clock_time_get" (func $clock (param i32 i64 i32) (result i32)))
         (memory"#;
@@ -226,7 +228,8 @@ fn nodes_have_ten_seconds_to_converge() {
         let until =
             |end| format!("faults=[{{ partition: 'n0 | {others}', at: 0s, until: {end} }}]");
         assert_verdict(&shipped(workload, None, &[&until("14800ms")]), "held");
-        // The final reads are sent at 15 s. A final read during a fault is inconclusive.
+        // The clients send their final reads at 15 s. If a fault is still active at that time, the check is
+        // inconclusive.
         assert_verdict(&shipped(workload, None, &[&until("16s")]), "undecided: the last reads");
     }
 }

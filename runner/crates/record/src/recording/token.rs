@@ -69,7 +69,8 @@ impl TokenCodec for DeliveryOutcome {
     }
 }
 
-/// Encoded as the number of surviving writes, followed by `torn` if the next one is torn: `2`, `0torn`.
+/// Encoded as the number of writes that survived the crash, such as `2`. If the following write was torn, `torn` is
+/// appended, as in `0torn`.
 impl TokenCodec for Left {
     fn print(&self) -> String {
         format!("{}{}", self.kept, if self.torn { "torn" } else { "" })
@@ -93,7 +94,7 @@ impl TokenCodec for Key {
     }
 }
 
-/// Joins tokens with spaces, run-length encoding any repeats: `5 7*3`.
+/// Joins tokens with spaces, using run-length encoding for repeated tokens. For example, `5 7 7 7` becomes `5 7*3`.
 pub(super) fn encode(tokens: &[String]) -> String {
     let mut text = String::new();
     let mut rest = tokens;

@@ -14,8 +14,8 @@ impl HonestMessages {
         self.0.push((to, kind, text));
     }
 
-    /// Returns `None` if the message is honest. Otherwise returns the honest message with the same type and receiver,
-    /// or an empty string if there is none.
+    /// Finds the honest message that a forged message replaced, by looking for a message with the same type and
+    /// receiver. Returns an empty string if there is no match, or `None` if the given message is not forged.
     pub(super) fn replaced_message(&self, to: NodeId, kind: &str, text: &str) -> Option<Rc<str>> {
         let is_for = |destination: &Destination| match destination {
             Destination::One(node) => *node == to,

@@ -1,5 +1,6 @@
-//! Initial node roles. Many protocols assign roles by position: for example, the first node in `cache` is the database.
-//! A node that specifies a `role` is moved to a matching position.
+//! Assigns nodes their initial roles. Many protocols derive a node's role from its position in the node list: for
+//! example, the first node in `cache` is the database. If a scenario specifies a `role` for a node, the node is moved
+//! to a position that has that role.
 
 use sim_core::engine::{ConfigId, Plan, ValueStore};
 use sim_core::id::{MachineId, NodeId};
@@ -34,7 +35,7 @@ impl InitialRoles {
         nodes.filter(|(_, own)| **own == Some(role)).map(|(node, _)| node).collect()
     }
 
-    /// The distinct roles, in node order.
+    /// Returns the roles without duplicates, in order of first appearance.
     fn distinct(&self) -> Vec<&'static str> {
         let mut distinct = Vec::new();
         for role in self.0.iter().flatten() {
@@ -61,16 +62,17 @@ impl InitialRoles {
     }
 }
 
-/// If more nodes than this share a role, they are counted rather than listed.
+/// If more than this many nodes share a role, the description gives a count instead of naming them all.
 const NAMED: usize = 4;
 
-/// The `role` value of each listed node.
+/// Returns the `role` field, if any, of each entry in the scenario's `nodes` list.
 fn named(tree: &Node) -> Vec<Option<&Node>> {
     list(tree, "nodes").iter().map(|node| node.get("role")).collect()
 }
 
-/// Reorders the nodes so that each gets the role that it requests. Other nodes keep their relative order. Returns
-/// `None` if no node requests a role or a config is invalid.
+/// Reorders the scenario's nodes so that each node with a `role` field is in a position that has that role. The
+/// remaining nodes keep their relative order. Returns `None` if no node has a `role` field, or if a node's config is
+/// invalid.
 pub(super) fn arranged(
     text: &str,
     tree: &Node,
@@ -97,8 +99,9 @@ pub(super) fn arranged(
     Some(arranged)
 }
 
-/// Returns the node for each position, given the role that each node wants and the role that each position provides. A
-/// node that already has its role is not moved.
+/// Returns the index of the node to put in each position. `wanted` holds the role specified for each node, and `given`
+/// holds the role that the protocol assigns to each position. A node that is already in a suitable position is not
+/// moved.
 fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
     let stays = |node: usize| wanted[node].is_some() && wanted[node] == given[node];
     let mut order: Vec<Option<usize>> =
@@ -116,7 +119,7 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
     order.into_iter().filter_map(|node| node.or_else(|| others.next())).collect()
 }
 
-/// Checks that each node starts in the role that it requests.
+/// Checks that each node starts in the role that the scenario specifies for it.
 pub(super) fn check(
     diagnostics: &mut Diagnostics<'_>,
     tree: &Node,

@@ -1,4 +1,5 @@
-//! Finds the nearest run that does not fail: the same run with one decision changed, as late as possible.
+//! Finds the passing run that is most similar to a failing run. The two runs differ in a single random decision, which
+//! is made as late in the run as possible.
 //!
 //! A decision is only changed to values that the scenario could have generated. An impossible value, such as an
 //! election timeout outside its range, might prevent the failure but would not explain it.
@@ -18,9 +19,11 @@ use sim_record::run_trace::source_locations::SourceLocation;
 use sim_record::run_trace::{EventId, RunTrace};
 use sim_record::variation::{RandomDecision, RunVariation};
 
-/// The maximum number of points in time whose decisions are varied, counting back from the violation.
+/// Limits how far back from the violation we look for a decision to change. The limit is a number of distinct points in
+/// time.
 const MAX_INSTANTS: usize = 200;
-/// The number of points in time for which alternative decisions are generated in one parallel batch.
+/// Alternative decisions are generated in parallel batches. This is the number of points in time that each batch
+/// covers.
 const BATCH: usize = 10;
 /// The number of other seeds used to sample alternative outcomes for the decisions at one point in time.
 const REDRAWS: u64 = 8;
@@ -31,8 +34,8 @@ struct AlternativeDecision<'a> {
     alternative: ScheduledDecision,
 }
 
-/// Finds the most similar run that passes or, if none does, the one that violates the property latest. Also returns the
-/// source lines that it executes.
+/// Finds the passing run that is most similar to the failing run. If no variation passes, picks the variation that
+/// delays the violation the longest. Also returns the source lines that the chosen run executes.
 pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet<SourceLocation>)> {
     let FailingRun { ref workers, run, violated_at, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
@@ -113,8 +116,8 @@ fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[RunVariation]) -
     }
 }
 
-/// Whether a passing variation really prevents the violation. If one of the offending operations simply gets no reply,
-/// the variation only hides it.
+/// Returns whether a variation that passes has really prevented the violation. If an operation involved in the
+/// violation simply gets no reply in the new run, the violation is merely hidden.
 fn prevents(case: &FailingRun<'_>, variation: &RunVariation) -> bool {
     let mut blamed = case
         .run
@@ -132,7 +135,8 @@ fn prevents(case: &FailingRun<'_>, variation: &RunVariation) -> bool {
     })
 }
 
-/// Finds alternative outcomes for decisions that were made at the same time, by repeating them with other seeds.
+/// Finds alternative outcomes for `decisions` by making them again with different seeds. The decisions must all have
+/// been made at the same simulated time.
 fn sample_alternatives<'a>(
     workers: &VariationRunner<'_>,
     decisions: &[&'a RandomDecision],
@@ -189,8 +193,8 @@ fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool 
     }
 }
 
-/// Whether a decision affects a reply or drops a request. Such a change would only keep the client from observing the
-/// violation.
+/// Returns whether a decision affects the delivery of a reply or drops a request. Forcing such a decision would only
+/// hide the violation from the client.
 const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
     matches!(
         chosen,
@@ -203,8 +207,8 @@ const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
     )
 }
 
-/// Bisects for the smallest change of a duration that still prevents the violation. The flag says whether such a
-/// threshold was found.
+/// Uses binary search to find the smallest change to a duration that still prevents the violation. The returned `bool`
+/// says whether such a threshold was found.
 fn least_change(
     workers: &VariationRunner<'_>,
     candidate: &AlternativeDecision<'_>,
@@ -229,7 +233,8 @@ fn least_change(
             None => return as_found(),
         }
     }
-    // Prefer a round duration, which is easier to read, and fall back to the exact one.
+    // Try a rounded duration first, because it is easier to read. If that does not prevent the violation, use the exact
+    // duration.
     let rounded = match passes > fails {
         true => passes.next_multiple_of(ROUND_NS),
         false => passes - passes % ROUND_NS,
@@ -246,7 +251,7 @@ fn least_change(
 const PRECISION_NS: u64 = 1_000;
 const ROUND_NS: u64 = 10_000;
 
-/// The duration that a decision sets, in nanoseconds.
+/// Returns the duration that a decision specifies, such as a message's delay, in nanoseconds.
 const fn length(chosen: &ScheduledDecision) -> Option<u64> {
     match chosen {
         ScheduledDecision::Message {
@@ -273,7 +278,7 @@ fn with_length(chosen: &ScheduledDecision, nanos: u64) -> ScheduledDecision {
     other
 }
 
-/// The first event in which two runs differ.
+/// Finds the first event at which two runs differ.
 fn first_divergence(run: &RunTrace, other: &RunTrace) -> Option<Divergence> {
     let shown = |run: &RunTrace, id: EventId| {
         run.events.get(id.0).map(|event| (event.time, event.place, run.headline(id)))

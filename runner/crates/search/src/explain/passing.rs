@@ -1,4 +1,5 @@
-//! Collects the behaviour of passing runs. Behaviour that occurs only in the failing run is suspect.
+//! Records what passing runs do, for comparison with a failing run. Anything that happens only in the failing run is a
+//! possible cause of the failure.
 
 use std::collections::BTreeSet;
 
@@ -8,22 +9,24 @@ use sim_record::outcome::Verdict;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
 use sim_record::variation::RunVariation;
 
-/// Up to `SEEDS` other seeds are tried, and at most `MAX_RECORDED` of those that pass are recorded.
+/// To find passing runs, we try up to `SEEDS` other seeds and record at most `MAX_RECORDED` of the runs that pass.
 const SEEDS: u64 = 16;
 const MAX_RECORDED: usize = 4;
 
 /// The source lines and kinds of steps that occur in passing runs.
 #[derive(Default)]
 pub(super) struct PassingRuns {
-    /// The source lines executed by the most similar passing run.
+    /// The source lines executed by the passing run that is most similar to the failing run.
     pub(super) lines: Option<BTreeSet<SourceLocation>>,
-    /// A summary of each distinct kind of step (its role, input and effects) in the passing runs of other seeds.
+    /// The distinct kinds of steps seen in passing runs with other seeds. Each string summarises the node's role, the
+    /// step's input and its effects.
     shapes: BTreeSet<String>,
 }
 
 impl PassingRuns {
-    /// Runs other seeds, and remembers the kinds of steps in those that pass. Steps are also compared by their state
-    /// changes, so only call this if the failing run was recorded with states.
+    /// Runs the scenario with other seeds, and records which kinds of steps occur in the runs that pass. Call this only
+    /// if the failing run's trace includes node states, because state changes are taken into account when steps are
+    /// compared.
     pub(super) fn add_other_seeds(&mut self, workers: &VariationRunner<'_>) {
         let mut worker = workers.scenario.worker();
         let seeds = (1..=SEEDS).map(|offset| workers.seed.wrapping_add(offset));
@@ -36,13 +39,14 @@ impl PassingRuns {
         }
     }
 
-    /// Whether `line` is in the code under test, and the most similar passing run never executes it.
+    /// Returns `true` if `line` belongs to the code under test but was not executed by the most similar passing run.
     pub(super) fn lacks_line(&self, line: SourceLocation) -> bool {
         source_locations::is_under_test(line)
             && self.lines.as_ref().is_some_and(|lines| !lines.contains(&line))
     }
 
-    /// Whether no passing run contains this kind of step. Returns false if no passing run was found.
+    /// Returns `true` if this kind of step never occurs in the passing runs. Returns `false` if there are no passing
+    /// runs to compare with.
     pub(super) fn lacks_shape(&self, shape: &str) -> bool {
         !self.shapes.is_empty() && !self.shapes.contains(shape)
     }

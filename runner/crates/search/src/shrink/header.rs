@@ -1,4 +1,5 @@
-//! Writes the comment at the top of a shrunk scenario, which describes the failure, its origin and how to replay it.
+//! Writes the comment at the top of a shrunk scenario file. The comment describes the failure, how it was found and how
+//! to replay it.
 
 use sim_core::subject::Flaw;
 
@@ -17,7 +18,7 @@ pub struct ScenarioHeader<'a> {
     pub flaw: Option<&'a Flaw>,
     /// The name of the scenario that was shrunk.
     pub from: &'a str,
-    /// The overrides of the original scenario, as `key=value`.
+    /// The overrides that were applied to the original scenario, each in the form `key=value`.
     pub overrides: &'a [String],
     /// How the failing run was found.
     pub origin: FailureOrigin,
@@ -28,9 +29,9 @@ pub struct ScenarioHeader<'a> {
 /// How the failing run was found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FailureOrigin {
-    /// The scenario was shrunk from the run of this seed.
+    /// The failure was found by running the original scenario with this seed.
     Seed(u64),
-    /// An exhaustive search found the run, and no run with fewer steps fails.
+    /// The failure was found by an exhaustive search, so there is no failing run with fewer steps.
     Search {
         /// The number of steps in the run.
         steps: u32,

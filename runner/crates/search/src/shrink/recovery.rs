@@ -1,4 +1,5 @@
-//! Extends a shrunk scenario beyond its violation, so that the fixed system can pass it as a regression test.
+//! Extends a shrunk scenario past the time of the violation, so that it can serve as a regression test that passes once
+//! the bug is fixed.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,8 @@ use super::draft::{CandidateScenario, PAUSE, length, path};
 use super::search::Shrinker;
 use super::times::round_up;
 
-/// The minimum time to leave after a violation, which is enough for several retries at the default timeouts.
+/// The minimum time for which a run should continue after the violation. This allows for several retries at the default
+/// timeouts.
 const MIN_RECOVERY: u64 = Duration::from_secs(2).as_nanos();
 
 /// Extends the run beyond the violation, or at least rounds up its length. Once the bug is fixed, the scenario serves
@@ -28,8 +30,8 @@ pub(super) fn leave_time(search: &mut Shrinker<'_>) {
     let longer = later
         .filter(|nanos| *nanos != end)
         .map(|nanos| best.with_duration(Duration::from_nanos(nanos)));
-    // If the fixed code was not available for testing, also end the faults, so that a correct system can answer a
-    // request.
+    // If we could not test the scenario against the fixed code, also make its faults end. This gives a correct system
+    // the chance to answer a request.
     let must_recover = oracle.preconditions.are_enforced && !oracle.preconditions.needs_progress();
     let recovering =
         must_recover.then(|| with_time_to_recover(best, outcome, oracle.original_length));
@@ -40,10 +42,12 @@ pub(super) fn leave_time(search: &mut Shrinker<'_>) {
     }
 }
 
-/// Makes it more likely that the fixed system answers a request, because a run without any reply is inconclusive. The
-/// faulty system may have answered in time only because of its bug.
+/// Adjusts the clients so that at least one request is likely to be answered once the bug is fixed, since a run with no
+/// replies is inconclusive. Replies in the failing run do not guarantee this, because they may have arrived in time
+/// only as a result of the bug.
 fn help_clients(search: &mut Shrinker<'_>) {
-    // Do not raise the timeout if a final read needs a quiet period, because a slow request could extend into it.
+    // Do not raise the client timeout if a final read must be preceded by a quiet period. With a longer timeout, a slow
+    // request could still be running during that period.
     let needs_pause = |line: &Node| length(line.get(PAUSE)).is_some_and(|pause| !pause.is_zero());
     let is_answered = !search.outcome.operations.latencies.is_empty();
     if is_answered && search.best.list("script").iter().any(needs_pause) {
@@ -53,15 +57,16 @@ fn help_clients(search: &mut Shrinker<'_>) {
         return;
     };
     let separate = with_a_client_for_each_request(&patient);
-    // Some bugs only occur when clients time out. For those, keep the timeout and add later requests instead.
+    // Some bugs only occur when clients time out, so also try keeping the original timeout and adding more requests
+    // after the violation.
     let repeating = with_requests_afterwards(&search.best, &search.outcome);
     let candidates: Vec<CandidateScenario> =
         [patient].into_iter().chain(separate).chain(repeating).collect();
     search.first_of(search.seeds, &candidates);
 }
 
-/// Gives each request its own client, so that none waits for an earlier one. Returns `None` if that is already the
-/// case.
+/// Assigns each request to a separate client, so that no request has to wait for an earlier request to finish. Returns
+/// `None` if the requests already have separate clients.
 fn with_a_client_for_each_request(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let count = path(&["clients", "count"]);
     let original: usize = draft.text_at(&count)?.parse().ok()?;
@@ -98,8 +103,8 @@ fn with_requests_afterwards(
     Some(draft.with_list("script", script))
 }
 
-/// Ends the faults after the violation and extends the run. If the violation stops the failing run, extra time costs
-/// nothing, so the run gets at least its original duration.
+/// Returns a copy of the scenario that runs for longer, and whose faults end after the violation. If the failing run
+/// stops at the violation anyway, a longer duration costs nothing, so the duration is set to at least `original`.
 pub(super) fn with_time_to_recover(
     draft: &CandidateScenario,
     failed: &Outcome,
@@ -112,7 +117,8 @@ pub(super) fn with_time_to_recover(
     healed(&draft.with_duration(end), round_up(violated + 1))
 }
 
-/// Raises the client timeout to `least`. Returns `None` if it is unset or already long enough.
+/// Returns a copy of the scenario with the client timeout raised to `least`. Returns `None` if the scenario sets no
+/// timeout, or if the timeout is already long enough.
 pub(super) fn with_timeout(
     draft: &CandidateScenario,
     least: Duration,
@@ -121,7 +127,7 @@ pub(super) fn with_timeout(
     (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
 }
 
-/// Returns a copy in which permanent faults end at time `at`.
+/// Returns a copy of the scenario in which faults that had no end time now end at time `at`.
 fn healed(draft: &CandidateScenario, at: u64) -> CandidateScenario {
     const CAN_END: [&str; 5] = ["crash", "kill", "partition", "cut", "link"];
     let mut faults = draft.list("faults").to_vec();

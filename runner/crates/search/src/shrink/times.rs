@@ -1,4 +1,5 @@
-//! Shortens runs and the gaps in them, and rounds their times.
+//! Shrinking passes that end a run earlier, shorten the gaps between its faults and requests, and round the times at
+//! which they occur.
 
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
@@ -45,8 +46,8 @@ pub(super) fn trim_end(search: &mut Shrinker<'_>) -> bool {
     search.first(ends.len(), sooner).is_some()
 }
 
-/// Returns the earliest time at which the run may end. For a liveness property, all faults must end first, because a
-/// fault that is cut off would count as permanent.
+/// Returns the earliest time to which the end of the run may be moved. For a liveness property, the run must continue
+/// until all faults have ended, because a fault that is still active at the end of the run counts as permanent.
 pub(super) fn earliest_end(search: &Shrinker<'_>) -> u64 {
     let Shrinker { oracle, best, .. } = search;
     let must_recover = oracle.must_recover()
@@ -78,7 +79,8 @@ pub(super) fn ending_at(draft: &CandidateScenario, end: Duration) -> CandidateSc
     draft.with_duration(end)
 }
 
-/// Calls `attempt` for each time that appears in the scenario, in order, passing the preceding time and that time.
+/// Iterates over the times that appear in the scenario in ascending order, calling `attempt` with the previous time and
+/// the current time.
 fn each_instant(
     search: &mut Shrinker<'_>,
     attempt: impl Fn(&mut Shrinker<'_>, u64, u64) -> Option<usize>,
@@ -93,9 +95,10 @@ fn each_instant(
     }
 }
 
-/// Shortens the time between two faults or requests.
+/// Tries to shorten the gaps between consecutive faults and requests.
 pub(super) fn close_gaps(search: &mut Shrinker<'_>) -> bool {
-    // Keep the gaps if the property requires progress, because the system may need them, for example to elect a leader.
+    // Do not shorten the gaps if the property requires the system to make progress. The system may need that time, for
+    // example to elect a leader.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -130,8 +133,8 @@ pub(super) fn round(search: &mut Shrinker<'_>) -> bool {
     each_instant(search, |search, _, at| {
         let (mut better, best) = (rounder(at), search.best.clone());
         if search.oracle.preconditions.are_enforced {
-            // Do not round a time past another one, because a correct system may depend on the order of requests and
-            // faults.
+            // Rounding must not change the order of requests and faults, because even a correct system may depend on
+            // that order.
             let times = instants(&best);
             let passes = |to: u64| {
                 times.iter().any(|time| *time != at && (to.min(at)..=to.max(at)).contains(time))
@@ -149,7 +152,7 @@ pub(super) fn with_whole_milliseconds(draft: &CandidateScenario) -> CandidateSce
     moved(draft, |time| time / MILLI * MILLI).with_duration(draft.duration())
 }
 
-/// Returns rounder durations near `nanos`, roundest first.
+/// Returns candidate values for rounding `nanos`, ordered from the coarsest granularity to the finest.
 pub(super) fn rounder(nanos: u64) -> Vec<u64> {
     let mut better = Vec::new();
     for grain in GRAINS.map(|micros| micros * 1_000) {
@@ -188,7 +191,8 @@ pub(super) fn round_down(number: u64) -> u64 {
     number / grain * grain
 }
 
-/// Returns the distinct times at which requests are sent or faults start or end, in ascending order of nanoseconds.
+/// Returns the times, in nanoseconds, at which a request is sent or a fault starts or ends. The list is sorted and has
+/// no duplicates.
 pub(super) fn instants(draft: &CandidateScenario) -> Vec<u64> {
     let mut times: Vec<u64> =
         places(draft).iter().filter_map(|place| nanos_at(draft, place)).collect();
@@ -206,7 +210,7 @@ fn places(draft: &CandidateScenario) -> Vec<YamlPath> {
     places
 }
 
-/// Returns a copy with every point in time mapped through `to`.
+/// Returns a copy of the scenario in which each point in time `t` is replaced by `to(t)`.
 fn moved(draft: &CandidateScenario, to: impl Fn(u64) -> u64) -> CandidateScenario {
     let end = Duration::from_nanos(to(draft.duration().as_nanos()));
     let mut changed = draft.with_duration(end);

@@ -15,13 +15,13 @@ pub struct SearchResult {
     pub from: u64,
     /// The number of seeds that ran, including the one that failed.
     pub seeds: u64,
-    /// The simulated time of all runs, in nanoseconds.
+    /// The total simulated time across all runs, in nanoseconds.
     pub simulated_ns: u128,
     /// The total number of events in all runs.
     pub events: u64,
     /// The violation, if there was one.
     pub found: Option<DetectedViolation>,
-    /// The number of seeds on which the correct protocol reached the situation that triggers the bug.
+    /// The number of seeds for which a run with the bug disabled reached the situation that would trigger the bug.
     pub triggered: u64,
     /// The first seed that failed even with the bug switched off, and the property that it violated.
     pub innocent_failed: Option<(u64, &'static str)>,
@@ -36,7 +36,8 @@ pub struct DetectedViolation {
     pub property: &'static str,
 }
 
-/// Runs seeds until one fails. If `correct` is given, it is run on the same seeds.
+/// Runs the `flawed` scenario with consecutive seeds until a run fails. If a `correct` scenario is given, it is also
+/// run with each of those seeds.
 pub(super) fn search(
     flawed: &dyn PreparedScenario,
     correct: Option<&dyn PreparedScenario>,
@@ -83,7 +84,8 @@ pub(super) fn search(
     Some(search)
 }
 
-/// The property that a run violates or leaves undecided.
+/// Returns the name of the property that the run violated or whose check was inconclusive. Returns `None` if the run
+/// passed.
 const fn failure(outcome: &Outcome) -> Option<&'static str> {
     match &outcome.verdict {
         Verdict::Passed => None,
@@ -93,7 +95,7 @@ const fn failure(outcome: &Outcome) -> Option<&'static str> {
 }
 
 impl SearchResult {
-    /// The simulated time of all runs, as a duration.
+    /// Returns the total simulated time across all runs.
     pub fn simulated(&self) -> Duration {
         Duration::from_nanos(u64::try_from(self.simulated_ns).unwrap_or(u64::MAX))
     }

@@ -64,7 +64,8 @@ pub fn page(checked: &CheckedHistory) -> String {
 
 const STYLE: &str = include_str!("page.css");
 
-/// Renders the evidence for a violation. Operations are labelled by line number, as in the explanation.
+/// Renders the evidence for a violation. Each operation is labelled with its line number in the history file, to match
+/// the text that explains the violation.
 fn evidence(found: &Explanation, place: &str) -> String {
     let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
     let on = object.as_ref().map(|object| format!(" on key <code>{}</code>", escaped(object)));
@@ -124,7 +125,7 @@ fn bars(operations: &[FormattedOperation], stuck: Option<usize>) -> String {
         operations.iter().map(|operation| operation.process.as_str()).collect();
     clients.sort_by_key(|client| (client.len(), *client));
     clients.dedup();
-    // Make the lanes wide enough for every bar to show its label.
+    // Make the timeline's rows wide enough that every bar has room for its label.
     let digits =
         operations.iter().map(|operation| operation.line.to_string().len()).max().unwrap_or(1);
     let width = all * (24 + 8 * digits);
@@ -135,7 +136,7 @@ fn bars(operations: &[FormattedOperation], stuck: Option<usize>) -> String {
         let own = || operations.iter().enumerate().filter(|(_, it)| it.process == client);
         for (place, it) in own() {
             let from = column(it.open.0);
-            // An operation with an unknown outcome extends to its client's next operation.
+            // If an operation's outcome is unknown, extend its bar to the start of the same client's next operation.
             let next = own().map(|(_, next)| next.open.0).filter(|next| *next > it.open.0).min();
             let (to, open) = match it.open.1 {
                 Some(end) => (column(end), ""),

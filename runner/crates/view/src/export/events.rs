@@ -62,7 +62,7 @@ fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
     }
 }
 
-/// The JSON name of an event kind.
+/// Returns the name used for this kind of event in the JSON output.
 const fn word(what: &EventKind) -> &'static str {
     match what {
         EventKind::Start { .. } => "start",

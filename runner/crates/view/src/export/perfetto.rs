@@ -1,9 +1,9 @@
 //! Exports a run in the Chrome trace format, which Perfetto can open (<https://ui.perfetto.dev>). The format is
 //! described in <https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU>.
 //!
-//! Each node or client is a process with tracks for its steps and for its roles or operations. Steps take no simulated
-//! time unless they wait for the disk, so they are drawn up to a microsecond long to make them visible and give arrows
-//! an anchor.
+//! Each node or client is shown as a process, with one track for its steps and another for its roles or operations. A
+//! step takes no simulated time unless it waits for the disk. We still draw it up to a microsecond long, so that it is
+//! visible and message arrows can attach to it.
 //!
 //! Perfetto sorts events by time, breaking ties by file order. It attaches an arrow to the preceding slice or marker on
 //! its track, and drops overlapping slices (see `FlowTracker` and `SliceTracker` in its source). We therefore write
@@ -56,19 +56,20 @@ impl EventWriter<'_> {
     }
 }
 
-/// A time in microseconds.
+/// Converts a simulated time to a JSON number of microseconds.
 fn us(time: Time) -> Json {
     length_us(time.as_nanos())
 }
 
-/// Converts nanoseconds to microseconds, rounding so that Perfetto's truncating conversion recovers the exact value.
+/// Converts nanoseconds to fractional microseconds. Perfetto truncates when it converts back to nanoseconds, so the
+/// result is rounded up if necessary to preserve the exact value.
 #[expect(clippy::float_arithmetic, reason = "the format counts in microseconds, with fractions")]
 fn length_us(nanos: u64) -> Json {
     let us = nanos as f64 / 1_000.0;
     json!(if ((us * 1_000.0) as u64) < nanos { us.next_up() } else { us })
 }
 
-/// The process ID for a node or client. Global events use 0.
+/// Returns the Perfetto process ID of a node or client, or 0 for events that belong to neither.
 fn process(run: &RunTrace, place: Option<Endpoint>) -> usize {
     let place = place.and_then(|place| run.index(place));
     place.map_or(0, |place| place + 1)
@@ -115,7 +116,8 @@ fn steps(run: &RunTrace, events: &mut EventWriter<'_>) {
     }
 }
 
-/// Writes the arrow endpoints for a step, and a marker for each of its undelivered messages.
+/// Writes the start or end of an arrow for each message that a step sends or receives. A message that was never
+/// delivered gets a marker instead.
 fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_>) {
     let event = run.event(id);
     let pid = process(run, event.place);
@@ -148,10 +150,11 @@ fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_>) {
     marks.into_iter().for_each(|mark| events.push(mark));
 }
 
-/// The displayed length of each step in nanoseconds, limited so that steps do not overlap.
+/// Computes how long each step is drawn, in nanoseconds. Steps are shortened where they would otherwise overlap.
 fn lengths(run: &RunTrace) -> Vec<u64> {
     let mut lengths = vec![STEP_LENGTH_NS; run.events.len()];
-    // For each endpoint, the time of its next event and whether that event ends a wait for the disk.
+    // Maps each node or client to the time of its next event, and to whether it stops waiting for the disk at that
+    // event.
     let mut next: BTreeMap<Endpoint, (Time, bool)> = BTreeMap::new();
     for (id, event) in run.events.iter().enumerate().rev() {
         let Some(place) = event.place else { continue };

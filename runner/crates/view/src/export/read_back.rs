@@ -31,11 +31,11 @@ const TRANSACTION_BUDGET: u64 = 1 << 26;
 
 /// The result of comparing a run's verdict with the verdict that `sim check` gives its exported history.
 pub(super) enum VerdictComparison {
-    /// The verdicts agree. If `check` is set, the exported file must name that check for them to do so.
+    /// The verdicts agree. If `check` is set, they agree only under that check, so the exported file must specify it.
     Same { check: Option<&'static str> },
-    /// The applicable check does not reach a verdict.
+    /// The check that applies to the exported history could not reach a verdict.
     Inconclusive { check: Option<&'static str>, why: String },
-    /// The export is accurate, but the verdicts concern different properties.
+    /// The export is accurate, but the two verdicts cannot be compared because they are about different properties.
     Unrelated { why: String },
     /// The export cannot be read, or it misrepresents the run.
     Unusable { why: String },
@@ -83,8 +83,8 @@ fn compared(
         (_, Ok(Verdict::Holds)) if passed => (None, Verdict::Holds),
         (None, found) => (None, found?),
         (Some((name, settings)), by_default) => match (verdict(history, settings)?, by_default) {
-            // Only the stronger default check reproduces the violation, so use that. This happens if a protocol's
-            // `serializable` or `snapshot_isolation` property also requires real-time order.
+            // Use the default check, because it is stronger and only it reproduces the violation. This happens if a
+            // protocol's `serializable` or `snapshot_isolation` property also requires real-time order.
             (Verdict::Holds, Ok(found @ Verdict::Violated(_))) if violated == property => {
                 (None, found)
             }
@@ -142,7 +142,7 @@ fn verdict(
     Ok(history.check(&settings, &|| true)?.verdict)
 }
 
-/// Formats an error without its line number, which would refer to a file that may never be written.
+/// Formats an error. The line number is omitted because it refers to the exported file, which may never be written.
 fn reason(error: HistoryError) -> String {
     let what = match error {
         HistoryError::File(error) => error.to_string(),

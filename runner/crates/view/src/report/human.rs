@@ -1,4 +1,5 @@
-//! The terminal report of a sweep. It is 80 columns wide, and only problems and the verdict are coloured.
+//! Formats the report that is printed to the terminal after a sweep. The report is 80 columns wide, and uses colour
+//! only for problems and the verdict.
 //!
 //! This module assembles the report from the sections that its submodules format.
 
@@ -24,7 +25,7 @@ use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 
-/// The width of the column with the labels.
+/// The width of the label column.
 const INDENT: usize = 12;
 
 /// Formats the full report. It contains colour codes, which the output stream removes if colours are disabled.
@@ -48,7 +49,7 @@ pub fn summary(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Stri
     joined(&lines)
 }
 
-/// The summary for `--quiet`: the violations and the verdict.
+/// Formats the short report for `--quiet`, which shows only the violations and the verdict.
 pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
     let mut lines = failures(report, session);
     lines.extend(difference(report));
@@ -80,7 +81,7 @@ fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<Strin
     lines
 }
 
-/// The description of a scenario, followed by an empty line.
+/// Word-wraps a scenario's description, and adds a blank line after it.
 pub(super) fn about(text: &str) -> Vec<String> {
     let mut lines = wrapped(text.trim(), WIDTH);
     lines.extend((!lines.is_empty()).then(String::new));
@@ -158,7 +159,7 @@ pub(super) const fn word(word: VerdictKind) -> (&'static str, Style) {
     }
 }
 
-/// Formats the end of the report, which gives the verdict and its reasons.
+/// Formats the last lines of the report: the verdict and the reasons for it.
 pub fn verdict(ending: &FinalVerdict) -> Vec<String> {
     let (word, style) = word(ending.word);
     let text = format!("{word}: {}", ending.why.join("; "));

@@ -16,7 +16,7 @@ use sim_record::estimate::DisplayUnit;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
 
-/// Draws the charts for a quantity, and returns their file names and contents.
+/// Draws the charts for the measurement named `measure`. Returns the file name and contents of each chart.
 pub fn drawings(
     matrix: &Matrix,
     rows: &[MatrixRow<'_>],
@@ -32,7 +32,8 @@ pub fn drawings(
     Ok(drawings)
 }
 
-/// Plots a quantity against the first matrix axis, with one line for each combination of the other axes.
+/// Plots a measurement against the first axis of the scenario matrix. The chart has one line for each combination of
+/// values on the remaining axes.
 fn values(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Result<String> {
     let (categories, lines) = lines(rows, measure);
     let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
@@ -93,7 +94,8 @@ fn within(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Res
     let lines = || rows.iter().filter_map(|row| Some((row, &row.of(measure)?.within)));
     let lengths = || lines().flat_map(|(_, within)| within.iter().map(|(length, _)| *length));
     let ends = lengths().fold(f64::MAX, f64::min).max(1e-9)..lengths().fold(1e-9, f64::max);
-    // Use a smaller logarithm base for a narrow range, which would contain too few powers of two to use as ticks.
+    // Ticks are placed at powers of the base. A narrow range contains too few powers of two, so use a smaller base in
+    // that case.
     let base = if ends.end < 8.0 * ends.start { 1.1 } else { 2.0 };
 
     let mut text = String::new();
@@ -132,7 +134,7 @@ fn within(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Res
 /// One line in a chart. It connects the matrix cells that differ only in their value on the first axis.
 struct ChartLine<'a> {
     name: String,
-    /// Each cell with the position of its value on the first axis.
+    /// The cells on this line, each paired with its position along the x axis.
     cells: Vec<(usize, &'a EstimateReport)>,
 }
 
@@ -157,7 +159,7 @@ fn lines<'a>(rows: &'a [MatrixRow<'_>], measure: &str) -> (Vec<&'a str>, Vec<Cha
 
 type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
 
-/// A chart that leaves room for a legend at its right.
+/// Returns a chart builder that leaves room for a legend on the right.
 fn beside_legend<'a, 'b>(page: &'a Canvas<'b>) -> ChartBuilder<'a, 'b, SVGBackend<'b>> {
     let mut chart = ChartBuilder::on(page);
     chart.margin(16).margin_right(LEGEND).x_label_area_size(48).y_label_area_size(64);
@@ -181,7 +183,8 @@ impl<'a, 'b> Legend<'a, 'b> {
         Self { page, y: 28 }
     }
 
-    /// Adds the names of the axes that distinguish the lines, and an entry for each line.
+    /// Adds a legend entry for each line in the chart, under a heading that names the matrix axes on which the lines
+    /// differ.
     fn lines<'n>(
         &mut self,
         axes: &[String],
@@ -221,7 +224,7 @@ fn short(value: f64) -> String {
     text.trim_end_matches('0').trim_end_matches('.').into()
 }
 
-/// A chart axis with this many evenly spaced categories.
+/// A chart axis with evenly spaced categories. The field is the number of categories.
 struct CategoryAxis(usize);
 
 impl Ranged for CategoryAxis {

@@ -1,8 +1,9 @@
-//! Converts the trace that etcd's raft library writes when built with the `with_tla` tag into our event format
-//! (<https://github.com/etcd-io/raft/blob/main/state_trace.go>).
+//! Converts traces from etcd's raft library into our event format. The library writes these traces when it is built
+//! with the `with_tla` tag (<https://github.com/etcd-io/raft/blob/main/state_trace.go>).
 //!
-//! That trace records the length of each log but not the terms of its entries, so we reconstruct them. A leader appends
-//! entries in its own term, and a follower receives the entries that the leader had when it sent the message.
+//! An etcd trace records the length of each log, but not the terms of the entries. We reconstruct the terms from two
+//! rules: a leader appends entries in its current term, and a follower receives the entries that were in the leader's
+//! log when the leader sent the message.
 
 use std::collections::BTreeMap;
 
@@ -50,7 +51,7 @@ struct RaftState {
     commit: u64,
 }
 
-/// A sent or received message. Its entries start after `index`.
+/// A Raft message that was sent or received. Any log entries that it carries start at `index + 1`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 struct RaftMessage {
     from: String,
@@ -124,8 +125,9 @@ impl EtcdTrace {
                 }
                 _ => {}
             }
-            // Entries that a node appends by itself have its current term. They are either a leader's new entries, or
-            // the initial configuration entries that every node starts with.
+            // If a node creates entries itself instead of receiving them from a leader, they have the node's current
+            // term. This applies to a leader's new entries, and to the initial configuration entries that every node
+            // starts with.
             if role == "StateLeader" || kind == "ApplyConfChange" {
                 for index in node.log.len() as u64..log {
                     node.log.push(term);

@@ -1,4 +1,4 @@
-//! Builds a solution together with its language's support library.
+//! Builds a learner's solution, together with the support library for the language that it is written in.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -24,7 +24,7 @@ pub(super) struct SolutionBuilder {
 pub(super) type BuildResult = Result<PathBuf, String>;
 
 impl SolutionBuilder {
-    /// Opens the folder, creating any missing library files.
+    /// Opens a solution's folder, and creates any support library files that are missing from it.
     pub(super) fn open(
         exercise: &Exercise,
         folder: PathBuf,
@@ -38,7 +38,7 @@ impl SolutionBuilder {
         Ok(builder)
     }
 
-    /// Creates a file if it does not exist, so that the learner's edits are preserved.
+    /// Creates a file unless it already exists. An existing file is left alone, because the learner may have edited it.
     pub(super) fn create_if_missing(&self, path: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(path);
         if file.exists() { Ok(()) } else { files::write_atomically(&file, text) }
@@ -84,7 +84,8 @@ pub(super) fn language_in(
     Ok(found.first().copied())
 }
 
-/// Temporary build folders, in which many solutions share one build of the support library.
+/// Temporary build folders, one per language. Solutions in the same language reuse a folder, so the support library is
+/// only built once.
 pub(super) struct ScratchDirs {
     folder: TempDir,
     python: PythonRuntime,
@@ -97,10 +98,12 @@ impl ScratchDirs {
         Ok(Self { folder, python, builders: BTreeMap::new() })
     }
 
-    /// Builds a solution, replacing the previous one in the same language.
+    /// Builds a solution. This overwrites the last solution that was built in the same language.
     ///
     /// # Errors
-    /// Fails if the reference solution does not build either, which indicates a problem with this machine.
+    ///
+    /// Returns an error if neither this solution nor the reference solution builds, since that indicates a problem with
+    /// this machine's setup.
     pub(super) fn build(
         &mut self,
         exercise: &Exercise,

@@ -1,4 +1,4 @@
-//! The languages of solutions, and the commands that build them.
+//! The languages in which learners can write their solutions, and the build command for each language.
 
 use std::process::Command;
 
@@ -46,14 +46,15 @@ impl Language {
         format!("solution.{}", self.extension())
     }
 
-    /// The build command, and the path of the program that it produces.
+    /// Returns the command that builds a solution, and the path of the resulting program.
     pub(super) fn build(self, python: PythonRuntime) -> (Command, &'static str) {
         let (line, program) = match self {
             Self::Rust => (
                 "cargo build --quiet --release --target wasm32-wasip1 --target-dir target",
                 "target/wasm32-wasip1/release/solution.wasm",
             ),
-            // Omit the path and commit, so that identical sources produce identical binaries.
+            // Keep the build path and the Git commit out of the binary, so that identical sources produce identical
+            // binaries.
             Self::Go => (
                 "go build -trimpath -buildvcs=false -o target/solution.wasm .",
                 "target/solution.wasm",

@@ -1,4 +1,4 @@
-//! `sim list` without arguments: a one-screen overview, with the commands that show more.
+//! Implements `sim list` without arguments, which prints a one-screen overview and suggests commands for more detail.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +34,7 @@ pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     lines
 }
 
-/// The top-level scenarios, and the folders that do not belong to a protocol.
+/// Returns the names of the top-level scenarios, and of any scenario folders that are not named after a protocol.
 fn scenarios(lists: &ListFormatter<'_>, protocols: &[String]) -> Vec<String> {
     let mut names = BTreeSet::new();
     for file in lists.scenarios().concat() {

@@ -7,7 +7,8 @@ use std::process::ExitCode;
 use slatedb::{Db, Error, Settings};
 use slatedb_0_12 as slatedb;
 
-/// Returns settings that disable the compactor. In this version it blocks a thread, so it cannot be simulated.
+/// Returns settings that disable the compactor. In this version of SlateDB, the compactor blocks a thread and therefore
+/// cannot be simulated.
 fn settings() -> Settings {
     Settings { compactor_options: None, l0_max_ssts: 10_000, ..Settings::default() }
 }

@@ -63,7 +63,7 @@ fn the_service_greets_once_and_thrice() {
             Ok(server.serve_with_incoming(incoming).await?)
         });
         sim.client("client", async {
-            // The server may not be listening yet.
+            // Retry until the connection succeeds, because the server may not be listening yet.
             let mut client = loop {
                 match GreeterClient::connect("http://10.0.0.1:50051").await {
                     Ok(client) => break client,

@@ -1,10 +1,12 @@
-//! The functions that are only replaced on Linux.
+//! The `libc` overrides that exist only on Linux.
 //!
-//! Stable Rust cannot define a variadic function such as `open`. On Linux, variadic and fixed arguments use the same
-//! registers, so the overrides declare all optional arguments. Those that a caller omitted are only forwarded.
+//! Stable Rust cannot define a variadic function such as `open`, so our overrides declare the optional arguments as
+//! ordinary parameters. This works because Linux passes variadic and fixed arguments in the same registers. If the
+//! caller omitted an argument, the override does nothing with its value except forward it.
 
-/// Defines overrides of `libc` functions, and a `link` function that keeps them in the binary. Each body returns
-/// `Some(result)`, or `None` to call the original. Bodies may assume that the arguments are valid.
+/// Defines overrides of `libc` functions, along with a `link` function that stops the linker from discarding them. The
+/// body of each override returns `Some(result)` to handle the call, or `None` to fall back to the original function. It
+/// may assume that its arguments are valid.
 macro_rules! replace {
     ($(fn $($name:ident)|+ ($($arguments:tt)*) -> $returns:ty $body:block)+) => {
         $(replace!(@each [$($name)+] ($($arguments)*) $returns $body);)+
@@ -57,13 +59,14 @@ fn is_simulating() -> bool {
     with_system(|system| Some(system.is_simulating())) == Some(true)
 }
 
-/// The result of a call that the system refuses, or `None` if it may go ahead.
+/// Asks the installed `System` whether a call may affect the real machine. Returns `None` if it may. Otherwise, sets
+/// `errno` to `EPERM` and returns the value that the failed call should return.
 fn refusal(function: &'static str, escape: Escape<'_>) -> Option<c_int> {
     let is_allowed = with_system(|system| Some(system.allows(function, escape)))?;
     (!is_allowed).then(|| failure(libc::EPERM))
 }
 
-/// Sets `errno`, and returns the result of a call that failed.
+/// Sets `errno` and returns -1, as a failing `libc` call does.
 fn failure(errno: c_int) -> c_int {
     // SAFETY: the function has no preconditions.
     let place = unsafe { libc::__errno_location() };
@@ -72,8 +75,8 @@ fn failure(errno: c_int) -> c_int {
     -1
 }
 
-/// A C string argument. Values only come from callers of overridden functions, so the pointer is null or valid during
-/// the call.
+/// A C string that was passed to an overridden `libc` function. This type is never constructed in any other way, so the
+/// pointer is either null or valid for the duration of the call.
 #[derive(Clone, Copy)]
 #[repr(transparent)]
 struct CStrArg(*const c_char);

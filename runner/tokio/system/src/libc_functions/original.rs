@@ -23,7 +23,7 @@ impl OriginalFunction {
             // definition in `libc`.
             address = unsafe { libc::dlsym(libc::RTLD_NEXT, self.name.as_ptr()) };
             if address.is_null() {
-                // There is no fallback for a missing `libc` function.
+                // Abort, because there is no way to continue without the original `libc` function.
                 std::process::abort();
             }
             self.address.store(address, Ordering::Relaxed);
@@ -37,16 +37,18 @@ macro_rules! original {
     ($name:ident($($argument:ident: $type:ty),*) -> $returns:ty) => {{
         static ORIGINAL: $crate::libc_functions::original::OriginalFunction =
             $crate::libc_functions::original::OriginalFunction::named(
-                // Stable Rust has no macro that turns an identifier into a C string.
+                // Build the C string by hand, because stable Rust has no macro that turns an identifier into a C
+                // string.
                 match ::std::ffi::CStr::from_bytes_with_nul(concat!(stringify!($name), "\0").as_bytes()) {
                     Ok(name) => name,
                     Err(_) => panic!("the function name is not a valid C string"),
                 },
             );
         type Function = unsafe extern "C" fn($($type),*) -> $returns;
-        // SAFETY: the address belongs to this function, and the signature matches its manual page.
+        // SAFETY: the address is that of the `libc` function called `$name`, and the signature matches that function's
+        // manual page.
         let function = unsafe { ::std::mem::transmute::<*mut ::std::ffi::c_void, Function>(ORIGINAL.address()) };
-        // SAFETY: the arguments are those that the caller gave to this function.
+        // SAFETY: we forward the arguments that the caller passed to our override of the same function.
         unsafe { function($($argument),*) }
     }};
 }

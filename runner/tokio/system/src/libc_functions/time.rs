@@ -1,4 +1,4 @@
-//! Clocks.
+//! Overrides the `libc` clock functions so that they return simulated time.
 
 use std::ffi::c_int;
 
@@ -7,14 +7,15 @@ use libc::{clockid_t, timespec};
 use super::original::original;
 use crate::{Clock, with_system};
 
-/// clock_gettime(2)
+/// Overrides clock_gettime(2) to read the simulated clock.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn clock_gettime(clock: clockid_t, into: *mut timespec) -> c_int {
     let kind = match clock {
         libc::CLOCK_REALTIME => Clock::Wall,
         #[cfg(target_os = "linux")]
         libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Clock::Wall,
-        // This includes the CPU-time clocks, which would otherwise differ between runs.
+        // Treat every other clock as monotonic. This includes the CPU-time clocks, whose real readings would differ
+        // between runs.
         _ => Clock::Monotonic,
     };
     match with_system(|system| system.clock(kind)) {

@@ -22,25 +22,26 @@ use crate::log::clipped;
 use crate::node::Request;
 use crate::servers::Config;
 
-/// The simulated time allowed for an installation. Servers must be ready within `READY_LIMIT`, and the rest is for
-/// shutdown.
+/// The total simulated time allowed for an installation. The servers must be ready within `READY_LIMIT`, and the
+/// remaining time is reserved for shutting them down.
 pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
 const READY_LIMIT: Duration = Duration::from_secs(50);
 
 /// The simulated latency of a packet or a disk sync during the installation.
 const LATENCY: Duration = Duration::from_micros(500);
 
-/// The time after which a `setup` request that failed is sent again.
+/// How long to wait before retrying a failed `setup` request.
 const RETRY: Duration = Duration::from_millis(500);
 
 /// Maelstrom's error code for an unsupported request.
 const NOT_SUPPORTED: u64 = 10;
 
-/// The cluster size is limited because each node uses several host processes in every concurrent run.
+/// The maximum cluster size. There is a limit because each node needs several host processes, and several runs may
+/// execute at once.
 const MAX_NODES: usize = 32;
 
-/// The resolved configuration of each node in a cluster, and the disk contents after installation, which are computed
-/// on first use.
+/// Holds each node's resolved configuration, and the contents of its disk after the servers have been installed. The
+/// disk contents are computed on first use.
 pub(super) struct Installation {
     configs: Vec<Config>,
     plans: Vec<Arc<LaunchPlan>>,
@@ -54,7 +55,8 @@ struct InstalledDisks {
 }
 
 impl Installation {
-    /// Returns the installation of a cluster. Results are cached, because `shrink` compiles hundreds of scenarios.
+    /// Returns the `Installation` for `cluster`. Installations are cached so that they can be reused by the hundreds of
+    /// scenarios that `sim shrink` compiles.
     pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, ConfigError> {
         static KNOWN: Mutex<Vec<Arc<Installation>>> = Mutex::new(Vec::new());
         if cluster.len() > MAX_NODES {
@@ -89,7 +91,7 @@ impl Installation {
         self.installed().map(drop)
     }
 
-    /// The disk with which a node starts each run.
+    /// Returns the disk contents that `node` has at the start of every run.
     pub(super) fn disk(&self, node: NodeId) -> Result<Vec<Call>, ConfigError> {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
@@ -137,8 +139,8 @@ impl Installer {
                 self.set_up_client(node)?;
             }
         }
-        // Stop the servers after a delay that lets replicas catch up. A server that ignores `SIGTERM` is killed at the
-        // time limit.
+        // Give the replicas time to catch up, and then stop the servers. A server that ignores `SIGTERM` is killed when
+        // the time limit expires.
         nodes.for_each(|node| self.send(node, RETRY, HostInput::Stop));
         let end = self.now + (TIME_LIMIT - READY_LIMIT);
         self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == ServerPhase::Stopped))?;
@@ -202,7 +204,7 @@ impl Installer {
         Ok(())
     }
 
-    /// The earliest pending input or timer, with its time and its node.
+    /// Returns the next input or timer that is due, along with its time and the node that it is for.
     fn next_input(&mut self) -> Option<(Time, usize, HostInput)> {
         let timer = self
             .hosts

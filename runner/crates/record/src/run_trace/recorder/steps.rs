@@ -91,7 +91,8 @@ impl RunRecorder {
         self.trace_buffer.mark_send(None);
     }
 
-    /// Converts an engine effect that stays within the node, such as a timer or disk write, into its trace form.
+    /// Converts an effect that is local to one node, such as setting a timer or writing to disk, from the engine's
+    /// representation to the trace's.
     fn local_effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>, text: &str) -> Effect {
         let (now, state) = (self.now, &mut self.seats[seat.index()]);
         match effect {

@@ -143,7 +143,7 @@ pub(super) fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
-/// Three nodes with fixed latencies, running for 100 ms.
+/// Returns an environment with three nodes and fixed latencies, in which a run lasts 100 ms.
 pub(super) fn world() -> World {
     let mut world = World::calm(3, ms(100));
     world.network.link.latency = Delay::Fixed(Duration::from_millis(2));
@@ -181,7 +181,8 @@ pub(super) fn run_as(
     render(names, world.clone(), &world, script, options, None)
 }
 
-/// Runs the script and returns the text trace. `judge` is an optional history violation to report at the end.
+/// Runs the script and returns the text trace. If `judge` is set, it is reported at the end of the trace as a violation
+/// found by a history checker.
 pub(super) fn render(
     names: &Names,
     world: World,
