@@ -23,16 +23,17 @@ pub use sim_runner_lib::catalogue::{
 /// ```
 pub struct Catalogue(pub(crate) library::Catalogue);
 
-// This wrapper keeps the protocols out of `sim-runner-lib`, so that changing one does not recompile that library.
+// This wrapper exists so that `sim-runner-lib` does not depend on the protocols, and need not be recompiled when a
+// protocol changes.
 impl Catalogue {
-    /// A catalogue without protocols.
+    /// Creates an empty catalogue.
     #[must_use]
     pub const fn empty() -> Self {
         Self(library::Catalogue::empty())
     }
 
-    /// All built-in protocols. Without the `all-protocols` feature, only Raft and reliable broadcast are included.
-    /// Running external programs requires the `programs` feature.
+    /// Creates a catalogue of all the built-in protocols. Without the `all-protocols` feature, only Raft and reliable
+    /// broadcast are included. Running external programs requires the `programs` feature.
     #[must_use]
     pub fn standard() -> Self {
         let protocols = sim_protocols::engines().into_iter();
@@ -41,7 +42,8 @@ impl Catalogue {
         protocols.fold(Self::empty(), Self::with_engine)
     }
 
-    /// Adds a protocol. The engine is instantiated for it in the calling crate.
+    /// Adds a protocol to the catalogue. The generic simulation engine is compiled for this protocol as part of the
+    /// calling crate.
     #[must_use]
     pub fn with<S: RunnableSubject>(self) -> Self {
         Self(self.0.with::<S>())
@@ -59,7 +61,7 @@ impl Catalogue {
         Self(self.0.with_model::<S>())
     }
 
-    /// Every protocol, in the order in which it was added.
+    /// Iterates over the protocols in the order in which they were added.
     pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
         self.0.entries()
     }
@@ -67,7 +69,8 @@ impl Catalogue {
     /// Reads a scenario, and prepares it to run.
     ///
     /// # Errors
-    /// All errors in the scenario, each with its position.
+    ///
+    /// If the scenario is invalid, returns all of its errors, each with its position in the source.
     pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         self.0.prepare(source)
     }

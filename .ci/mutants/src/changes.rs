@@ -1,4 +1,5 @@
-//! Finds the possible mutations of a function, and the source edits that make each one selectable at run time.
+//! Finds the possible mutations of a function, and generates source edits that allow each mutation to be enabled at run
+//! time.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -21,7 +22,8 @@ pub struct Mutation {
     pub description: String,
 }
 
-/// A text replacement that implements part of the mutation with index `change`.
+/// A text replacement in the source code. A mutation may need several edits, and `change` is the index of the mutation
+/// that this edit belongs to.
 pub struct SourceEdit {
     pub bytes: Range<usize>,
     pub text: String,
@@ -35,8 +37,7 @@ pub struct MutationFinder<'a> {
     pub changes: Vec<Mutation>,
     /// The edits, in source order.
     pub edits: Vec<SourceEdit>,
-    /// The names of the functions that this function may call in the correct protocol, that is, with no deliberate bug
-    /// (flaw) enabled.
+    /// The names of the functions that this function may call when no deliberate bug (flaw) is enabled.
     pub mentions: BTreeSet<String>,
 }
 
@@ -70,7 +71,8 @@ impl<'a> MutationFinder<'a> {
         self.edits.push(SourceEdit { bytes, text: text.to_owned(), change });
     }
 
-    /// Wraps `code` in a prefix and a suffix. `inside` adds any nested mutations.
+    /// Adds edits that insert a prefix before `code` and a suffix after it. Calls `inside` to add any mutations within
+    /// `code`.
     fn wrap(
         &mut self,
         change: usize,
@@ -97,8 +99,8 @@ impl<'a> MutationFinder<'a> {
                 self.condition(&both.left);
                 self.condition(&both.right);
             }
-            // `buggify` randomly enables an unusual but valid code path. Both branches are correct, so negating it
-            // would not introduce a bug.
+            // Do not negate a call to `buggify`, which randomly selects an unusual but valid code path. Both branches
+            // are correct, so the mutation would not introduce a bug.
             Expr::MethodCall(call) if call.method == "buggify" => {}
             _ => {
                 let change = self.add(condition, "negated");
@@ -108,7 +110,7 @@ impl<'a> MutationFinder<'a> {
         }
     }
 
-    /// Adds all mutations of an expression except its negation.
+    /// Adds every possible mutation of an expression, except for negating the expression as a whole.
     fn parts(&mut self, expression: &Expr) {
         match expression {
             Expr::Binary(both) => self.operator(both),
@@ -164,7 +166,8 @@ impl<'a> MutationFinder<'a> {
                 let one = format!("(if {ON} {{ 0 }} else {{ 1 }})");
                 return self.replace(change, both.right.span().byte_range(), &one);
             }
-            // The `!` in `bits & !mask` is not a boolean negation.
+            // Skip the negation mutation for these operands, because the `!` in `bits & !mask` is bitwise rather than
+            // boolean.
             BinOp::BitAnd(_) | BinOp::BitAndAssign(_) => {
                 self.parts(&both.left);
                 return self.parts(&both.right);
@@ -192,7 +195,8 @@ impl<'a> MutationFinder<'a> {
         });
     }
 
-    /// Whether a statement is a call or assignment that can be skipped without upsetting the borrow checker.
+    /// Returns whether a statement is a call or assignment that a mutation can skip without causing a borrow checker
+    /// error.
     fn can_be_skipped(&self, statement: &Expr) -> bool {
         let text = |code: &Expr| &self.source[code.span().byte_range()];
         match statement {

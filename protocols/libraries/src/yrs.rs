@@ -1,8 +1,8 @@
 //! Collaborative text editing with `yrs`, the Rust port of Yjs.
 //!
-//! Editing a document produces an *update* that other documents can apply. The adapter stores every update, and
-//! broadcasts local ones once they are durable. It also periodically sends its state vector to a random peer, which
-//! replies with the missing updates.
+//! Editing a document produces an *update* that other copies of the document can apply. Each node stores every update,
+//! and broadcasts its own updates once they are durable. It also periodically sends its state vector to a random peer,
+//! which replies with the updates that the node is missing.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -42,8 +42,8 @@ pub(crate) struct EditorNode {
     done: BTreeMap<ClientId, u32>,
 }
 
-/// The adapter's settings. They have the same names as in the built-in `shared_text` protocol, so that its scenarios
-/// can be reused.
+/// The adapter's settings. They have the same names as the settings of the built-in `shared_text` protocol, so that
+/// scenarios written for `shared_text` can be reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -76,18 +76,19 @@ enum LibraryMisuse {
 #[derive(Clone, Hash)]
 pub(crate) enum Message {
     Update(Rc<[u8]>),
-    /// Summarises the edits that the sender has, and requests the rest.
+    /// Summarises the edits that the sender has, and asks the receiver for any edits that the sender is missing.
     StateVector(Rc<[u8]>),
 }
 
-/// A stored update, with the request that produced it if it is local.
+/// An update stored on disk. If the edit was made on this node, the record also identifies the client request that
+/// caused it.
 #[derive(Clone, Hash, Debug)]
 pub(crate) struct Record {
     update: Rc<[u8]>,
     asked: Option<RequestId>,
 }
 
-/// The periodic timer on which a node synchronises with a random peer.
+/// A periodic timer that makes the node synchronise with a random peer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct AntiEntropy;
 
@@ -149,7 +150,7 @@ impl Protocol for EditorNode {
                     cx.reached("told_again");
                 }
                 // Reply even if the two state vectors are equal, because the peer may still be missing deletions. State
-                // vectors do not track those, so every reply includes all deletions.
+                // vectors do not track deletions, so every reply includes all of them.
                 cx.send(from, update_for(&document, &known));
             }
             Message::Update(update) => {
@@ -161,7 +162,8 @@ impl Protocol for EditorNode {
                 } else if !document.has_changes() {
                     return cx.reached("heard_again");
                 }
-                // No flush is needed, because the author has the update on disk and anti-entropy will deliver it again.
+                // No flush is needed. The node that made the edit has it on disk, so if this copy is lost in a crash,
+                // anti-entropy will deliver it again.
                 cx.write(Record { update, asked: None });
             }
         }
@@ -202,7 +204,7 @@ impl Protocol for EditorNode {
     }
 }
 
-/// Applies an update. The document buffers it until its dependencies have arrived.
+/// Applies an update. If it depends on updates that have not arrived yet, the document buffers it until they do.
 fn apply_update(document: &mut TransactionMut<'_>, update: &[u8]) {
     let update =
         Update::decode_v1(update).expect("the network and the disk do not corrupt updates");
@@ -227,7 +229,7 @@ impl ConvergentReplica for EditorNode {
     }
 }
 
-/// Lets the invariants of the built-in `shared_text` check this library.
+/// Allows this library to be checked with the invariants of the built-in `shared_text` protocol.
 impl Editor for EditorNode {
     fn knows(&self) -> Cow<'_, [u32]> {
         let erased = self.document.transact().snapshot().delete_set;

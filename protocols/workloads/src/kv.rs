@@ -1,7 +1,8 @@
-//! A key-value store with `put x 1`, `get x`, `delete x` and `cas x 1 2`. All keys start absent.
+//! A key-value store workload. Requests are written as `put x 1`, `get x`, `delete x` and `cas x 1 2`. The store is
+//! initially empty.
 //!
-//! The replies are `done`, a value, `absent`, and `differs` for a compare-and-set that found another
-//! value. If your protocol lacks an operation, leave it out of the scenario's `clients.mix`.
+//! A reply is `done`, a value, `absent` or `differs`. `differs` means that a compare-and-set did not find the expected
+//! value. If your protocol does not support an operation, leave that operation out of the scenario's `clients.mix`.
 
 use sim_core::RequestId;
 use sim_core::subject::Property;

@@ -1,6 +1,8 @@
-//! An append-only log of numbers that starts empty. This workload can also test total-order broadcast.
+//! A workload for an append-only log of numbers. The log is initially empty. This workload can also be used to test
+//! total-order broadcast.
 //!
-//! The checkers infer the order of appends from the reads, so no entry may be appended twice.
+//! Every appended value must be unique, because the checkers infer the order of the appends from the values that reads
+//! return.
 
 use std::fmt;
 
@@ -20,7 +22,7 @@ use crate::numbers;
 /// A request to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// `append 7`: adds an entry at the end. No two random requests append the same entry.
+    /// `append 7`: adds an entry to the end of the log. Each randomly generated request appends a different value.
     Append(u64),
     /// `read`: returns all entries.
     Read,

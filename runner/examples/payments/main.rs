@@ -1,7 +1,8 @@
-//! Payments from one bank to another, each credited exactly once despite lost messages and crashes.
+//! An example protocol that sends payments from one bank to another. Each payment is credited exactly once, even if
+//! messages are lost or nodes crash.
 //!
-//! `bank.rs` is the protocol, `properties.rs` says what must hold, and the files in `scenarios`
-//! describe the faults. This program has the same commands as `sim`:
+//! `bank.rs` implements the protocol, `properties.rs` defines its correctness properties, and the files in `scenarios`
+//! describe the faults to inject. This program accepts the same commands as `sim`:
 //!
 //! ```text
 //! cargo run -- run lossy
@@ -40,7 +41,7 @@ mod tests {
         sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..200"]);
     }
 
-    /// Checks that the scenario can fail, by switching on a known bug.
+    /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
     #[should_panic = "all_credited was broken"]
     fn a_payment_that_is_confirmed_too_early_is_lost() {

@@ -1,4 +1,5 @@
-//! Tests `sim explore`, which searches all runs of a small scenario and saves a failing one.
+//! Tests `sim explore`, which exhaustively searches the possible runs of a small scenario, and saves a failing run if
+//! it finds one.
 
 use super::sandbox::Sandbox;
 

@@ -25,7 +25,8 @@ fn the_lock_is_held_by_one_at_a_time_and_with_the_flaw_by_two() {
     assert!(replayed.contains(" both hold the lock"), "{replayed}");
 }
 
-/// The generated crates have the same code as two of our examples, so this runs those instead of building the crates.
+/// The crates that `sim new` generates contain the same code as two of our examples. This test runs those examples, to
+/// avoid having to build the generated crates.
 #[test]
 fn a_new_crate_is_swept_and_its_flaws_are_found() {
     for (style, program, flaw) in [

@@ -2,7 +2,8 @@
 
 use super::sandbox::{RING, Sandbox, files};
 
-/// Creates a folder with one passing scenario, and one that violates the `one_holder` expectation on its line 9.
+/// Creates a folder with two scenarios. One passes, and the other violates the `one_holder` property, which is listed
+/// on line 9 of its file.
 fn suite() -> Sandbox {
     let sandbox = Sandbox::new();
     let config = "config: { flaw: keeps_a_copy }\nnetwork:";

@@ -1,7 +1,7 @@
 //! Tests the scenario loader on malformed files, valid scenarios, and variations in encoding and spelling.
 //!
-//! Each YAML file in `bad/` has its expected error next to it, which `BLESS=1` regenerates. The `transcripts` module
-//! holds the other invalid scenarios.
+//! Each YAML file in `bad/` is accompanied by a file with the expected error message. Run with `BLESS=1` to regenerate
+//! those files. More invalid scenarios are tested in the `transcripts` module.
 
 use std::fs;
 use std::path::Path;
@@ -119,7 +119,8 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(MachineId(seat)));
     let ms = |length| Delay::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
-    // Returns a link's settings at a given second. If several faults change the link, the latest one applies.
+    // Returns a link's settings `at` seconds into the run. If several faults change the link, the most recent fault
+    // takes precedence.
     let during = |at: u64, ends: (Endpoint, Endpoint)| -> LinkSettings {
         let at = Time::ZERO + Duration::from_secs(at);
         let links = world.faults.iter().rev().filter(|fault| fault.at <= at);
@@ -155,7 +156,7 @@ fn files_are_read_as_people_save_and_type_them() {
         fs::write(&path, bytes).expect("the file is writable");
         assert!(load(&path) == expected, "{name} is read as something else");
     };
-    // The encoding that a Windows shell uses for `--as-scenario > saved.yaml`.
+    // Encode the file as a Windows shell does when output is redirected, as in `--as-scenario > saved.yaml`.
     let windows = format!("\u{feff}{}", clean.replace('\n', "\r\n"));
     let units = || windows.encode_utf16();
     same("UTF-16", &units().flat_map(u16::to_le_bytes).collect::<Vec<_>>());

@@ -1,7 +1,8 @@
 //! tokio's locks and channels.
 //!
-//! These need no runtime, so the real implementations are used. Locks, semaphores and `mpsc` channels are wrapped so
-//! that the simulator can randomly [delay](crate::task::set_delays) a task even when the operation is uncontended.
+//! These types do not depend on the tokio runtime, so the simulator uses tokio's real implementations. Locks,
+//! semaphores and `mpsc` channels are wrapped so that the simulator can randomly [delay](crate::task::set_delays) a
+//! task even when there is no contention.
 
 /// Defines methods that delegate to the wrapped value.
 macro_rules! forward {

@@ -26,7 +26,7 @@ use tokio::time::{Instant, sleep, timeout};
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 type Log = Vec<String>;
 
-/// Runs the function that a test passes as the node's config.
+/// A program that runs an arbitrary function. Each test supplies the function as the node's configuration.
 struct TestProgram;
 
 #[derive(Clone, Copy)]
@@ -67,7 +67,7 @@ fn at(length: u64) -> Time {
     Time::ZERO + ms(length)
 }
 
-/// Returns an environment with two nodes and up to 5 ms of latency, which ends after `end` milliseconds.
+/// Returns an environment with two nodes and up to 5 ms of network latency. The run ends after `end` milliseconds.
 fn world(end: u64) -> World {
     let mut world = World::calm(2, at(end));
     world.network.link.latency = (ms(1)..=ms(5)).into();
@@ -386,7 +386,8 @@ fn time_tasks_and_select_are_simulated() {
                     .is_cancelled()
             );
             assert_eq!(tasks.join_all().await, [20, 30]);
-            // Both branches are always ready, so the seed should choose each of them some of the time.
+            // Both branches are always ready, so `select!` should choose between them at random and pick each at least
+            // once.
             let (mut left, mut right) = (0, 0);
             for _ in 0..100 {
                 tokio::select! {

@@ -1,8 +1,8 @@
 //! The [`Context`] through which a handler reads its clocks, makes random choices and records effects.
 //!
-//! The context is owned and borrows nothing, so protocol code needs no lifetimes. It only records;
-//! the simulation applies the effects afterwards. A test calls a handler with a bare context
-//! (feature `testing`) and compares [`effects`](Context::effects).
+//! The context owns all its data, so protocol code needs no lifetime parameters. It only records effects, which the
+//! simulation applies after the handler returns. To test a handler, call it with a standalone context (available with
+//! the `testing` feature) and then inspect [`effects`](Context::effects).
 
 mod effect;
 mod lift;
@@ -25,7 +25,8 @@ use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::Key;
 use crate::values::time::Time;
 
-/// A handler's only access to its environment. It provides clocks and random choices, and records effects.
+/// The only way for a handler to interact with its environment. It provides clocks and random choices, and records the
+/// handler's effects, such as sending a message.
 ///
 /// ```
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, id::ClientId};
@@ -53,7 +54,8 @@ pub struct Context<P: Protocol> {
     halts: bool,
     /// Whether the process halts because a sync failed.
     disk_error: bool,
-    /// The contexts that [`within`](Self::within) has created for embedded protocols, kept to reuse their buffers.
+    /// The contexts that [`within`](Self::within) has created for embedded protocols. They are cached so that their
+    /// buffers can be reused.
     inner: Vec<Box<dyn Any>>,
 }
 
@@ -89,14 +91,16 @@ impl<P: Protocol> Context<P> {
         self.now
     }
 
-    /// The node's wall clock, which may also be wrong and jump, forwards and back.
+    /// Reads the node's wall clock. Besides running fast or slow, this clock may show the wrong time, and may jump
+    /// forwards or backwards.
     #[must_use]
     pub const fn wall(&self) -> Time {
         self.wall
     }
 }
 
-/// Random choices. Each is recorded with the step, so that an exhaustive search can enumerate them.
+/// Methods that make random choices. Each choice is recorded as part of the current step, so that an exhaustive search
+/// can try every possible outcome.
 impl<P: Protocol> Context<P> {
     /// Returns a uniformly random number in `0..of`.
     ///
@@ -143,7 +147,8 @@ impl<P: Protocol> Context<P> {
     pub fn sample(&mut self, count: usize) -> NodeSet {
         let peers = self.peers();
         let mut picked = NodeSet::new();
-        // Floyd's algorithm (Bentley & Floyd 1987) needs exactly one random choice per member.
+        // Use Floyd's sampling algorithm (Bentley & Floyd 1987), which makes exactly one random choice for each peer
+        // that it picks.
         for last in peers.len() - count.min(peers.len())..peers.len() {
             let position =
                 usize::try_from(self.choose(last as u64 + 1)).expect("the choice is a valid index");
@@ -218,16 +223,16 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::CancelTimer { timer });
     }
 
-    /// Writes a record. A crash may lose it until a later [`sync`](Self::sync) or
-    /// [`flush`](Self::flush) has ended.
+    /// Writes a record to disk. The record can be lost in a crash until a subsequent [`sync`](Self::sync) or
+    /// [`flush`](Self::flush) has completed.
     #[inline]
     #[track_caller]
     pub fn write(&mut self, record: P::Record) {
         self.record(|| Effect::Write { record });
     }
 
-    /// Replaces everything on the disk with these records. The replacement is atomic, and happens when they become
-    /// durable.
+    /// Replaces everything on the disk with `records`. The replacement takes effect atomically, once the new records
+    /// are durable.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -244,8 +249,8 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Checkpoint { records });
     }
 
-    /// Starts to make earlier writes durable, and does not wait. [`on_disk`](Protocol::on_disk)
-    /// reports the result.
+    /// Starts syncing all earlier writes to disk in the background. [`on_disk`](Protocol::on_disk) is called with the
+    /// result.
     ///
     /// ```
     /// use sim_core::protocol::Tag;
@@ -263,8 +268,8 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Sync { tag });
     }
 
-    /// Waits until all earlier writes are durable. Later effects and the node's inputs wait as well. If the disk fails,
-    /// the process crashes (rule 3 in the crate docs).
+    /// Blocks the node until all earlier writes are durable. Until then, effects recorded after this call are delayed,
+    /// and the node handles no new input. If the disk fails, the process crashes (rule 3 in the crate docs).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -313,7 +318,7 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Redirect { request, to });
     }
 
-    /// Signs a value, as this node (rule 9 in the crate docs).
+    /// Signs a value with this node's identity (rule 9 in the crate docs).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -340,9 +345,11 @@ impl<P: Protocol> Context<P> {
         self.record(|| Effect::Reached { point });
     }
 
-    /// Returns whether to do something legal but unusual here, such as sending one entry at a time or timing out
-    /// immediately. The result is `false` unless a fault has enabled the site, which the protocol must declare. An
-    /// enabled site returns `true` in a quarter of its calls (Zhou et al. 2021, "FoundationDB", §4).
+    /// Marks a fault injection site, and returns whether the caller should do something legal but unusual, such as
+    /// sending one entry at a time or timing out immediately.
+    ///
+    /// The protocol must declare the site. This method returns `false` unless a fault has enabled the site, in which
+    /// case it returns `true` 25% of the time (Zhou et al. 2021, "FoundationDB", §4).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -366,8 +373,8 @@ impl<P: Protocol> Context<P> {
         if !self.armed.contains(&site) {
             return false;
         }
-        // The key depends on the site and the time rather than on a counter, so enabling a site does not shift other
-        // choices.
+        // Derive the random key from the site and the current time rather than from a counter, so that enabling a site
+        // does not change the results of other random choices.
         let step = Key::new(content(site)).about(self.now.as_nanos());
         self.choices.buggify(step.about(self.effects.len() as u64).word())
     }
@@ -395,8 +402,10 @@ impl<P: Protocol> Context<P> {
         self.record_at(Location::caller(), effect);
     }
 
-    /// Records an effect, and attributes it to the given source location. The closure lets the effect be built directly
-    /// in the buffer: `push` would build it on the stack first, in case growing the buffer panics.
+    /// Records an effect, and attributes it to the given source location.
+    ///
+    /// Taking a closure allows the effect to be constructed directly in the buffer. With `push`, the compiler would
+    /// construct it on the stack and then copy it, because growing the buffer might panic.
     #[inline(always)]
     pub(crate) fn record_at(&mut self, line: SourceLocation, effect: impl FnOnce() -> Effect<P>) {
         if self.lines.is_some() {
@@ -430,7 +439,7 @@ impl<P: Protocol> Context<P> {
         }
     }
 
-    /// The choices made since the step began.
+    /// Returns the random choices that have been made during the current step.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -473,7 +482,7 @@ impl<P: Protocol> Context<P> {
         self.armed.push(site);
     }
 
-    /// Undoes one [`arm`](Self::arm).
+    /// Undoes one call to [`arm`](Self::arm) for this site.
     pub(crate) fn disarm(&mut self, site: &'static str) {
         if let Some(place) = self.armed.iter().position(|armed| *armed == site) {
             self.armed.swap_remove(place);
@@ -490,20 +499,21 @@ impl<P: Protocol> Context<P> {
         self.halts
     }
 
-    /// Ends this process because a sync failed. Unlike after [`halt`](Self::halt), the process
-    /// restarts when its disk works again.
+    /// Halts this process because a sync failed. The process restarts when its disk recovers, which is not the case
+    /// with [`halt`](Self::halt).
     #[track_caller]
     pub(crate) fn halt_on_disk_error(&mut self) {
         self.disk_error = true;
         self.halt();
     }
 
-    /// Whether the process has called [`halt_on_disk_error`](Self::halt_on_disk_error) since the last call.
+    /// Returns whether the process has called [`halt_on_disk_error`](Self::halt_on_disk_error), and resets that flag.
     pub(crate) fn take_disk_error(&mut self) -> bool {
         std::mem::take(&mut self.disk_error)
     }
 
-    /// Drops the effects after a [`halt`](Self::halt), and returns whether there was one.
+    /// Discards any effects that were recorded after a call to [`halt`](Self::halt). Returns whether the process
+    /// halted.
     pub(crate) fn truncate_at_halt(&mut self) -> bool {
         let halts = std::mem::take(&mut self.halts);
         if halts {
@@ -529,7 +539,8 @@ impl<P: Protocol> Context<P> {
         &self.effects
     }
 
-    /// The recorded effects, for an [`Adversary`](crate::adversary::Adversary) to rewrite.
+    /// Returns a mutable reference to the recorded effects, so that an [`Adversary`](crate::adversary::Adversary) can
+    /// modify them.
     ///
     /// ```
     /// use sim_core::context::Effect;
@@ -563,8 +574,8 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Methods for tests, which call a handler without an engine. They are behind a feature because a node that could
-/// create a context could forge other nodes' signatures (rule 9 in the crate docs).
+/// Methods for tests that call a handler directly, without an engine. They are feature-gated because protocol code
+/// could otherwise create a context for another node and forge its signatures (rule 9 in the crate docs).
 #[cfg(any(test, feature = "testing"))]
 impl<P: Protocol> Context<P> {
     /// Creates a standalone context, so that a test can call a handler and inspect its effects.
@@ -573,7 +584,8 @@ impl<P: Protocol> Context<P> {
         Self::new(me, nodes)
     }
 
-    /// Fixes the results of the next choices; later ones are zero.
+    /// Makes the next random choices return the values in `picks`. Once those values are used up, every choice returns
+    /// zero.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};

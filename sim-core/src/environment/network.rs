@@ -1,8 +1,8 @@
 //! The simulated network, which decides whether and when each message arrives.
 //!
-//! The network identifies endpoints by number and never reads a payload (rule 9 in the crate docs). What happens to a
-//! message depends only on its link, the time of sending, and its position among the messages on that link at that
-//! instant (rule 6 in the crate docs).
+//! The network identifies endpoints by number, and never reads a message's payload (rule 9 in the crate docs). What
+//! happens to a message depends only on its link, the time at which it was sent, and how many messages preceded it on
+//! that link at the same instant (rule 6 in the crate docs).
 
 mod positions;
 mod settings;
@@ -39,14 +39,15 @@ pub(crate) struct Link {
     pub(crate) to: Port,
 }
 
-/// These select independent random streams for the decisions about one message.
+/// Each of these constants selects a separate random stream, so that the decisions about a message (loss, duplication
+/// and so on) are independent.
 const LOSS: u64 = 1;
 const DUPLICATE: u64 = 2;
 const COPY: u64 = 3;
 const REORDER: u64 = 4;
 
-/// The number of endpoints that the table of blocked links covers. A link to or from any other endpoint is checked
-/// against each active fault instead.
+/// The number of endpoints covered by the `blocked` lookup table. For links that involve higher-numbered endpoints, the
+/// network scans the active faults instead.
 const TABLED_PORTS: u32 = u32::BITS;
 
 pub(crate) struct Network {
@@ -55,17 +56,18 @@ pub(crate) struct Network {
     settings: NetworkSettings,
     /// Whether all links have the default settings.
     uniform: bool,
-    /// Whether messages can take the fast path, which only samples a latency. This requires default settings on all
-    /// links, no loss, duplication or reordering, and no active fault.
+    /// Whether messages can take the fast path, on which the only random decision is their latency. This is possible if
+    /// all links have the default settings, no fault is active, and messages are never lost, duplicated or reordered.
     fast_path: bool,
     /// Whether every link that is not cut has the default settings and unlimited capacity.
     plain: bool,
     /// Whether a fault trigger, a trace or another component outside the network needs to see every message.
     inspected: bool,
     faults: Vec<NetworkFault>,
-    /// A bit matrix over the first `TABLED_PORTS` endpoints, marking the links that drop or hold back their messages.
+    /// A bit matrix with one bit for each link between the first `TABLED_PORTS` endpoints. A bit is set if the link
+    /// currently drops or holds back messages.
     blocked: [u32; TABLED_PORTS as usize],
-    /// The queues of links and nodes, if their capacity is limited.
+    /// The message queues at links and nodes, or `None` if their capacity is unlimited.
     queues: Option<Box<TrafficQueues>>,
 }
 
@@ -73,10 +75,10 @@ pub(crate) struct Network {
 struct NetworkFault {
     fault: usize,
     kind: NetworkFaultKind,
-    /// For each port, its partition group (starting at one) or its `FROM` and `TO` flags. Zero if the fault does not
-    /// affect the port.
+    /// How the fault affects each port. For a partition, the entry is the port's group number, starting at one. For
+    /// other faults, it is a combination of the `FROM` and `TO` flags. Zero means that the port is not affected.
     member: Vec<u16>,
-    /// This fault's contribution to the network's table of blocked links.
+    /// The links that this fault blocks, in the same format as `Network::blocked`.
     blocked: [u32; TABLED_PORTS as usize],
 }
 
@@ -112,7 +114,7 @@ impl Network {
         network
     }
 
-    /// Derives future random decisions from a new key.
+    /// Replaces the random key, so that all future random decisions are derived from `key`.
     pub(crate) const fn draw_from(&mut self, key: Key) {
         self.key = key;
     }
@@ -138,7 +140,7 @@ impl Network {
             && chances.into_iter().all(Chance::is_never);
     }
 
-    /// Sets whether messages must avoid the fast path, because something outside the network inspects them.
+    /// Sets whether a component outside the network needs to inspect every message. If so, the fast path is disabled.
     pub(crate) fn set_inspected(&mut self, inspected: bool) {
         self.inspected = inspected;
         self.update_fast_paths();
@@ -151,7 +153,8 @@ impl Network {
         self.update_fast_paths();
     }
 
-    /// The size of a message in bytes, or zero if bandwidth is unlimited.
+    /// Returns the size of a message in bytes. If bandwidth is unlimited, the size does not matter, so this returns
+    /// zero.
     pub(crate) fn message_size<T: Hash + ?Sized>(&self, message: &T) -> u64 {
         if self.queues.as_ref().is_some_and(|queues| queues.limits_bandwidth()) {
             size(message)
@@ -166,8 +169,8 @@ impl Network {
         self.queues.as_ref().is_some_and(|queues| queues.processes())
     }
 
-    /// Queues a message with this hash at a node, and returns when its processing ends. Returns `None` if processing is
-    /// instantaneous.
+    /// Adds a message to a node's processing queue, and returns the time at which the node will finish processing it.
+    /// `content` is the message's hash. Returns `None` if processing takes no time.
     #[inline]
     pub(crate) fn enqueue_at_node(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
         let queues = self.queues.as_mut().filter(|queues| queues.processes())?;
@@ -252,8 +255,8 @@ impl Network {
         DeliveryOutcome::Arrives { after: later(after), copy: copy.map(later) }
     }
 
-    /// The current state of a link. This is also checked on delivery, so that a cut drops messages that were already in
-    /// flight.
+    /// Returns the current state of a link. The state is checked both when a message is sent and when it is delivered,
+    /// so cutting a link also drops the messages that are already in flight.
     #[inline(always)]
     pub(crate) fn link_state(&self, link: Link) -> LinkState {
         let (Port(from), Port(to)) = (link.from, link.to);
@@ -420,8 +423,8 @@ impl NetworkFault {
     }
 }
 
-/// Returns the random key for decisions about a whole link. It uses position zero, so it cannot collide with the key of
-/// a message, whose position is at least one.
+/// Returns the random key for decisions that apply to a whole link. It is computed like the key of a message at
+/// position zero. Real messages are numbered from one, so the keys cannot collide.
 const fn key_of(network: Key, link: Link) -> Key {
     network.about(positions::message_id(link.from, link.to, 0))
 }
@@ -446,7 +449,8 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
     member[port] |= with;
 }
 
-/// Returns `true` with the given probability. A probability of zero uses no random number (rule 6 in the crate docs).
+/// Returns `true` with the given probability. If the probability is zero, no random number is generated (rule 6 in the
+/// crate docs).
 #[inline(always)]
 fn happens(message: Key, what: u64, chance: Chance) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)

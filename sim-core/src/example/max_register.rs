@@ -1,7 +1,7 @@
 use sim_core::check::linearizable::Model;
 
-/// A register that only grows. A request carries a number; the reply is the highest number
-/// requested so far.
+/// A register whose value never decreases. Each request contains a number, and the reply is the highest number in any
+/// request so far.
 #[derive(Debug)]
 pub struct MaxRegister;
 

@@ -1,11 +1,12 @@
-//! Open-addressing hash tables for the search. They are never iterated, so their order cannot affect the result.
+//! Open-addressing hash tables for the exhaustive search. The search never iterates over them, so the order of their
+//! entries cannot affect its result.
 
 /// Marks an empty slot. No stored key or hash has this value.
 const EMPTY: u64 = 0;
 
 /// A hash map from `u64` to `u32`.
 pub(super) struct IntegerMap {
-    /// (key + 1, value) pairs. The offset keeps zero free to mark an empty slot.
+    /// The entries, stored as `(key + 1, value)` so that a stored key of zero can mark an empty slot.
     slots: Vec<(u64, u32)>,
     len: usize,
 }
@@ -31,7 +32,7 @@ impl IntegerMap {
         }
     }
 
-    /// Inserts a value whose key is not in the map yet.
+    /// Inserts a key-value pair. The key must not already be in the map.
     pub(super) fn insert(&mut self, key: u64, value: u32) {
         if self.len * 2 >= self.slots.len() {
             let larger = vec![(EMPTY, 0); self.slots.len() * 2];
@@ -58,7 +59,7 @@ impl IntegerMap {
     }
 }
 
-/// The number of shards in the visited set, which is also how many threads can insert at once.
+/// The number of shards in the set of visited states. Up to this many threads can insert into the set concurrently.
 pub(super) const SHARDS: usize = 16;
 
 /// One shard of a set of hashes.
@@ -121,8 +122,9 @@ impl HashSetShard {
         (self.len + more) * 4 > self.slots.len() * 3
     }
 
-    /// Returns the memory needed in the near future, in bytes. A shard that is about to grow counts three times,
-    /// because the old table and the doubled one briefly coexist.
+    /// Estimates this shard's peak memory use in the near future, in bytes. If the shard is about to grow, the estimate
+    /// is three times its current size, because resizing briefly needs both the old table and a new table twice as
+    /// large.
     pub(super) const fn size_soon(&self) -> usize {
         let grows_soon = self.is_full_with(self.slots.len() / 16);
         self.slots.len() * size_of::<u64>() * if grows_soon { 3 } else { 1 }

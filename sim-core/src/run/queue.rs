@@ -1,7 +1,8 @@
 //! The event queue, which orders events by time and breaks ties by insertion order.
 //!
-//! The events are stored in a slab, and a [`LadderQueue`] orders their integer keys, so sorting moves only sixteen bytes per
-//! event. Events cannot be cancelled: an obsolete event is ignored when it reaches the front.
+//! The events themselves are stored in a slab. A [`LadderQueue`] sorts one integer key per event, so sorting only has
+//! to move sixteen bytes for each. Events cannot be cancelled. Instead, an obsolete event is ignored when it reaches
+//! the front of the queue.
 
 mod ladder;
 
@@ -16,17 +17,20 @@ pub(crate) struct ArrivalNumber(u64);
 
 const SLOT_BITS: u32 = 24;
 const ARRIVAL_BITS: u32 = 40;
-/// Randomised arrival numbers start here, so that they sort after all sequential ones.
+/// The lowest arrival number used when simultaneous events are shuffled. Sequential arrival numbers are all below this
+/// value, so they sort first.
 const FIRST_ARRIVALS: u64 = 1 << (ARRIVAL_BITS - 1);
 
 pub(crate) struct Queue<E> {
-    /// Each key packs the time, the arrival number and the slab index, from the most significant bits down.
+    /// The sort keys of the queued events. From most to least significant bits, a key contains the event's time,
+    /// arrival number and slab index.
     keys: LadderQueue,
     slab: Vec<Slot<E>>,
-    /// The head of the list of free slots, which ends at the length of the slab.
+    /// The index of the first slot in the linked list of free slots. An index equal to `slab.len()` marks the end of
+    /// the list.
     free: u32,
     arrivals: u64,
-    /// The key for shuffling simultaneous events, if the scenario asks for that.
+    /// The random key used to shuffle simultaneous events, or `None` if the scenario does not enable shuffling.
     ties: Option<Key>,
 }
 
@@ -35,7 +39,8 @@ enum Slot<E> {
     Free { next: u32 },
 }
 
-/// An event that has left the queue, but is still in its slot until it is [taken](Queue::take).
+/// A handle to an event that has been popped from the queue. The event's data stays in the slab until it is
+/// [taken](Queue::take).
 pub(crate) struct PoppedEvent {
     pub(crate) time: Time,
     pub(crate) arrival: ArrivalNumber,
@@ -56,7 +61,8 @@ impl<E> Queue<E> {
         self.ties = ties;
     }
 
-    /// Allocates the number that breaks ties between simultaneous events. It is sequential, unless ties are shuffled.
+    /// Allocates an arrival number, which breaks ties between simultaneous events. The number is random if shuffling is
+    /// enabled, and sequential otherwise.
     #[inline(always)]
     pub(crate) fn arrive(&mut self) -> ArrivalNumber {
         let first = self.arrive_first();
@@ -69,7 +75,8 @@ impl<E> Queue<E> {
         }
     }
 
-    /// Allocates a sequential arrival number, which sorts before all random ones.
+    /// Allocates a sequential arrival number, even if shuffling is enabled. Sequential numbers sort before all
+    /// randomised numbers.
     pub(crate) fn arrive_first(&mut self) -> ArrivalNumber {
         // This cannot wrap, because the assertion below fails long before the counter overflows.
         self.arrivals = self.arrivals.wrapping_add(1);
@@ -77,12 +84,14 @@ impl<E> Queue<E> {
         ArrivalNumber(self.arrivals)
     }
 
-    /// Queues an entry ahead of all others at the same time, without using up an arrival number.
+    /// Queues an event so that it runs before all other events scheduled for the same time. Does not allocate an
+    /// arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
         self.push_outlined(time, ArrivalNumber(0), event);
     }
 
-    /// Queues an event ahead of shuffled events at the same time. The fault schedule uses this to keep its order.
+    /// Queues an event so that it runs before any shuffled events scheduled for the same time. Scheduled faults are
+    /// queued this way so that they are never reordered.
     pub(crate) fn push_first(&mut self, time: Time, event: E) {
         let arrival = self.arrive_first();
         self.push_outlined(time, arrival, event);
@@ -105,7 +114,8 @@ impl<E> Queue<E> {
         self.ties = self.ties.map(|_| key);
     }
 
-    /// Queues an event, after those already queued for that instant. The closure builds it directly in its slot.
+    /// Queues an event after any others that are already queued for `time`. The event is passed as a closure so that it
+    /// can be constructed directly in the slab.
     #[inline(always)]
     pub(crate) fn push(&mut self, time: Time, event: impl FnOnce() -> E) {
         let arrival = self.arrive();
@@ -145,7 +155,8 @@ impl<E> Queue<E> {
         }
     }
 
-    /// Moves an event out of its slot. If the caller has peeked at its variant, only that variant's fields are copied.
+    /// Moves an event out of the slab. If the caller has already matched on the event's variant, the compiler only
+    /// needs to copy that variant's fields.
     #[inline(always)]
     pub(crate) fn take(&mut self, popped: PoppedEvent) -> E {
         let free = Slot::Free { next: self.free };

@@ -1,9 +1,9 @@
 //! Adversarial schedulers, which delay messages but never alter or drop them.
 //!
-//! In the model of Fischer, Lynch and Paterson (1985, §2), an adversary that knows the whole state chooses which
-//! message is received next, as long as each is received eventually. Here a message first takes its usual latency. When
-//! it is due, the scheduler may delay it once, by a fixed duration. Every message that the network delivers therefore
-//! still arrives, whatever the scheduler does.
+//! In the model of Fischer, Lynch and Paterson (1985, §2), an adversary that can see the whole system state chooses
+//! which message is received next, but every message must be received eventually. In this simulator, a message first
+//! travels with its normal latency. When it is about to be delivered, the scheduler may delay it once, by a fixed
+//! duration. A scheduler therefore cannot prevent a message from arriving.
 
 use crate::contract::protocol::Protocol;
 use crate::run::node::Node;
@@ -15,7 +15,8 @@ pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 /// The former name of [`DelayPredicate`], kept for backward compatibility.
 pub use self::DelayPredicate as PutsOff;
 
-/// A message that is about to be delivered, with access to the state of all nodes (rule 9 in the crate docs).
+/// A message that is about to be delivered. This type also lets the scheduler inspect the state of every node (rule 9
+/// in the crate docs).
 ///
 /// ```
 /// use sim_core::scheduler::{DueMessage, DelayPredicate};

@@ -9,7 +9,7 @@ use crate::values::time::Duration;
 /// The [`Simulation`] type for the protocol and client of `S`.
 pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>;
 
-/// A quantity that a scenario can measure: `measure: [NAME]`.
+/// A quantity that a scenario can measure by listing its name, as in `measure: [NAME]`.
 ///
 /// ```
 /// use sim_core::subject::{Gauge, Quantity, RunOf};
@@ -57,13 +57,15 @@ pub struct Quantity<S: Subject + ?Sized> {
 /// assert_eq!(figures(&lasted), "a mean and percentiles");
 /// ```
 pub enum Gauge<S: Subject + ?Sized> {
-    /// A ratio, as numerator and denominator. A sweep sums each of them over all runs.
+    /// Measures a ratio, returned as `(numerator, denominator)`. A sweep sums the numerators and the denominators
+    /// separately over all runs.
     Share(fn(&RunOf<S>) -> (u64, u64)),
-    /// Any number of durations.
+    /// Measures durations. A single run can produce any number of samples.
     Lengths(fn(&RunOf<S>) -> Vec<Duration>),
 }
 
-/// The theoretical value of a coverage point or quantity, to which a long sweep should converge.
+/// The value that theory predicts for a coverage point or quantity. The measured value should converge to it as more
+/// seeds are run.
 ///
 /// ```
 /// use sim_core::subject::TheoreticalValue;
@@ -80,12 +82,13 @@ pub enum Gauge<S: Subject + ?Sized> {
 /// assert_eq!((ALL_HEAR.says)(&world, &cluster), Some(1.0));
 /// ```
 pub struct TheoreticalValue<S: Subject + ?Sized> {
-    /// The name of the point or the quantity.
+    /// The name of the coverage point or quantity that the prediction is for.
     pub of: &'static str,
-    /// A citation for the proof.
+    /// A citation for the work in which the theoretical value is derived.
     pub source: &'static str,
-    /// Computes the expected value: the fraction of runs that reach the point, the ratio, or the mean duration in
-    /// seconds. Returns `None` if the proof does not apply.
+    /// Computes the predicted value. For a coverage point, this is the fraction of runs that reach it. For a quantity,
+    /// it is a ratio or a mean duration in seconds. Returns `None` if the theoretical result does not apply to this
+    /// environment and configuration.
     pub says: fn(&World, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }
 

@@ -5,7 +5,7 @@ use sim_core::{Context, Time};
 
 use crate::common::*;
 
-/// Keeps each request pending for the number of milliseconds given by its value.
+/// A handler that treats each request's value as a number of milliseconds, and keeps the request pending for that long.
 fn works(node: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Request(id, millis) => {

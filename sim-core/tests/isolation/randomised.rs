@@ -6,7 +6,7 @@ use super::*;
 
 const LISTS: [char; 3] = ['x', 'y', 'z'];
 
-/// The size of a random history. `operations` is the maximum per transaction.
+/// The size of a random history. `operations` is the maximum number of operations in a transaction.
 #[derive(Clone, Copy)]
 struct HistoryParameters {
     transactions: usize,
@@ -14,9 +14,11 @@ struct HistoryParameters {
     operations: usize,
 }
 
-/// Generates a history from a simulated buggy store. Transactions usually read from a snapshot, but sometimes from the
-/// current state. Committed appends are sometimes lost, and aborted ones sometimes kept. `garble` adds impossible
-/// reads. There is no final read of all lists.
+/// Generates a history by simulating a buggy store. Transactions usually read from a snapshot, but sometimes from the
+/// current state. The store sometimes loses committed appends, and sometimes keeps aborted appends.
+///
+/// `garble` may then corrupt the result of a read. The history does not end with a transaction that reads all the
+/// lists.
 fn random_transactions(draw: &mut KeyedRng, shape: HistoryParameters) -> Vec<Transaction> {
     let mut below = |bound: usize| draw.below(bound as u64) as usize;
     let many = shape.transactions;

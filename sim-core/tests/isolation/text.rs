@@ -19,7 +19,7 @@ pub(crate) enum Completion {
     Committed,
     /// The client was told that the transaction did not run.
     Refused,
-    /// Aborted because of the values that it read.
+    /// The transaction ran, but aborted because of the values that it read.
     Declined,
     Unknown,
 }
@@ -34,8 +34,9 @@ pub(crate) struct Transaction {
     pub(crate) to: u64,
 }
 
-/// Parses `|`-separated transactions, such as `r x [1 2], append x 3`. A prefix such as `1..2` sets the interval; by
-/// default all transactions are concurrent. A suffix of `refused`, `declined` or `unknown` sets the outcome.
+/// Parses a list of transactions separated by `|`. A transaction is written like `r x [1 2], append x 3`. An optional
+/// prefix such as `1..2` gives its start and end times. By default, all transactions are concurrent. An optional suffix
+/// of `refused`, `declined` or `unknown` gives its outcome.
 pub(crate) fn parse(text: &str) -> Vec<Transaction> {
     text.split('|').map(transaction).collect()
 }
@@ -81,7 +82,7 @@ fn number(text: &str) -> u64 {
     text.parse().unwrap_or_else(|_| panic!("not a number: {text}"))
 }
 
-/// A request. The results in its reads are ignored.
+/// The operations that a client asks to execute. In a request, the result stored in an `Operation::Read` is ignored.
 pub(crate) type Request = Vec<Operation>;
 
 /// A reply: the lists that were read, or `None` if the transaction was declined.
@@ -90,7 +91,8 @@ pub(crate) type Reply = Option<Vec<Vec<u64>>>;
 pub(crate) fn history(transactions: &[Transaction]) -> History<Request, Reply> {
     let mut events = Vec::new();
     for (client, transaction) in (0..).map(ClientId).zip(transactions) {
-        // Invocations sort before simultaneous returns, so intervals that touch count as concurrent.
+        // Sort invocations before returns that have the same time. A transaction that starts exactly when another ends
+        // then counts as concurrent with it.
         events.push((transaction.from, false, client));
         events.push((transaction.to, true, client));
     }
@@ -144,7 +146,7 @@ pub(crate) fn reading(
     })
 }
 
-/// Uses the notation that [`parse`] accepts.
+/// Formats the transaction in the notation that [`parse`] accepts.
 impl fmt::Display for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}..{}", self.from, self.to)?;

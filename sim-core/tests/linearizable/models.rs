@@ -59,7 +59,7 @@ impl Model for Registers {
     }
 }
 
-/// Like `Registers`, but without the optional hints to the checker.
+/// Like `Registers`, but does not implement the optional `Model` methods that speed up the checker's search.
 pub(crate) struct UnhintedRegisters;
 
 impl Model for UnhintedRegisters {
@@ -81,8 +81,9 @@ impl Model for UnhintedRegisters {
     }
 }
 
-/// A single append-only list, in which a put appends and returns the new length, and a get returns the sum. Unlike a
-/// register, it never forgets a write, and identical writes return different results.
+/// A model of a single append-only list. `Put` appends a value and returns the list's new length, and `Get` returns the
+/// sum of the values. Unlike in a register, a write is never overwritten, and repeating a write gives a different
+/// result.
 pub(crate) struct AppendOnlyList;
 
 impl Model for AppendOnlyList {

@@ -45,8 +45,8 @@ impl Subject for ReliableBroadcast {
 
 const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
     names: &["broadcast"],
-    // Give each request a distinct value (for up to 4,294 clients). Values are multiples of 10, so a forged value,
-    // whose lowest bit is flipped, never collides with a real one.
+    // Give each request a distinct value (this works for up to 4,294 clients). Real values are multiples of 10, and a
+    // value is forged by flipping its lowest bit, so a forged value never equals a real value.
     draw: |_, _, id, _| {
         let first = id.client.0.wrapping_mul(1_000_000);
         Request(Value(first.wrapping_add(id.number.wrapping_mul(10))))

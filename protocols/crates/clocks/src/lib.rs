@@ -3,49 +3,58 @@
 //!
 //! # Guarantees
 //!
-//! An event *happened before* another, and is called one of its *causes*, if it came earlier on the same node or a
-//! chain of messages leads from it to the other. Otherwise, the events are concurrent. Each node stamps its events with
-//! three logical clocks, whose guarantees hold regardless of the wall clocks, and across restarts:
+//! Event A *happened before* event B if A occurred earlier on the same node, or if a chain of messages leads from A to
+//! B. A is then called a *cause* of B. If neither event happened before the other, they are concurrent. Each node
+//! timestamps its events with three logical clocks. The following guarantees hold even if wall clocks are wrong or
+//! nodes restart:
 //!
 //! * [Lamport timestamps](LamportTimestamp) are consistent with the causal order: an event has a higher timestamp than
 //!   each of its causes. Concurrent events are ordered arbitrarily.
-//! * [Vector timestamps](VectorTimestamp) capture the causal order exactly: one is less than another if and only if its
-//!   event happened before the other. They need one entry per node.
-//! * [Hybrid timestamps](HybridTimestamp) are consistent with the causal order and have a constant size, like Lamport
-//!   timestamps. They also stay close to the wall clock, because they hold the latest reading in the event's causal
-//!   history.
+//! * [Vector timestamps](VectorTimestamp) capture the causal order exactly: event A's timestamp is less than event B's
+//!   if and only if A happened before B. A vector timestamp has one entry per node.
+//! * [Hybrid timestamps](HybridTimestamp), like Lamport timestamps, are consistent with the causal order and have a
+//!   constant size. They also stay close to wall-clock time, because each contains the highest wall-clock reading of
+//!   the event and its causes.
 //!
-//! Each event also records the wall-clock time, which guarantees nothing: with skewed clocks, an effect often appears
-//! to precede its cause. The quantity `effect_before_cause` measures how often.
+//! Each event also records the wall-clock time, which gives no ordering guarantee. When clocks are skewed, an effect
+//! often appears to precede its cause. The quantity `effect_before_cause` measures how often this happens.
 //!
 //! # How it works
 //!
-//! All three clocks follow the same two rules. Each event advances its node's clock. A message carries the timestamp of
-//! its send event, and the receiver first takes the maximum of that and its own. A node writes each event to its
-//! journal before any message or reply reveals it. After a crash, the clocks resume from the last event in the journal,
-//! so no timestamp is issued twice.
+//! All three clocks follow the same two rules. First, every event advances the clock of the node on which it occurs.
+//! Second, every message carries the timestamp at which it was sent, and the receiver sets its clock to the maximum of
+//! that timestamp and the clock's current value before advancing it.
 //!
-//! A single wall clock that is far ahead would permanently drag every hybrid clock forward. A node therefore drops
-//! messages whose hybrid time is more than `max_offset` ahead of its own wall clock. Its hybrid time then never exceeds
-//! that clock's highest reading by more than `max_offset`, even if the clock jumps back. If no wall clock is off by
-//! more than e, neither is any hybrid time, so a hybrid time is at most 2e ahead of its node's wall clock (corollary 1
-//! of the paper, whose ε is the difference between two clocks).
+//! A node writes each event to its journal before sending any message or reply that mentions the event. After a crash,
+//! the clocks resume from the last event in the journal, so no timestamp is issued twice.
+//!
+//! A single wall clock that is far ahead would permanently drag every hybrid clock forward. To prevent this, a node
+//! drops any message whose hybrid time is more than `max_offset` ahead of the node's own wall clock. A node's hybrid
+//! time is therefore at most `max_offset` ahead of the highest time that its wall clock has shown, even if the wall
+//! clock jumps back.
+//!
+//! If every wall clock is within e of the true time, then so is every hybrid clock. A node's hybrid time is then at
+//! most 2e ahead of its wall clock. This is corollary 1 in Kulkarni et al., where ε is the maximum difference between
+//! two clocks.
 //!
 //! # Assumptions
 //!
-//! Nodes may crash and restart with their disks, but are not Byzantine. Messages may be lost, delayed, duplicated and
-//! reordered, and wall clocks may be skewed, drift, stop and jump. Nodes may join at any time. Causality outside the
-//! system's messages is invisible: a client that passes one node's reply to another node would have to include the
-//! timestamp.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
+//! duplicated and reordered. Wall clocks may be skewed, and may drift, stop or jump. Nodes may join at any time. The
+//! clocks only track causality through messages between nodes. If a client passed one node's reply on to another node,
+//! it would have to include the timestamp for that dependency to be tracked.
 //!
 //! # Differences from the papers
 //!
-//! * The clocks are made durable by a journal, with one sync per event. A node could instead persist an upper bound for
-//!   its next thousand timestamps and resume from there, but a vector clock would then forget what it had received.
-//! * The hybrid clock has nanosecond resolution. The paper's bound on the counter, N(ε + 1), assumes that the wall
-//!   clock ticks between any two events on a node. Here the counter is compared with the longest causal chain that
-//!   shares the reading (theorem 4), which needs no such assumption.
-//! * A message that is dropped because of its hybrid time does not advance the other clocks either.
+//! * The clocks are persisted in a journal, at the cost of one disk sync per event. A node could instead persist an
+//!   upper bound on its next thousand timestamps, and resume from that bound after a crash. However, its vector clock
+//!   would then lose the entries that it had learned from other nodes.
+//! * The hybrid clock has nanosecond resolution. Kulkarni et al. bound its counter by N(ε + 1), assuming that the wall
+//!   clock ticks between any two events on a node. This crate instead checks the counter against the length of the
+//!   longest causal chain of events that share the same wall-clock reading (theorem 4). That bound needs no such
+//!   assumption.
+//! * If a message is dropped because its hybrid time is too far ahead, it does not advance the Lamport or vector clock
+//!   either.
 //!
 //! # Read first
 //!
@@ -145,7 +154,7 @@ impl Protocol for ClockNode {
                 EventTrigger::Request(latest) if latest == id => {
                     return self.reply_to_retry(cx, id);
                 }
-                // This is a delayed retry of a request that the client has already completed.
+                // Ignore a delayed retry of an old request. The client has since sent a newer request.
                 EventTrigger::Request(latest) if latest.number > id.number => return,
                 _ => {}
             }
@@ -196,7 +205,7 @@ impl ClockNode {
         self.journal.push(event);
     }
 
-    /// Answers a retry of a client's latest request with the original event.
+    /// Answers a retry of a client's latest request with the event that was created for the first attempt.
     fn reply_to_retry(&self, cx: &mut Context<Self>, id: RequestId) {
         cx.reached("asked_again");
         cx.reply(
@@ -205,7 +214,8 @@ impl ClockNode {
         );
     }
 
-    /// Reports the coverage points that the next event reaches.
+    /// Reports a coverage point for each special case that applies to the next event, such as the wall clock having
+    /// gone backwards.
     fn report_coverage(&self, cx: &mut Context<Self>, received: Option<&EventTimestamps>) {
         let (latest, wall) = (&self.clocks, cx.wall());
         if wall < latest.wall {

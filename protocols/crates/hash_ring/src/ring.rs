@@ -16,8 +16,8 @@ pub struct Ring {
 
 /// A membership change from one version of the ring to the next.
 ///
-/// If both rings have the same version number, this is instead a *failure notice*: the members that are missing from
-/// `now` have failed permanently.
+/// If `before` and `now` have the same version number, the value represents a *failure notice* rather than a membership
+/// change. It means that the members that are in `before` but not in `now` have failed permanently.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}: {:?}", self.now.number, self.now.members)]
 pub struct RingChange {
@@ -54,7 +54,8 @@ impl Ring {
         distances.min().map(|(_, node)| node)
     }
 
-    /// Returns the sorted positions of all members. A node's positions do not depend on the other members.
+    /// Returns the ring positions of all members, in sorted order. A node's positions are the same no matter which
+    /// other nodes are on the ring.
     pub(super) fn table(&self) -> Places {
         self.positions().collect()
     }

@@ -1,4 +1,5 @@
-//! Handles client requests. A server executes commands for its own keys, and redirects the rest to their owners.
+//! Handles client requests. A server executes a command if it owns the key, and otherwise redirects the client to the
+//! key's owner.
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::machine::Machine;

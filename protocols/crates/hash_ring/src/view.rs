@@ -13,7 +13,7 @@ pub struct RingView {
     pub(super) change: RingChange,
     /// The virtual node positions of the old ring and of the new ring.
     tables: [Rc<Places>; 2],
-    /// The nodes whose key transfers have not arrived yet.
+    /// The nodes from which this node is still waiting to receive keys.
     pub(super) awaited: NodeSet,
     /// The nodes that have failed permanently, and so will never transfer their keys.
     lost: NodeSet,
@@ -40,7 +40,7 @@ impl RingView {
         self.change.now.members.contains(self.me)
     }
 
-    /// Returns the nodes whose key transfers have not arrived yet.
+    /// Returns the nodes from which this node is still waiting to receive keys.
     #[must_use]
     pub const fn awaited(&self) -> &NodeSet {
         &self.awaited
@@ -73,7 +73,8 @@ impl RingView {
         unacknowledged
     }
 
-    /// Returns the sorted positions of `ring`, reusing one of this node's two tables if possible.
+    /// Returns the sorted positions of the virtual nodes on `ring`. If `ring` matches this node's previous or current
+    /// ring, the existing table is reused.
     pub(super) fn table_of(&self, ring: &Ring) -> Rc<Places> {
         let is_same = |known: &&Ring| known.members == ring.members && known.places == ring.places;
         match [&self.change.before, &self.change.now].iter().position(is_same) {
@@ -92,7 +93,8 @@ impl RingView {
         has_changed
     }
 
-    /// Records that the transfer from `from` has arrived. Returns `false` if it was not expected.
+    /// Records that the keys transferred by node `from` have arrived. Returns `false` if this node was not waiting for
+    /// them.
     pub(super) fn receive(&mut self, from: NodeId) -> bool {
         self.awaited.remove(from)
     }
@@ -103,7 +105,8 @@ impl RingView {
         self.owner_on(&self.change.now, &self.tables[1], key)
     }
 
-    /// Returns whether this node serves `key`: it must own the key, and have received it from any previous owner.
+    /// Returns whether this node serves requests for `key`. To do so, it must own the key and, if the key had a
+    /// previous owner, must already have received the key's data.
     #[must_use]
     pub fn answers_for(&self, key: Key) -> bool {
         self.owner(key) == Some(self.me) && self.may_serve(key)
@@ -113,7 +116,8 @@ impl RingView {
     pub(super) fn is_awaited(&self, key: Key) -> bool {
         let before = self.owner_on(&self.change.before, &self.tables[0], key);
         before.is_some_and(|before| match self.lost.contains(before) {
-            // The previous owner may have failed before receiving the key, so any other node could still have it.
+            // The previous owner has failed, possibly before it received the key itself. Any other node could therefore
+            // still have the key, so wait for all outstanding transfers.
             true => !self.awaited.is_empty(),
             false => self.awaited.contains(before),
         })

@@ -9,7 +9,7 @@ use super::Kraft;
 use super::metadata::PartitionState;
 use super::wire::{Reply, Request};
 
-/// Checks a `replicated_log` invariant against the brokers' embedded logs and replies.
+/// Adapts a `replicated_log` invariant so that it checks the log embedded in each broker, and the brokers' replies.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct BrokerInvariant<I>(I);
 
@@ -58,7 +58,8 @@ impl Invariant<Kraft> for NoLeftoverLogs {
     }
 }
 
-/// A broker's replies must match its log, and a controller's must match the committed metadata.
+/// A broker's replies must be consistent with its log. A controller's replies must be consistent with the committed
+/// metadata.
 impl ReplyOracle for Kraft {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request, reply) {
@@ -119,7 +120,7 @@ impl Kraft {
 
 /// `in_sync`: no reassignment is in progress, and all replicas are in sync.
 ///
-/// It is not enough to reach this state once: it must last until the end of the run.
+/// It is not enough for the replicas to be in sync once. They must stay in sync until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AllReplicasInSync {
     /// The latest committed metadata.

@@ -1,36 +1,41 @@
-//! A partition of Apache Kafka with its control plane: a quorum of controllers (KRaft), reassignment, and eligible
-//! leader replicas.
+//! Models one Apache Kafka partition together with its control plane. The model includes the controller quorum (KRaft),
+//! partition reassignment, and Kafka's "eligible leader replicas" feature.
 //!
 //! # Guarantees
 //!
-//! The brokers of `replicated_log` run here unchanged and give the same guarantee: an acknowledged record is in the log
-//! of every later leader. Failed leaders are replaced as long as a majority of the controllers is up. The partition can
-//! move to other brokers while serving clients, even if one of its current brokers is dead.
+//! This protocol reuses the brokers from `replicated_log` unchanged, and gives the same guarantee: once a record has
+//! been acknowledged, every later leader has it in its log. Failed leaders are replaced as long as a majority of the
+//! controllers are up. The partition can be moved to other brokers while it serves clients, even if one of its current
+//! brokers is down.
 //!
 //! # How it works
 //!
-//! The first nodes are *controllers*, and the rest are *brokers*. The controllers use Raft to replicate the *metadata*:
-//! the partition's replicas, leader and in-sync replicas. The Raft leader is the *active* controller. It proposes one
-//! change at a time, and announces each once it is committed (`controller`).
+//! The first few nodes are *controllers*, and the rest are *brokers*. The controllers use Raft to replicate the
+//! *metadata*, which lists the partition's replicas, leader and in-sync replicas. The Raft leader is called the
+//! *active* controller. It proposes one metadata change at a time, and announces each change once it is committed (see
+//! the `controller` module).
 //!
-//! A *reassignment* first adds the new replicas, which fetch the log like any follower. When all of them are in sync,
-//! the old ones are removed in a new leader epoch, and delete their logs (`broker`).
+//! A *reassignment* moves the partition to other brokers. It first adds the new replicas, which fetch the log like any
+//! other follower. Once they are all in sync, the controller starts a new leader epoch without the old replicas, which
+//! then delete their logs (see the `broker` module).
 //!
-//! No record is committed while fewer than `min_insync_replicas` replicas are in sync. A replica that drops out during
-//! that time still has every committed record, so it remains *eligible* to become leader if no in-sync replica is up
-//! (`rules`).
+//! No records are committed while fewer than `min_insync_replicas` replicas are in sync. A replica that leaves the
+//! in-sync set during that time therefore still has every committed record. It remains *eligible* to become leader if
+//! all the in-sync replicas are down (see the `rules` module).
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered. No node is
-//! Byzantine.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
+//! duplicated and reordered.
 //!
 //! # Differences from Kafka
 //!
-//! * Controllers push their log, as in the Raft paper, and push the metadata to the brokers. Kafka pulls both.
-//! * Brokers send heartbeats to all controllers, so that a new active one knows at once which brokers are up.
-//! * An unresponsive follower is removed from the in-sync replicas only at the leader's request, once it lags.
-//! * Brokers flush their records, so a crash never makes a replica ineligible.
+//! * The active controller pushes its log to the other controllers, as in the Raft paper, and pushes the metadata to
+//!   the brokers. In Kafka, the controllers and brokers fetch this data instead.
+//! * Brokers send heartbeats to all controllers, so that a newly elected active controller immediately knows which
+//!   brokers are up.
+//! * An unresponsive follower stays in the in-sync set until it falls behind and the leader asks for it to be removed.
+//! * Brokers flush their records to disk, so a replica is still eligible to become leader after a crash.
 //!
 //! # Read first
 //!

@@ -1,4 +1,5 @@
-//! The lock manager's invariants and liveness property. Serializability is checked on the history.
+//! The lock manager's invariants and liveness property. Serializability is checked separately, using the history of
+//! client requests and replies.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::ArrivalOrderTracker;
@@ -15,7 +16,7 @@ fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
     }
 }
 
-/// Returns the lock grants that a step logged.
+/// Returns the lock grants that were written to disk during `step`.
 fn granted_locks<'a>(
     step: &Step<'a, LockManager>,
 ) -> impl Iterator<Item = (Key, LockOwner, FencingToken)> + use<'a> {
@@ -47,14 +48,14 @@ impl Invariant<LockManager> for MonotonicFencingTokens {
     }
 }
 
-/// The lengths of the manager's wait queues, used to skip checking steps that change nothing. Such steps are common,
-/// because every waiting worker repeats its request periodically.
+/// The last observed length of each of the manager's wait queues. Invariants use this to skip steps that change
+/// nothing, which are common because every waiting worker periodically repeats its request.
 #[derive(Clone, Default, Hash, Debug)]
 struct QueueLengths(Vec<(Key, usize)>);
 
 impl QueueLengths {
-    /// Returns whether the step changed a lock holder or a queue. A step adds or removes a single owner, so comparing
-    /// lengths is enough.
+    /// Returns whether the step changed any lock's holder or wait queue. Comparing queue lengths is enough to detect a
+    /// change to a queue, because a step only adds or removes a single waiter.
     fn have_changed(&mut self, manager: &Manager, step: &Step<'_, LockManager>) -> bool {
         let lengths = || manager.waiting().map(|(key, queue)| (key, queue.len()));
         if lengths().eq(self.0.iter().copied()) {
@@ -103,7 +104,8 @@ pub struct NoDeadlock;
 impl Invariant<LockManager> for NoDeadlock {
     fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
         let Some(manager) = manager(step) else { return Ok(()) };
-        // Every owner in a cycle holds a lock that another is waiting for, so only those holders need checking.
+        // Only check the holders of locks that have waiters, because every worker in a deadlock cycle must hold such a
+        // lock.
         let mut holders = manager.waiting().filter_map(|(key, _)| manager.holder(key));
         match holders.find(|owner| manager.waits_for(*owner).any(|other| other == *owner)) {
             Some(owner) => {

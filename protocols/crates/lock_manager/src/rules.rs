@@ -10,8 +10,8 @@ use super::wire::{HeldLocks, LockOwner, Record, Timer};
 use super::{LockManager, Manager, Store};
 
 impl Manager {
-    /// Leaves the lease unchanged when a holder repeats its request. A worker that cannot receive messages would
-    /// otherwise renew it forever.
+    /// Handles a repeated request from a worker that already holds the lock. The lease must not be renewed, because a
+    /// worker that can send but not receive messages would keep retrying, and so hold the lock forever.
     #[track_caller]
     pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManager>, owner: LockOwner) {
         if self.flaw == Some(Flaw::WaitsForTheDeaf) {
@@ -25,7 +25,7 @@ impl Manager {
         is_cycle && self.flaw != Some(Flaw::NoCircleCheck)
     }
 
-    /// Queues an owner in FIFO order, so that no request starves.
+    /// Adds `owner` to the back of a lock's wait queue. Granting locks in FIFO order ensures that no request starves.
     pub(super) fn enqueue(queue: &mut VecDeque<LockOwner>, owner: LockOwner, flaw: Option<Flaw>) {
         queue.push_back(owner);
         if flaw == Some(Flaw::NewcomersFirst) {
@@ -33,7 +33,8 @@ impl Manager {
         }
     }
 
-    /// Flushes a grant to disk before it is sent, so that no fencing token is reused after a crash.
+    /// Writes a lock grant to disk and flushes it. This must happen before the grant is sent, so that its fencing token
+    /// cannot be reused after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<LockManager>, granted: Record) {
         cx.write(granted);
@@ -52,8 +53,8 @@ impl Manager {
 }
 
 impl Store {
-    /// Records the fencing tokens of a read, just like those of a write. Otherwise, a former lock holder could write
-    /// between the new holder's read and the write that depends on it.
+    /// Records the fencing tokens that accompany a read, as is done for a write. Otherwise, a former lock holder could
+    /// still modify a key after the new holder has read it, but before the new holder has written to it.
     #[track_caller]
     pub(super) fn fence_read(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
         let is_new = locks.iter().any(|(key, token)| self.fences.get(key) != Some(token));
@@ -63,7 +64,8 @@ impl Store {
         }
     }
 
-    /// Records tokens in memory and on disk, so that older ones are rejected even after a crash.
+    /// Records the fencing tokens of `locks` both in memory and on disk, so that the store rejects older tokens even
+    /// after a crash.
     #[track_caller]
     pub(super) fn fence(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
         if self.flaw != Some(Flaw::FencesInMemory) {
@@ -78,8 +80,8 @@ impl Store {
         self.done.is_past(id) && self.flaw != Some(Flaw::DoesItTwice)
     }
 
-    /// Returns whether to reject a request. A stale token means that the worker's lease has expired and another worker
-    /// has acquired the lock.
+    /// Returns whether to reject a request because its fencing token is stale. A stale token means that the worker's
+    /// lease has expired and another worker has acquired the lock.
     pub(super) fn rejects(&self, is_stale: bool) -> bool {
         is_stale && self.flaw != Some(Flaw::NoFencing)
     }

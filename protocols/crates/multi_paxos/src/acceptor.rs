@@ -8,8 +8,9 @@ use super::wire::{Entry, Message, Proposal, Record, Slot, Timer};
 use super::{MultiPaxos, Role};
 
 impl<M: Machine> MultiPaxos<M> {
-    /// Promises not to accept anything below `ballot`, unless this node has already promised at least that. A leader or
-    /// candidate with a lower ballot becomes a follower.
+    /// Promises not to accept proposals with a ballot lower than `ballot`. Does nothing if this node has already
+    /// promised the same or a higher ballot. If this node is a leader or candidate with a lower ballot, it becomes a
+    /// follower.
     pub(super) fn promise(&mut self, cx: &mut Context<Self>, ballot: Ballot) {
         if self.promised >= Some(ballot) {
             return;
@@ -72,7 +73,8 @@ impl<M: Machine> MultiPaxos<M> {
         self.learn_upto(cx, leader, ballot, chosen);
     }
 
-    /// Accepts `entries` in `ballot` for consecutive slots starting at `from`, and makes them durable.
+    /// Accepts `entries` under the given ballot and makes them durable. The entries fill consecutive slots, starting at
+    /// slot `from`.
     pub(super) fn accept(
         &mut self,
         cx: &mut Context<Self>,

@@ -15,7 +15,7 @@ pub(super) fn node(flaw: Option<Flaw>) -> Node {
     Node::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// Returns node 0 as the leader of its first ballot.
+/// Returns node 0 after it has been elected leader with its first ballot.
 pub(super) fn leader() -> Node {
     let mut node = node(None);
     node.call_handler(|node, cx| node.campaign(cx));
@@ -33,7 +33,7 @@ pub(super) const fn entry(number: u32) -> Entry<Command> {
     Entry::Command { id: request(number), command: PUT }
 }
 
-/// Returns the entry for request `number`, accepted in n1's ballot for `round`.
+/// Returns an accepted proposal for request `number`. The proposal's ballot belongs to node 1 and has the given round.
 pub(super) const fn accepted(round: u32, number: u32) -> Option<Proposal<Command>> {
     Some(Proposal { ballot: ballot(round, 1), entry: entry(number) })
 }

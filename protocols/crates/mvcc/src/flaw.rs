@@ -27,7 +27,7 @@ pub enum Flaw {
     InstallsOneByOne,
     /// If the reply to a successful commit is lost, the retry is refused as a conflict.
     ///
-    /// A repeated commit conflicts with its own writes.
+    /// The retried commit appears to conflict with the writes that its first attempt made.
     #[breaks(no_false_conflict)]
     #[flaw(trigger = "committed_before", scenario = "mvcc/lossy")]
     ConflictsWithItself,

@@ -1,5 +1,5 @@
-//! Double spending: a payment is reversed by a secret chain that does not include it (Nakamoto
-//! 2008, §11).
+//! The double-spend attack. The attacker reverses a payment by secretly mining a chain that omits the payment, and then
+//! publishing that chain (Nakamoto 2008, §11).
 
 use sim_protocol_parts::prelude::*;
 
@@ -15,14 +15,14 @@ pub(super) struct DoubleSpendAttack {
     goods: DeliveryState,
 }
 
-/// The progress of the goods that the attacker has paid for.
+/// The delivery status of the goods that the attacker has paid for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum DeliveryState {
     /// The payment does not have enough confirmations yet.
     Unpaid,
     /// The payment is confirmed: the goods are on their way.
     Shipped,
-    /// The goods have arrived, so the payment can be reversed.
+    /// The attacker has received the goods, and can now try to reverse the payment.
     Received,
 }
 
@@ -39,7 +39,8 @@ impl Nakamoto {
         self.advance_attack(cx);
     }
 
-    /// Returns the payment with which the attacker sends the same coin back to itself.
+    /// Returns the double-spending payment, in which the attacker pays itself the coin that it has already spent on the
+    /// goods.
     pub(super) fn conflicting_payment(&self) -> Option<Payment> {
         self.attack.map(|attack| Payment { coin: attack.paid.coin, to: self.me })
     }
@@ -52,8 +53,8 @@ impl Nakamoto {
         self.mine(cx);
     }
 
-    /// Publishes the secret chain once the goods have arrived and it has more work than the public chain. Gives up if
-    /// it has fallen too far behind.
+    /// Publishes the secret chain if the goods have arrived and the secret chain has more work than the public chain.
+    /// Abandons the attack if the secret chain has fallen too far behind.
     pub(super) fn advance_attack(&mut self, cx: &mut Context<Self>) {
         let (Some(mut attack), Some(secret)) = (self.attack, &self.secret) else { return };
         let (own, public) = (secret.tip(), self.tree.tip());

@@ -1,4 +1,4 @@
-//! Known bugs in implementations of proof of work that a scenario can switch on.
+//! Deliberate bugs that a scenario can enable. They are known mistakes in proof-of-work implementations.
 
 use sim_protocol_parts::prelude::*;
 

@@ -1,4 +1,5 @@
-//! Measurements of the final chain, which is the one with the most work on any node.
+//! Measures the final chain. Of all the chains that the nodes hold at the end of a run, this is the chain with the most
+//! total work.
 
 use sim_protocol_parts::prelude::*;
 

@@ -12,14 +12,14 @@ use super::statements::{Digest, Phase, SequenceNumber, View, Vote};
 use super::view_change::AwaitedEvent;
 use super::wire::{Message, Timer};
 
-/// Tracks which executions have already been checked. For each replica, it holds the incarnation, the starting sequence
-/// number and the number of batches executed since.
+/// Tracks which executed batches have already been checked. For each replica, it stores the incarnation (restart
+/// count), the sequence number from which the replica started executing, and the number of batches executed since then.
 #[derive(Clone, Default, Hash, Debug)]
 struct ExecutionCursor(ObservationTable<(u32, SequenceNumber, usize)>);
 
 impl ExecutionCursor {
-    /// Returns the number of batches that the replica had executed since it started or adopted a checkpoint, and the
-    /// batches that it executed in this step.
+    /// Returns `(count, batches)`, where `batches` are the batches that the replica executed in this step. `count` is
+    /// how many it had executed before this step, since it last started or adopted a checkpoint.
     #[inline]
     fn new_executions<'a, M: Machine>(
         &mut self,
@@ -107,7 +107,8 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrderExecution {
 /// `one_certificate`: no two honest replicas prepare different batches for the same view and
 /// sequence number.
 ///
-/// See §4.2. A replica's `Commit` message shows that it has prepared the batch.
+/// The checker treats a replica's `Commit` message as evidence that the replica has prepared the batch (PBFT paper,
+/// §4.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UniquePreparedBatch {
     prepared: SortedMap<(View, SequenceNumber), (NodeId, Digest)>,
@@ -159,7 +160,7 @@ impl<M: Machine> Invariant<Pbft<M>> for NoEquivocation {
 /// `water_marks`: an honest replica never votes above its high water mark, and retains only the
 /// sequence numbers between its water marks.
 ///
-/// See §4.2 for voting, and §4.3 for garbage collection.
+/// The PBFT paper describes the limit on voting in §4.2, and garbage collection in §4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WaterMarkBounds;
 
@@ -195,8 +196,8 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarkBounds {
 /// `patience_returns`: once a backup's oldest request is executed, its view-change timeout returns
 /// to the initial value.
 ///
-/// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
-/// slow down the recovery from the next.
+/// The timeout may only keep growing while the requests that the backup is waiting for remain unexecuted (PBFT paper,
+/// §4.5.2). If it were never reset, recovery would take longer after every fault.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TimeoutResetCheck(ObservationTable<(View, Option<AwaitedEvent>)>);
 
@@ -250,7 +251,8 @@ impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
 
 /// `votes_in_its_view`: a replica votes only in its current view.
 ///
-/// A vote in an earlier view could prepare a batch that the replica's view-change message did not report (§4.4).
+/// If a replica voted in a view that it had already left, it could help to prepare a batch that is missing from its
+/// view-change message (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct NoStaleViewVotes;
 
@@ -268,7 +270,8 @@ impl<M: Machine> Invariant<Pbft<M>> for NoStaleViewVotes {
 /// `promises_are_durable`: a replica's view and the batches that it has accepted and prepared
 /// survive a restart.
 ///
-/// The checker maintains a shadow copy of each replica, which it restores from the records that the replica writes.
+/// To find out what would survive a restart, the checker keeps a second copy of each replica, and restores that copy
+/// from the records that the replica writes to disk.
 #[derive(Clone, Default, Hash, Described)]
 pub(super) struct VoteDurability<M: Machine>(Vec<Option<(u32, Pbft<M>)>>);
 
@@ -317,7 +320,7 @@ impl<M: Machine> Invariant<Pbft<M>> for VoteDurability<M> {
 /// Returns the first proposal that `live` has accepted or prepared, but `restored` has not.
 fn lost_vote<M: Machine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
     let empty = LogSlot::default();
-    // Both maps are sorted, so a single pass pairs up their slots.
+    // Both maps are sorted by sequence number, so walk through them together to match up their slots.
     let mut remaining = restored.slots.iter();
     let mut next = remaining.next();
     for (sequence, slot) in &live.slots {

@@ -42,7 +42,7 @@ pub enum ConsistencyLevel {
     Weak,
 }
 
-/// The number of nodes that must reply, the coordinator included.
+/// The number of nodes that must reply in each phase of a request, including the coordinator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct QuorumSizes {
     /// The number of nodes that must report their version in the first phase.
@@ -54,8 +54,8 @@ pub struct QuorumSizes {
 impl Config {
     /// Returns the quorum sizes for a cluster of `nodes` nodes.
     ///
-    /// Reads are linearizable only if every read quorum overlaps every write quorum (Gifford 1979, §2). This is
-    /// guaranteed unless both sizes are set explicitly.
+    /// Reads are linearizable only if every read quorum overlaps every write quorum (Gifford 1979, §2). The returned
+    /// sizes ensure this overlap, unless the configuration sets both `read` and `write` explicitly.
     #[must_use]
     pub fn quorums(&self, nodes: usize) -> QuorumSizes {
         if self.level == ConsistencyLevel::Weak {

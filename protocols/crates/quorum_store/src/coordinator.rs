@@ -1,4 +1,5 @@
-//! The coordinator, which reads the newest version from a quorum and replies once a quorum has stored the result.
+//! The coordinator of a client request. It first reads the newest version of the key from a quorum, then stores the
+//! operation's result on a quorum, and finally replies to the client.
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
@@ -14,7 +15,8 @@ pub(super) struct CoordinatedRequest {
     pub(super) task: OperationKind,
     /// The nodes that have reported their version.
     pub(super) replied: NodeSet,
-    /// The newest copy reported so far. In the second phase, this is the operation's result.
+    /// During the `Query` phase, the newest copy that any replica has reported. During the `Propagate` phase, the
+    /// operation's result.
     pub(super) newest: VersionedValue,
     /// The nodes that have `newest` or a later version on disk.
     pub(super) holders: NodeSet,
@@ -39,7 +41,8 @@ enum RequestPhase {
 }
 
 impl CoordinatedRequest {
-    /// Creates the operation for a write that this node has assigned a version, possibly before a crash.
+    /// Creates the request state for a write whose version has already been assigned by this node, possibly before a
+    /// crash.
     pub(super) fn chosen(me: NodeId, id: RequestId, record: &Record) -> Self {
         let &Record { key, stored, .. } = record;
         let (task, phase) = (OperationKind::Write(stored.value), RequestPhase::Propagate);
@@ -49,8 +52,8 @@ impl CoordinatedRequest {
 }
 
 impl QuorumStore {
-    /// Returns the key and version of the reply to `id`. If there is no reply yet, returns the newest version found so
-    /// far.
+    /// Returns the key and version on which the reply to request `id` was based. If the request is still in progress,
+    /// returns the newest version found so far.
     #[must_use]
     pub fn answer_to(&self, id: RequestId) -> Option<(Key, Version)> {
         let operation = self.operations.get(&id.client).filter(|operation| operation.id == id)?;
@@ -72,7 +75,7 @@ impl QuorumStore {
         if self.is_retry(id) {
             return self.resume(cx, id);
         }
-        // The coordinator's own copy counts as a reply.
+        // Count the coordinator's own copy of the key towards the read quorum.
         let (newest, replied) = (self.copy(key), NodeSet::from_iter([self.me]));
         let (holders, phase) = (replied.clone(), RequestPhase::Query);
         let operation = CoordinatedRequest { id, key, task, replied, newest, holders, phase };
@@ -132,8 +135,8 @@ impl QuorumStore {
         }
     }
 
-    /// Ends the first phase once a read quorum has replied. The version found is at least as new as any that was
-    /// returned before this request began.
+    /// Ends the query phase, once a read quorum has replied. The newest version among the replies is at least as new as
+    /// any version that was returned to a client before this request began.
     fn finish_query(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get_mut(&id.client) else { return };
         let CoordinatedRequest { key, newest, task, .. } = *operation;
@@ -151,7 +154,7 @@ impl QuorumStore {
         }
     }
 
-    /// Durably records a write's version, which must happen before the write is sent to other nodes.
+    /// Persists the version assigned to a write. The version must be durable before the write is sent to other nodes.
     fn assign_version(
         &mut self,
         cx: &mut Context<Self>,
@@ -265,7 +268,8 @@ mod tests {
             deliver_value(&mut reader, 1, 1, VersionedValue::NOTHING),
             ["reached late_answer"]
         );
-        // The coordinator was missing this version. Storing it completes a quorum of two.
+        // The coordinator does not have this version yet. Once it stores the version, two nodes have it, which is a
+        // quorum.
         let catches_up = ["write Copy(x = 7 (1/n1))", "flush", "=> c1#2 7"];
         assert_eq!(deliver_value(&mut reader, 1, 2, stored(1, 1, 7)), catches_up);
         // Give only the coordinator a newer version, so that the next read must write it back to a quorum.

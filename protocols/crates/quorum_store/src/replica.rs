@@ -1,4 +1,5 @@
-//! The replica, which serves its copies to coordinators and never replaces a version with an older one.
+//! The replica role. A replica stores a copy of each key and handles reads and writes from coordinators. It never
+//! overwrites a copy with an older version.
 
 use sim_protocol_parts::prelude::*;
 
@@ -16,8 +17,8 @@ impl QuorumStore {
         cx.send(from, Message::Value { id, key, stored: self.copy(key) });
     }
 
-    /// Stores a coordinator's write if it is newer than the local copy. Duplicate and outdated writes are acknowledged
-    /// too.
+    /// Stores a coordinator's write if it is newer than the local copy. The write is always acknowledged, even if it is
+    /// a duplicate or out of date.
     pub(super) fn on_write(
         &mut self,
         cx: &mut Context<Self>,
@@ -33,7 +34,7 @@ impl QuorumStore {
         cx.send(from, Message::Written { id, version: stored.version });
     }
 
-    /// Stores a version durably, unless the stored one is at least as new.
+    /// Durably stores a version of `key`, unless this replica already has the same or a newer version.
     pub(super) fn store(&mut self, cx: &mut Context<Self>, key: Key, stored: VersionedValue) {
         if !self.update_if_newer(key, stored) {
             return;
@@ -42,7 +43,7 @@ impl QuorumStore {
         self.make_durable(cx);
     }
 
-    /// Updates the in-memory copy if `stored` is newer, and returns whether it was.
+    /// Replaces the in-memory copy of `key` if `stored` is newer. Returns whether the copy was replaced.
     pub(super) fn update_if_newer(&mut self, key: Key, stored: VersionedValue) -> bool {
         let is_newer = stored.version > self.copy(key).version;
         if is_newer {

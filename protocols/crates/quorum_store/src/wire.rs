@@ -6,9 +6,9 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by}")]
 pub struct Version {
-    /// A counter that exceeds that of every previously acknowledged write.
+    /// The version number. It is higher than the number of every previously acknowledged write.
     pub number: u64,
-    /// The coordinator that assigned the version, which breaks ties between equal numbers.
+    /// The coordinator that assigned the version. It is used as a tie-breaker when two versions have the same `number`.
     pub by: NodeId,
 }
 
@@ -26,10 +26,10 @@ impl VersionedValue {
     pub const NOTHING: Self = Self { version: Version { number: 0, by: NodeId(0) }, value: None };
 }
 
-/// A message between nodes. Every message except `Copies` belongs to a client request.
+/// A message between nodes. Every message except `Copies` is sent as part of handling a client request.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A coordinator asks for the copy of a key.
+    /// Sent by a coordinator to ask a replica for its copy of a key.
     #[debug("Read({id}, {key:?})")]
     Read {
         /// The ID of the client's request.
@@ -47,7 +47,7 @@ pub enum Message {
         /// The replica's copy of the key.
         stored: VersionedValue,
     },
-    /// A coordinator sends a version to store.
+    /// Sent by a coordinator to ask a replica to store a version of a key.
     #[debug("Write({id}, {key:?} = {stored:?})")]
     Write {
         /// The ID of the client's request.
@@ -65,7 +65,7 @@ pub enum Message {
         /// The version being acknowledged.
         version: Version,
     },
-    /// All of the sender's copies, for anti-entropy.
+    /// An anti-entropy message, which contains the sender's copy of every key.
     Copies(Rc<BTreeMap<Key, VersionedValue>>),
 }
 
@@ -76,7 +76,7 @@ pub enum Timer {
     AntiEntropy,
 }
 
-/// A record on disk: a new copy of a key.
+/// A disk record that stores a new value and version for a key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Record {
     /// The key that was written.

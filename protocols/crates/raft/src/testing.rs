@@ -1,4 +1,4 @@
-//! Test helpers: nodes in states that would take many steps to reach.
+//! Test helpers that construct nodes directly in states that would otherwise take many steps to reach.
 
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
@@ -9,8 +9,8 @@ use super::log::{Entry, EntryId, EntryPayload, Index, Term};
 use super::progress::LeaderState;
 use super::{Config, Message, Raft, Request, Role, Timer};
 
-/// Returns node 0 of a three-node cluster, with one log entry for each of `terms`. Its current term is that of the last
-/// entry.
+/// Returns node 0 of a three-node cluster. `terms` gives the term of each entry in its log, and the last of these is
+/// also the node's current term.
 pub(super) fn node(terms: &[u64]) -> Raft<Kv> {
     let mut node = Raft::new(NodeId(0), &Cluster::new(vec![Config::default(); 3]));
     for &term in terms {
@@ -20,7 +20,7 @@ pub(super) fn node(terms: &[u64]) -> Raft<Kv> {
     node
 }
 
-/// Like `node`, but as the leader of `term`.
+/// Like `node`, but the returned node is the leader in the given term.
 pub(super) fn leader(term: u64, terms: &[u64]) -> Raft<Kv> {
     let mut node = in_term(term, node(terms));
     node.role = Role::Leader(LeaderState::new(&node.members, node.log.last().index));

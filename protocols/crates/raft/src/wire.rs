@@ -39,14 +39,14 @@ pub enum Message<M: Machine> {
     AppendEntries {
         /// The leader's term.
         term: Term,
-        /// The entry before the new ones.
+        /// The log entry that immediately precedes `entries`.
         previous: EntryId,
         /// The new entries.
         entries: Batch<M::Command>,
         /// The leader's commit index.
         commit: Index,
     },
-    /// The follower has the entries on its disk.
+    /// A successful reply, confirming that the follower has stored the leader's entries on disk.
     #[debug("Appended(term {term}, match {matched})")]
     Appended {
         /// The follower's term.
@@ -54,13 +54,15 @@ pub enum Message<M: Machine> {
         /// The index up to which the follower's log is known to match the leader's.
         matched: Index,
     },
-    /// The follower lacks the entry before the new ones, or the sender is no longer the leader.
+    /// Rejects an `AppendEntries` request. Either the follower's log does not contain the `previous` entry, or the node
+    /// that sent the request is no longer the leader.
     #[debug("Rejected(term {term}, conflict {conflict})")]
     Rejected {
         /// The follower's term.
         term: Term,
-        /// The term of the conflicting entry and the first index of that term, or term 0 and the next free index if the
-        /// follower's log is too short.
+        /// Tells the leader where to resume. If the follower has a conflicting entry, this holds that entry's term and
+        /// the first index with that term. If the follower's log is too short, this holds term 0 and the index just
+        /// past the end of the log.
         conflict: EntryId,
     },
     /// A node asks whether it would get a vote in the next term (dissertation §9.6).
@@ -79,15 +81,15 @@ pub enum Message<M: Machine> {
         /// Whether the voter would vote for the node in the next term.
         granted: bool,
     },
-    /// A leader asks a member to confirm its leadership (dissertation §6.4).
+    /// Sent by a leader to check that the receiver still recognises it as leader (dissertation §6.4).
     #[debug("Confirm(term {term}, round {round})")]
     Confirm {
         /// The leader's term.
         term: Term,
-        /// The number of the confirmation round, which the reply repeats.
+        /// The number of the confirmation round. The follower echoes it in its reply.
         round: u64,
     },
-    /// The reply to `Confirm`. It confirms the receiver's leadership if the terms match.
+    /// The reply to `Confirm`. If `term` equals the leader's term, the follower still recognises that leader.
     #[debug("Confirmed(term {term}, round {round})")]
     Confirmed {
         /// The follower's term.
@@ -101,7 +103,7 @@ pub enum Message<M: Machine> {
         /// The leader's term.
         term: Term,
     },
-    /// A leader sends a snapshot in place of entries that it has discarded. The reply is
+    /// Sent by a leader when a follower needs entries that the leader has already discarded. The follower replies with
     /// `Appended`.
     #[debug("InstallSnapshot(term {term}, up to {})", snapshot.last())]
     InstallSnapshot {
@@ -138,8 +140,8 @@ pub enum Record<M: Machine> {
     Snapshot {
         /// The node's latest snapshot.
         snapshot: Rc<Snapshot<M>>,
-        /// The discarded entry after which the log begins. The snapshot may also cover later
-        /// entries, which are still in the log.
+        /// The last entry that was discarded. The remaining log starts immediately after it. The snapshot may also
+        /// cover some later entries that are still in the log.
         base: EntryId,
         /// The digest of the log up to `base`.
         digest: u64,
@@ -162,7 +164,7 @@ pub enum Timer {
 }
 
 impl<M: Machine> Message<M> {
-    /// The sender's term, which is in every message (Raft §5.1).
+    /// Returns the sender's term. Every message includes it (Raft §5.1).
     #[must_use]
     pub const fn term(&self) -> Term {
         match *self {

@@ -1,4 +1,4 @@
-//! A shard replica, which consists of a log and the rows that result from its committed entries.
+//! A replica of a shard. It stores a log, and the rows produced by applying the committed log entries.
 
 use sim_protocol_parts::prelude::*;
 
@@ -11,9 +11,10 @@ use super::{
 /// A replica of a shard.
 #[derive(Clone, Debug)]
 pub struct Replica {
-    /// The promised epoch. Updates from older epochs are rejected.
+    /// The highest epoch that this replica has promised to follow. It rejects updates from older epochs.
     pub(super) promised: Epoch,
-    /// The highest epoch seen in a claim or a reply. The next claim must use a later one.
+    /// The highest epoch that this node has seen in any lease claim or reply. Its own next claim must use a higher
+    /// epoch.
     pub(super) highest_epoch: Epoch,
     /// The epoch of the leaseholder that last wrote to the log.
     pub(super) accepted: Epoch,
@@ -22,13 +23,15 @@ pub struct Replica {
     pub(super) rows: ShardState,
     /// The current leaseholder, if known.
     pub(super) leaseholder: Option<NodeId>,
-    /// The expiry time of the lease that this replica has granted. Claims are ignored until then.
+    /// The time at which the lease granted by this replica expires. Until then, the replica ignores new attempts to
+    /// claim the lease.
     pub(super) lease: Time,
-    /// The time at which this node will claim the shard, unless it hears from a leaseholder first.
+    /// The time at which this node will try to become the shard's leaseholder, unless it hears from an existing
+    /// leaseholder first.
     pub(super) next_claim_at: Time,
     /// The latest local time at which `rows` was known to include every committed write.
     pub(super) fresh: Time,
-    /// This node's pending claim, and the promises received for it.
+    /// If this node is trying to acquire the lease, its claim and the promises that replicas have sent in response.
     pub(super) claim: Option<(LeaseClaim, SortedMap<NodeId, Rc<LogSuffix>>)>,
     /// The leaseholder's state, if this node is the leaseholder.
     pub(super) leaseholder_state: Option<LeaseholderState>,
@@ -56,7 +59,8 @@ impl Replica {
         self.log.len() as u64
     }
 
-    /// Returns the log's version. Within any majority, the log with the highest version contains all committed entries.
+    /// Returns the log's version, which consists of its epoch and length. In any majority of replicas, the log with the
+    /// highest version contains all committed entries.
     pub(super) fn version(&self) -> Version {
         Version { epoch: self.accepted, length: self.length() }
     }
@@ -67,14 +71,14 @@ impl Replica {
         LogSuffix { epoch: self.accepted, from, entries }
     }
 
-    /// Returns the length of the prefix that is known to match the log of `epoch`'s leaseholder. Committed entries
-    /// always match; the rest match only if they came from that leaseholder.
+    /// Returns how many entries at the start of this log are known to match the log of the leaseholder for `epoch`.
+    /// Committed entries always match. Uncommitted entries are only known to match if they came from that leaseholder.
     pub(super) fn common(&self, epoch: Epoch) -> u64 {
         if self.accepted == epoch { self.length() } else { self.rows.version.length }
     }
 
-    /// Replaces the end of the log with `part`. Within an epoch the log only grows, so a delayed, shorter update does
-    /// not truncate it.
+    /// Merges `part` into the log, replacing any conflicting entries. A log only grows within an epoch, so a delayed
+    /// update from the same epoch never truncates it.
     pub(super) fn merge_log(&mut self, part: &LogSuffix) {
         let known = if self.accepted == part.epoch { self.length() - part.from } else { 0 };
         self.log.truncate(index(part.from + known));
@@ -90,7 +94,8 @@ pub(super) fn index(length: u64) -> usize {
 }
 
 impl Server {
-    /// Handles a leaseholder's update. A stale leaseholder is only informed of the newer epoch.
+    /// Handles a log update from a leaseholder. If the sender's epoch is out of date, ignores the update and tells the
+    /// sender about the newer epoch.
     pub(super) fn on_update(
         &mut self,
         cx: &mut Cx,

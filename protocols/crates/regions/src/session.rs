@@ -9,7 +9,8 @@ use super::{ClientOperation, Epoch, Reply, Request, Server, Version};
 #[derive(Clone, Default, Hash, Debug)]
 pub struct ClientSession(SortedMap<Key, Version>);
 
-/// A version that no replica ever reaches, which forces the next read to go to the leaseholder.
+/// A sentinel version that is higher than any real version. No replica can satisfy a read that requires it, so the read
+/// goes to the leaseholder.
 const LEASEHOLDER_ONLY: Version = Version { epoch: Epoch(u64::MAX), length: 0 };
 
 impl Session<Server, ClientOperation> for ClientSession {
@@ -25,15 +26,16 @@ impl Session<Server, ClientOperation> for ClientSession {
         }
         self.0.insert(ask.key(), reply.version);
         if let ClientOperation::PutBoth(_, other, _) = ask {
-            // The reply carries only the first row's version, so the next read of the second row must go to its
-            // leaseholder.
+            // The reply includes the new version of the first row but not of the second. To make sure that the client
+            // sees its own write, send the next read of the second row to that row's leaseholder.
             self.0.insert(*other, LEASEHOLDER_ONLY);
         }
         reply
     }
 }
 
-/// Ignores the version, because an expected reply in a script specifies only the output.
+/// Compares only the outputs and ignores the versions, because the expected replies in a scenario's script do not
+/// include a version.
 impl PartialEq for Reply {
     fn eq(&self, other: &Self) -> bool {
         self.output == other.output

@@ -6,13 +6,14 @@ use sim_protocol_parts::prelude::*;
 
 use super::ShardState;
 
-/// A group of rows that share a log and a leaseholder, identified by its first row. Initially, each region has one
-/// shard that contains all of its rows.
+/// Identifies a shard by its first row. A shard is a group of rows that share a log and a leaseholder. Initially, each
+/// region has a single shard that contains all of the region's rows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("shard {}", self.0 + 1)]
 pub struct ShardId(pub u32);
 
-/// A leaseholder's term of office. The epoch increases each time a shard's lease moves.
+/// Numbers the successive leaseholders of a shard, like a term in Raft. The epoch increases each time the lease changes
+/// hands.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Epoch(pub u64);
 
@@ -29,7 +30,7 @@ pub struct Version {
 /// An operation that a client can request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum ClientOperation {
-    /// Writes a row, and returns once the write would survive the loss of a region.
+    /// Writes a row, and returns once the write has been replicated widely enough to survive the loss of a region.
     #[debug("put {_0:?} {_1}")]
     Put(Key, u64),
     /// Writes a row, and returns as soon as the leaseholder has the write.
@@ -41,10 +42,10 @@ pub enum ClientOperation {
     /// Reads a row from its leaseholder.
     #[debug("get {_0:?}")]
     Get(Key),
-    /// Reads a row from a replica that is stale by at most the given duration.
+    /// Reads a row from a replica whose data is out of date by no more than the given duration.
     #[debug("get {_0:?} within {_1}")]
     GetWithin(Key, Duration),
-    /// Moves the lease of the row's shard to the given node.
+    /// Makes the given node the leaseholder of the shard that contains the row.
     #[debug("move {_0:?} {_1}")]
     Move(Key, NodeId),
     /// Splits the row's shard, making this row the first of a new shard.
@@ -79,7 +80,8 @@ impl ReadWriteRequest for ClientOperation {
 pub struct Request {
     /// The operation that the client requested.
     pub ask: ClientOperation,
-    /// The latest version that the client has written or read. Older replicas must not serve the request.
+    /// The latest version that the client has written or read. A replica that has not reached this version must not
+    /// serve the request.
     pub seen: Version,
 }
 
@@ -89,7 +91,7 @@ pub struct Request {
 pub struct Reply {
     /// The value that was read, or a confirmation of the operation.
     pub output: Output,
-    /// The version of the write, or of the replica that was read.
+    /// For a write, the version assigned to it. For a read, the version of the replica that served it.
     pub version: Version,
 }
 
@@ -111,7 +113,8 @@ pub struct ForwardedRequest {
 pub struct Transaction {
     /// The request that started the transaction.
     pub id: RequestId,
-    /// The coordinator's epoch. A retry under a new coordinator is a separate transaction.
+    /// The coordinator's epoch. If the request is retried with a new coordinator, the retry counts as a separate
+    /// transaction.
     pub epoch: Epoch,
     /// The two rows, in ascending order.
     pub keys: (Key, Key),
@@ -122,7 +125,8 @@ pub struct Transaction {
 /// A change to a shard's state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum ShardCommand {
-    /// Records a new leaseholder, and the client request that caused the move, if any.
+    /// Records that a node has become the leaseholder. If a client asked for the lease to be moved, this also holds the
+    /// ID of that request.
     #[debug("home {_0}")]
     Home(NodeId, Option<RequestId>),
     /// Sets a row's value.
@@ -153,7 +157,8 @@ impl ShardCommand {
         }
     }
 
-    /// Returns the row that this write modifies, unless it is a transaction's second row.
+    /// Returns the row that a `Put` or `Commit` writes. Returns `None` for other commands, including those that affect
+    /// a transaction's second row.
     pub(super) const fn key(&self) -> Option<Key> {
         match self {
             Self::Put(_, key, _) => Some(*key),
@@ -193,7 +198,7 @@ pub struct LogSuffix {
 }
 
 impl LogSuffix {
-    /// Returns the version of the whole log.
+    /// Returns the version of the complete log from which this suffix was taken.
     pub(super) fn version(&self) -> Version {
         Version { epoch: self.epoch, length: self.from + self.entries.len() as u64 }
     }
@@ -211,15 +216,17 @@ pub enum Message {
     Update(ShardId, Rc<LogUpdate>),
     /// Acknowledges an update.
     Updated(ShardId, UpdateAck),
-    /// Gives up the lease at a client's request. The receiver claims the shard and then replies to the client.
+    /// Sent by a leaseholder that has given up its lease because a client asked to move it. The receiver claims the
+    /// lease, and then replies to the client.
     #[debug("HandOver({_0:?}, epoch {}, for {_2:?})", _1.0)]
     HandOver(ShardId, Epoch, ForwardedRequest),
     /// Asks the replicas to accept the sender as the new leaseholder.
     Claim(ShardId, LeaseClaim),
-    /// Promises to reject older epochs, and carries the entries that follow the candidate's committed prefix.
+    /// The reply to `Claim`. The sender promises to reject older epochs, and includes its log entries that come after
+    /// those that the claiming node has committed.
     #[debug("Promise({_0:?}, epoch {}, has {_2:?})", _1.0)]
     Promise(ShardId, Epoch, Rc<LogSuffix>),
-    /// Asks the leaseholder of a transaction's second row to lock it.
+    /// Asks the leaseholder of a transaction's second row to lock that row.
     Prepare(Transaction),
     /// Confirms that the second row is locked.
     Prepared(Transaction),
@@ -231,7 +238,7 @@ pub enum Message {
     /// Reports how many requests a shard received in the last second.
     #[debug("Load({_0:?}, {_1} requests)")]
     Load(ShardId, u64),
-    /// Gives up the lease because the sender is overloaded. The receiver claims the shard.
+    /// Sent by an overloaded leaseholder that has given up its lease. It asks the receiver to claim the lease.
     #[debug("TakeOver({_0:?}, epoch {})", _1.0)]
     TakeOver(ShardId, Epoch),
 }
@@ -246,8 +253,8 @@ pub struct LogUpdate {
     pub committed: u64,
     /// The send time, on the leaseholder's clock.
     pub sent: Time,
-    /// A reading of the replica's own clock, echoed from an earlier acknowledgement. After applying this update, the
-    /// replica has every write that was committed by that time.
+    /// A time on the receiving replica's clock, copied from one of that replica's earlier acknowledgements. Once the
+    /// replica has applied this update, it has every write that was committed by that time.
     pub fresh: Time,
 }
 
@@ -255,9 +262,9 @@ pub struct LogUpdate {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("epoch {}, {length} entries", self.epoch.0)]
 pub struct UpdateAck {
-    /// The epoch that the replica has promised.
+    /// The highest epoch that the replica has promised to follow.
     pub epoch: Epoch,
-    /// The length of the log prefix that matches the leaseholder's.
+    /// The number of entries at the start of the replica's log that match the leaseholder's log.
     pub length: u64,
     /// The update's send time, echoed back.
     pub sent: Time,
@@ -271,9 +278,9 @@ pub struct UpdateAck {
 pub struct LeaseClaim {
     /// The new epoch.
     pub epoch: Epoch,
-    /// The epoch whose leaseholder is known to have given up the lease, if any.
+    /// If the previous leaseholder is known to have given up its lease, the epoch of that lease.
     pub given_up: Option<Epoch>,
-    /// The client request that triggered the move, if any.
+    /// The client request that asked for the lease to be moved, if there was one.
     pub asked: Option<ForwardedRequest>,
     /// The number of committed entries that the claimant has.
     pub committed: u64,
@@ -282,14 +289,16 @@ pub struct LeaseClaim {
 /// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Named)]
 pub enum Timer {
-    /// Makes leaseholders send heartbeats, and replicas claim shards whose lease has expired.
+    /// When this timer fires, the node sends heartbeats for the shards whose lease it holds, and tries to claim any
+    /// expired leases.
     Heartbeat,
-    /// Makes a node report its load, and shed some if it is overloaded.
+    /// When this timer fires, the node reports its load. If it is overloaded, it hands some of that load to another
+    /// node.
     Balance,
 }
 
-/// `Heartbeat` contributes nothing to the hash, as was the case when it was the only variant. Timers are hashed into
-/// the fingerprint that identifies a run, so this keeps previously recorded fingerprints valid.
+/// Hashes nothing for `Heartbeat`, to match the hash that `Timer` had when `Heartbeat` was its only variant. Timers are
+/// part of a run's fingerprint, so changing that hash would invalidate previously recorded fingerprints.
 impl Hash for Timer {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::Heartbeat {
@@ -312,7 +321,8 @@ pub enum Record {
     Divided(ShardId, ShardState),
 }
 
-/// Uses script syntax, such as `put x 7`, followed by the version that the client has seen: `get x after 3.17`.
+/// Formats the request as it is written in a scenario's script, such as `put x 7`. The latest version that the client
+/// has seen is appended, as in `get x after 3.17`.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { ask, seen } = self;

@@ -2,18 +2,19 @@
 //!
 //! # Guarantees
 //!
-//! The list never includes a service that has been silent for longer than its lease. A watch reports the first change
-//! since the client last received the list, even if that change preceded the request. A change that was reported to a
-//! client survives a crash of the registry.
+//! The service list never includes a service whose last heartbeat is older than its lease period. A watch reports the
+//! first change since the client last received the list, even if the change happened before the watch request arrived.
+//! Once a change has been reported to a client, it survives a crash of the registry.
 //!
 //! # How it works
 //!
-//! The first node is the registry, and all others are services. Each service registers a key: `x` for the second node,
-//! `y` for the third, and so on. It sends three heartbeats per lease period. If the registry receives none for a whole
-//! period, it removes the key.
+//! The first node is the registry, and all other nodes are services. Each service registers a key: `x` for the second
+//! node, `y` for the third, and so on. A service sends three heartbeats per lease period. If the registry receives no
+//! heartbeat from a service for a whole period, it removes that service's key.
 //!
-//! The registry remembers the last list that it sent to each client, and answers a watch as soon as the current list
-//! differs. This state is volatile, so the first watch after a restart returns immediately.
+//! The registry remembers the last list that it sent to each client, and answers the client's watch request as soon as
+//! the current list differs from it. These lists are only kept in memory, so a client's first watch after the registry
+//! restarts returns immediately.
 //!
 //! # Assumptions
 //!
@@ -51,7 +52,7 @@ pub use self::wire::{Message, RegistryChange, Request, ServiceList, Timer};
 
 sim_protocol_parts::engine!(ServiceDiscovery);
 
-/// The registry: the first node. All others are services.
+/// The ID of the registry, which is always the first node. All other nodes are services.
 pub const REGISTRY: NodeId = NodeId(0);
 
 /// The settings of a node.
@@ -76,7 +77,7 @@ impl Default for Config {
 pub enum DiscoveryNode {
     /// Maintains the service list.
     Registry(Registry),
-    /// A service, which only renews its lease.
+    /// A service. All it does is renew its lease periodically.
     Service(Config),
 }
 

@@ -23,14 +23,14 @@ pub enum Flaw {
     /// A restarted coordinator forgets the trips that were in progress, and never completes or
     /// rolls back their bookings.
     ///
-    /// The coordinator starts a trip without first syncing its record.
+    /// The coordinator starts booking a trip before its record of the trip has been synced to disk.
     #[breaks(settled, last_first)]
     #[flaw(trigger = "began_again", scenario = "saga/crashes")]
     BeginsUnwritten,
     /// A restarted coordinator resumes a trip that it was compensating, while a service is still
     /// undoing its step.
     ///
-    /// The coordinator starts compensating without first syncing the record of the failure.
+    /// The coordinator starts undoing the completed steps before its record of the failed step has been synced to disk.
     #[breaks(all_or_nothing, last_first)]
     #[flaw(trigger = "began_again", scenario = "saga/crashes")]
     FailsUnwritten,

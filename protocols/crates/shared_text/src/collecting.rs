@@ -1,8 +1,9 @@
 //! Garbage collection of tombstones and edits once they are *causally stable* (Baquero, Almeida and Shoker 2017).
 //!
-//! A tombstone is needed as long as a user who has not seen the deletion might type next to it. Each node therefore
-//! tracks which edits its peers have on disk. Once every peer has a deletion, and this node has every edit that they
-//! made before receiving it, no future edit can refer to the letter, because users type only next to visible letters.
+//! A deleted character's tombstone is needed as long as a user who has not seen the deletion might insert text next to
+//! it. Each node therefore tracks which edits its peers have on disk. A tombstone can be discarded once every peer has
+//! the deletion, and this node has every edit that the peers made before they received the deletion. No future edit can
+//! then refer to the character, because users only insert text next to visible characters.
 
 use sim_protocol_parts::prelude::*;
 
@@ -10,11 +11,11 @@ use super::wire::{Edit, TextChange};
 use super::{NodeConfig, SharedText};
 
 impl<C: NodeConfig> SharedText<C> {
-    /// Records the version vector of the edits that `from` has on disk.
+    /// Records which edits the peer `from` has on disk, as given by its version vector.
     pub(super) fn note_report(&mut self, from: NodeId, peer_version: &[u32]) {
         if peer_version[from.index()] > self.known[from.index()] {
-            // Ignore the report until all of that node's own edits have arrived, because one of them may still refer to
-            // a deleted letter.
+            // Ignore this version vector, because some of the peer's own edits have not arrived here yet, and they may
+            // refer to a deleted character.
             return;
         }
         for (reported, peer_version) in self.reported[from.index()].iter_mut().zip(peer_version) {
@@ -22,7 +23,7 @@ impl<C: NodeConfig> SharedText<C> {
         }
     }
 
-    /// Discards the edits that all nodes have, and the tombstones that those edits created.
+    /// Discards the edits that every node has received, along with any tombstones that those edits created.
     pub(super) fn collect(&mut self, cx: &mut Context<Self>) {
         let others = || self.reported.iter().enumerate().filter(|(at, _)| *at != self.me.index());
         let everywhere = |(by, &known): (usize, &u32)| {

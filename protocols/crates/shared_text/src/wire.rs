@@ -3,7 +3,7 @@
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
-/// The unique ID of an edit, which also identifies the letter that the edit inserts.
+/// The unique ID of an edit. If the edit is an insertion, this is also the ID of the inserted character.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EditId {
     /// The edit's sequence number at its node, starting at 1.
@@ -13,7 +13,7 @@ pub struct EditId {
 }
 
 impl EditId {
-    /// The marker for the start of the text, which precedes the first letter.
+    /// A sentinel ID for the start of the text. It comes before the first character.
     pub const BEGINNING: Self = Self { number: 0, by: NodeId(0) };
 }
 
@@ -33,19 +33,20 @@ pub enum TextChange {
     Type {
         /// The character to insert.
         letter: char,
-        /// The left neighbour.
+        /// The character immediately to the left of the insertion point.
         after: EditId,
-        /// The right neighbour, which may be a tombstone, or `None` at the end of the text.
+        /// The character immediately to the right of the insertion point, or `None` at the end of the text. It may be a
+        /// deleted character (a tombstone).
         before: Option<EditId>,
-        /// The side of its parent on which the letter is attached. The parent is `after` for `ChildSide::After`, and
-        /// `before` otherwise.
+        /// Where the new character goes in the tree of characters. With `ChildSide::After`, it becomes a right child of
+        /// `after`. Otherwise, it becomes a left child of `before`.
         side: ChildSide,
     },
     /// Erases a letter.
     Erase(EditId),
 }
 
-/// The side of its parent on which a letter is attached.
+/// Whether a character is a left or right child of its parent in the tree that represents the text.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ChildSide {
     /// A left child, which precedes its parent in the text.
@@ -62,7 +63,7 @@ pub enum Command {
     Type {
         /// The text to insert.
         word: String,
-        /// The position in the visible text. A position past the end appends the word.
+        /// The position in the visible text at which to insert the word. If it is past the end, the word is appended.
         at: u32,
     },
     /// Erase letters.
@@ -92,10 +93,10 @@ pub enum Reply {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Edits, in an order in which they can be applied.
+    /// A batch of edits, ordered so that each edit comes after any that it depends on.
     #[debug("Edits({:?})", _0.iter().format(", "))]
     Edits(Rc<[Edit]>),
-    /// The sender's version vector, which requests any edits that it does not cover.
+    /// The sender's version vector. The receiver replies with any edits that the sender is missing.
     Known(Rc<[u32]>),
 }
 

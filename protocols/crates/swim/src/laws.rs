@@ -1,4 +1,5 @@
-//! The theoretical time for SWIM to detect a crash, which barely depends on the size of the group.
+//! Computes how long SWIM should take to detect a crash, according to theory. This time is almost independent of the
+//! size of the group.
 
 #![expect(clippy::float_arithmetic, reason = "the formulas compute probabilities")]
 
@@ -9,8 +10,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, SwimSubject, TargetSelection};
 
-/// Returns the expected number of periods until a crash is first detected in a group of `n` members. It approaches
-/// `e / (e − 1)`, or 1.58 (Das, Gupta and Motivala 2002, §3.1).
+/// Returns the expected number of protocol periods until a crash is first detected in a group of `n` members. As `n`
+/// grows, the result approaches `e / (e − 1)`, or about 1.58 (Das, Gupta and Motivala 2002, §3.1).
 ///
 /// With random targets, each of the `n − 1` peers pings the crashed member with probability `1 / (n − 1)` per period.
 /// With round-robin, the probability that a peer has not pinged it after `t` periods of a cycle is `1 − t / (n − 1)`.
@@ -33,7 +34,8 @@ pub(super) const LAWS: &[TheoreticalValue<SwimSubject>] = &[TheoreticalValue {
         let [fault] = &world.faults[..] else { return None };
         let FaultKind::Crash { seats, .. } = &fault.kind else { return None };
         let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
-        // The round-robin formula assumes that the crash is detected within the same cycle.
+        // The formula for round-robin pings only applies if the crash is detected before the current pass through the
+        // member list ends.
         let cycle = f64::from(cluster.size() - 1);
         let is_within = periods % cycle + 15.0 < cycle || config.targets == TargetSelection::Random;
         (seats.len() == 1 && fault.until.is_none() && is_within)

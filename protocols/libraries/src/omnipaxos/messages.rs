@@ -31,8 +31,8 @@ impl Hash for SharedMessage {
     }
 }
 
-/// The names of the message types, in the order of [`kind`]. `Heard` is the acknowledgement sent by the connection
-/// layer.
+/// The names of the message types, indexed by the value that [`kind`] returns. `Heard` is the acknowledgement sent by
+/// the connection layer.
 pub(super) const MESSAGES: &[&str] = &[
     "Heard",
     "Request",

@@ -1,8 +1,8 @@
 //! Maps and sets stored as sorted vectors, for small collections.
 //!
-//! They iterate, compare, hash and print exactly like `BTreeMap` and `BTreeSet`, so switching between the two changes
-//! neither fingerprints nor traces. Iterating and cloning are cheaper than in a B-tree, but inserting or removing an
-//! element shifts all later ones.
+//! These types iterate, compare, hash and print exactly like `BTreeMap` and `BTreeSet`, so using them as replacements
+//! does not change a run's fingerprint or trace. They are faster to iterate over and clone than a B-tree, but inserting
+//! or removing an element has to shift all the elements after it.
 
 mod map;
 mod set;

@@ -1,5 +1,6 @@
-//! Parses Jepsen's text output, in which process, type, function and value are separated by tabs. `history.txt` has one
-//! event per line, and `jepsen.log` adds a timestamp and logger name. Other lines are ignored.
+//! Parses Jepsen's text logs. Each event is a line with four tab-separated fields: process, type, function and value.
+//! `history.txt` contains just these fields, while `jepsen.log` prefixes them with a timestamp and a logger name. Lines
+//! that are not events are ignored.
 //!
 //! Jepsen's 2014 etcd logs, which Porcupine and other checkers use as test data, have an older format:
 //! `INFO  jepsen.util - 3  :invoke  :cas  [1 2]`. There, reading `nil` means that the register was empty, and a `cas`
@@ -37,7 +38,7 @@ struct LogLine<'a> {
     function: &'a str,
     /// The value, followed by the error if the operation failed.
     value: &'a str,
-    /// Whether the line uses the 2014 format.
+    /// Whether the line is in the older format used by Jepsen's 2014 etcd logs.
     is_old: bool,
 }
 
@@ -51,7 +52,8 @@ fn operation(line: &[u8]) -> Option<LogLine<'_>> {
     ] {
         let Some((before, after)) = line.split_once(word) else { continue };
         let process = before.split_whitespace().next_back()?;
-        // Ignore the operations that Knossos logs during its analysis, which are out of order.
+        // Jepsen's checker, Knossos, also logs operations while it analyses the history. Ignore those lines, because
+        // they are not in chronological order.
         let is_event = before.contains("jepsen.") || before.trim() == process;
         if !is_event || is_nemesis(process.as_bytes()) || !after.starts_with(char::is_whitespace) {
             return None;

@@ -32,8 +32,8 @@ pub(crate) enum ObjectKey {
     Members {
         name: Symbol,
     },
-    /// One element of an unordered queue. Each operation concerns a single element, so elements are checked
-    /// independently.
+    /// One element of an unordered queue. Each queue operation involves only one element, so every element can be
+    /// checked as a separate object.
     Element {
         name: Symbol,
         element: Symbol,
@@ -47,7 +47,7 @@ pub(crate) enum ObjectKey {
 }
 
 impl ObjectKey {
-    /// Returns the object's name in the file, or `nil` if it has none.
+    /// Returns the name that the history file uses for this object, or `nil` if the object is unnamed.
     pub(crate) const fn name(&self) -> Symbol {
         match self {
             Self::Register { name, .. }
@@ -63,12 +63,13 @@ impl ObjectKey {
 /// An operation on an object.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Invocation {
-    /// The object's index in order of first appearance. Using it as the start of the key means that keys arrive nearly
-    /// sorted, which is faster when there are millions of objects.
+    /// The object's index, where objects are numbered in the order in which they first appear in the history. The
+    /// checker's key for an object starts with this index, so keys are inserted in nearly sorted order. That is faster
+    /// when there are millions of objects.
     pub(crate) index: u32,
     pub(crate) key: ObjectKey,
     pub(crate) function: ObjectOperation,
-    /// For an operation on a string object, all the values that reads of that object returned, sorted.
+    /// If the object is a string, a sorted list of every value that was read from it in the history.
     read: Option<Rc<[Rc<str>]>>,
 }
 
@@ -79,8 +80,9 @@ impl Invocation {
 
     /// Returns the state of a string object with the given contents.
     ///
-    /// Strings that are not a prefix of any value read are equivalent, because no appends can make them match a read.
-    /// Merging them keeps the state space small when many clients append concurrently.
+    /// If `text` is not a prefix of any value that was read, no further appends can make it match a read. All such
+    /// strings are equivalent, so they share the single state `Unread`. This keeps the state space small when many
+    /// clients append concurrently.
     fn state(&self, text: Rc<str>) -> ObjectState {
         let is_read = self.read.as_ref().is_none_or(|read| {
             let next = read.partition_point(|other| **other < *text);
@@ -120,7 +122,8 @@ pub(crate) enum Response {
 pub(crate) enum ObjectState {
     Value(Symbol),
     Text(Rc<str>),
-    /// A string that is not a prefix of any value that was read.
+    /// Represents any string that is not a prefix of a value read in the history. No read can match such a string, so
+    /// its contents do not matter.
     Unread,
     Members(ValueSet),
     Count(u32),
@@ -128,7 +131,7 @@ pub(crate) enum ObjectState {
     Held(bool),
 }
 
-/// This output is shown to users in explanations.
+/// Formats the state in a user-friendly way, because it appears in the explanation of a violation.
 impl std::fmt::Debug for ObjectState {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {

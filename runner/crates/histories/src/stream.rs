@@ -11,8 +11,8 @@ const BLOCK: usize = 1 << 18;
 
 /// A buffered reader that yields values or lines, and tracks line numbers for error messages.
 pub(super) struct InputStream<'a> {
-    /// The input. This is a trait object because generic code would be compiled in the calling crate, which may not be
-    /// optimised.
+    /// The underlying reader. This is a trait object rather than a type parameter, because generic code is compiled as
+    /// part of the calling crate, which may be built without optimisations.
     source: &'a mut dyn Read,
     buffer: Vec<u8>,
     /// The offset of the first unparsed byte.
@@ -21,7 +21,7 @@ pub(super) struct InputStream<'a> {
     line: u64,
     counted: usize,
     is_at_eof: bool,
-    /// The line on which the enclosing top-level list starts, if there is one.
+    /// If the file wraps its operations in a top-level list, the line on which that list starts.
     list_start_line: Option<u64>,
 }
 
@@ -42,7 +42,7 @@ impl<'a> InputStream<'a> {
         &self.buffer[self.at..]
     }
 
-    /// Returns the read buffer. The byte ranges of the most recently parsed value refer to it.
+    /// Returns the read buffer. The byte ranges stored in the most recently parsed value are offsets into this buffer.
     pub(super) fn text(&self) -> &[u8] {
         &self.buffer
     }
@@ -107,7 +107,8 @@ impl<'a> InputStream<'a> {
         }
     }
 
-    /// Whether another top-level list follows, as happens when files are concatenated. Any other text is an error.
+    /// Enters the next top-level list, and returns whether there was one. The input can have several lists if it was
+    /// made by concatenating files. Returns an error if anything other than a list follows.
     fn enter_next_list(&mut self, notation: Notation) -> Result<bool, HistoryError> {
         loop {
             self.at = skip_blanks(&self.buffer, self.at, notation);
@@ -156,7 +157,8 @@ impl<'a> InputStream<'a> {
         self.line = self.line_of(self.at);
         self.buffer.drain(..self.at);
         (self.at, self.counted) = (0, 0);
-        // An incomplete form is parsed again from its start, so double the buffer to keep the total time linear.
+        // If a value does not fit in the buffer, it is parsed again from its start after each refill. Doubling the
+        // buffer each time keeps the total parsing time linear.
         let wanted = BLOCK.max(self.buffer.len()) as u64;
         let read = (&mut *self.source).take(wanted).read_to_end(&mut self.buffer)?;
         self.is_at_eof = read == 0;
@@ -184,7 +186,8 @@ const CUT_OFF: &str = "the file may be truncated: copy it again, or delete the i
 
 /// Counts the newlines in `text`.
 fn newlines(text: &[u8]) -> u64 {
-    // The count for 255 bytes fits in a `u8`, which lets the compiler vectorise the loop.
+    // Count in chunks of 255 bytes, so that each chunk's count fits in a `u8`. This lets the compiler vectorise the
+    // loop.
     let count = |sum: u8, byte: &u8| sum.wrapping_add(u8::from(*byte == b'\n'));
     text.chunks(255).map(|part| u64::from(part.iter().fold(0, count))).sum()
 }
@@ -194,7 +197,8 @@ fn newline(text: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::MAX / 255;
     let (words, rest) = text.as_chunks::<8>();
     for (index, word) in words.iter().enumerate() {
-        // The XOR turns newlines into zero bytes, and the lowest set bit of `zeros` marks the first of them.
+        // The XOR turns each newline into a zero byte. The lowest set bit of `zeros` then gives the position of the
+        // first newline.
         let differs = u64::from_le_bytes(*word) ^ (ONES * b'\n' as u64);
         let zeros = differs.wrapping_sub(ONES) & !differs & (ONES << 7);
         if zeros != 0 {

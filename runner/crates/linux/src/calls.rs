@@ -1,7 +1,8 @@
 //! The table of system calls.
 //!
-//! Each call is either implemented, fails with `ENOSYS` because programs have a fallback, or terminates the guest as
-//! unsupported. The same applies to each option of a call.
+//! Each system call is handled in one of three ways. It is implemented, or it fails with `ENOSYS` if programs are known
+//! to have a fallback, or it terminates the guest program with an "unsupported" error. The individual options of a call
+//! are treated the same way.
 
 mod descriptors;
 pub(crate) mod event_files;
@@ -33,8 +34,9 @@ use crate::abi::{MICROSECOND, MILLISECOND, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 
-/// The calls that fail with `ENOSYS`. Each is missing from kernels that are still in use, or is
-/// blocked by common sandboxes, so runtimes try it and then fall back to a call that we implement.
+/// The system calls that fail with `ENOSYS`. Language runtimes cannot rely on these calls, because older kernels lack
+/// them or common sandboxes block them. When such a call fails, the runtime falls back to another call that we do
+/// implement.
 const PROBES: [Sysno; 15] = [
     Sysno::clone3,
     Sysno::copy_file_range,
@@ -57,8 +59,8 @@ impl Guest {
     /// Makes one attempt to execute the current thread's system call.
     pub(crate) fn dispatch(&mut self) -> SyscallResult {
         let registers = self.thread().registers;
-        // The `syscall` instruction leaves its return address in `rcx`. If it is not there, the program used the 32-bit
-        // interface, whose call numbers are different.
+        // The `syscall` instruction stores its return address in `rcx`. If `rcx` holds anything else, the program used
+        // the 32-bit system call interface, which numbers the calls differently.
         if registers.rcx != registers.rip {
             return Err(Termination::Unsupported(
                 "it uses the 32-bit system call interface".into(),
@@ -87,8 +89,8 @@ impl Guest {
             Sysno::syncfs => self.handle(a).and_then(|_| self.sync_with(FileSystem::sync_all)),
             Sysno::ftruncate => self.truncate_descriptor(a, b),
             Sysno::fallocate => self.allocate(a, b, c, d),
-            // These calls are only performance hints, so they do nothing. That includes sync_file_range(2), which
-            // guarantees no durability.
+            // Treat these calls as no-ops, since they are only performance hints. Despite its name, `sync_file_range`
+            // does not guarantee durability.
             Sysno::fadvise64 | Sysno::readahead | Sysno::sync_file_range => {
                 self.handle(a).map(|_| 0)
             }
@@ -248,10 +250,10 @@ impl Guest {
             Sysno::setsid => self.start_session(),
             Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
             Sysno::getresuid | Sysno::getresgid => self.user_ids([a, b, c]),
-            // The guest has no supplementary groups, and uses `SCHED_OTHER`.
+            // Both calls return 0: the guest has no supplementary groups, and its scheduling policy is `SCHED_OTHER`.
             Sysno::getgroups | Sysno::sched_getscheduler => Ok(0),
             Sysno::sched_getparam => self.put_zeros(b, 4),
-            // The kernel returns 20 minus the nice value.
+            // Report a nice value of 0. The raw system call returns 20 minus the nice value.
             Sysno::getpriority => Ok(20),
             Sysno::getcpu => self.put_zeros(a, 4).and_then(|_| self.put_zeros(b, 4)),
             Sysno::sched_getaffinity => self.affinity(b, c),
@@ -315,7 +317,7 @@ impl Guest {
     }
 }
 
-/// Terminates the guest as unsupported if `flags` has a bit outside `known`.
+/// Terminates the guest with an "unsupported" error if `flags` contains any bit that is not set in `known`.
 fn check_flags(flags: i32, known: i32) -> SyscallResult<()> {
     match flags & !known {
         0 => Ok(()),

@@ -1,8 +1,8 @@
 //! Schedules threads, and advances simulated time.
 //!
-//! Computing takes no simulated time, and each system call takes a microsecond. After a call, the
-//! seed may switch to another thread, or stall the thread for up to 8 ms as a busy host would.
-//! Stalls make the handling of requests overlap even if they arrive milliseconds apart.
+//! Computation takes no simulated time, and each system call takes one microsecond. After a system call, the scheduler
+//! may randomly switch to another thread, or stall the current thread for up to 8 ms to mimic a busy host. These stalls
+//! allow two requests to be handled concurrently even if they arrive milliseconds apart.
 
 use sim_core::Time;
 use sim_core::rng::Key;
@@ -19,38 +19,39 @@ use crate::tracee::StopReason;
 
 pub(crate) const CALL_TIME: u64 = MICROSECOND;
 
-/// The longest time for which a guest runs in one simulation step. The simulation's clock stands still during a step
-/// while the guest's clock advances, so this bounds the difference between them.
+/// The maximum time that a guest program may run in one simulation step. During a step, the guest's clock advances but
+/// the simulation's clock does not, so this also limits how far the two clocks can diverge.
 const QUANTUM: u64 = 100 * MICROSECOND;
 
 /// The delay that is added to every timeout. This is Linux's default timer slack; see `PR_SET_TIMERSLACK`.
 const TIMER_SLACK: u64 = 50 * MICROSECOND;
 
-/// The timer slack for servers. Go's runtime sleeps for 20 µs at a time whenever it is busy, which would otherwise
-/// account for most of its calls.
+/// The delay that is added to every timeout in a server. It is larger than the default because a busy Go runtime
+/// repeatedly sleeps for 20 µs, and those sleeps would otherwise make up most of its system calls.
 const SERVER_TIMER_SLACK: u64 = MILLISECOND;
 
 /// The maximum number of system calls per second of simulated time.
 const MAX_CALLS: u64 = 500_000;
 
-/// A runnable thread is preempted after one in this many calls.
+/// After each system call, the running thread is preempted with probability `1 / SWITCH_ODDS`.
 const SWITCH_ODDS: u64 = 8;
 
-/// A thread stalls after one in N system calls, where each guest picks N at random from this list. 0 disables stalls.
+/// After each system call, a thread stalls with probability 1/N. Each guest picks its N at random from this list, where
+/// 0 means that its threads never stall.
 const STALL_ODDS: [u64; 3] = [0, 256, 32];
 
-/// The initial and maximum backoff after a yield or an unsuccessful poll.
+/// The initial and maximum delay for a thread that yields, or that polls and finds nothing ready.
 ///
-/// The backoff grows by a sixteenth each time, until the thread blocks or transfers data. A busy-wait loop therefore
-/// makes few calls, and overshoots by at most a sixteenth.
+/// The delay grows by 1/16 each time, and is reset when the thread blocks or transfers data. A busy-wait loop therefore
+/// makes few system calls, and waits at most 1/16 longer than necessary.
 const FIRST_SPIN: u64 = 100;
 const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
 /// Slows down a thread that keeps running without blocking or transferring data.
 #[derive(Default)]
 pub(crate) struct BusyWaitBackoff {
-    /// The number of calls since the last reset. Each call is delayed by this many nanoseconds, so that any loop
-    /// advances time.
+    /// The number of system calls since the backoff was last reset. Each call is delayed by this many nanoseconds, so
+    /// that simulated time keeps advancing while a thread loops.
     calls: u64,
     /// The delay after the last yield or unsuccessful poll.
     spin: u64,
@@ -59,7 +60,7 @@ pub(crate) struct BusyWaitBackoff {
 }
 
 impl BusyWaitBackoff {
-    /// Counts a call, and returns the time until the thread continues.
+    /// Records a system call, and returns how long the thread must wait before it continues.
     fn delay(&mut self) -> u64 {
         self.calls += 1;
         let mut delay = self.calls.min(MILLISECOND);
@@ -112,8 +113,8 @@ impl Scheduler {
         }
     }
 
-    /// Returns a random number below `bound`. Draws depend on the current time and not on earlier steps, so removing a
-    /// fault or request does not change them.
+    /// Returns a random number below `bound`. The number is derived from the current time and not from the random
+    /// numbers used in earlier steps, so removing an earlier fault or request does not change it.
     fn draw(&mut self, bound: u64) -> u64 {
         self.draws += 1;
         self.key.about_both(self.moment, self.draws).draw().below(bound)
@@ -141,8 +142,8 @@ impl Scheduler {
 
 /// The main loop that runs the guest's threads.
 impl Guest {
-    /// Runs the guest until all of its threads wait, the step's time is used up, or a job ends. It must
-    /// not be called again after an error.
+    /// Runs the guest until all of its threads are blocked, its time slice for this step expires, or a job exits. Do
+    /// not call this method again after it has returned an error.
     pub fn run(&mut self) -> Result<Option<JobExit>, Termination> {
         let (end, mut exit) = (self.clock.now + QUANTUM, None);
         self.settle()?;
@@ -161,16 +162,17 @@ impl Guest {
             self.settle()?;
         }
         self.sockets.network.plan_timer();
-        // Writes to mapped files must survive if the process is killed, so copy them to the file system. This is only
-        // needed once the machine has produced output: before that, losing the writes looks the same as being killed
-        // slightly earlier.
+        // Copy changes in memory-mapped files to the file system, because they must survive if the process is killed.
+        // This can be put off until the machine has an externally visible effect. Until then, losing the changes is
+        // indistinguishable from the process having been killed slightly earlier.
         if self.machine.has_effects() || !self.sockets.outgoing.is_empty() {
             self.write_back_mappings()?;
         }
         Ok(exit)
     }
 
-    /// Updates sockets, event files and shared memory after a call, a packet or a timer.
+    /// Brings sockets, event files and shared memory up to date after a system call, an incoming packet or a timer
+    /// expiry.
     fn settle(&mut self) -> Result<(), Termination> {
         while let Some(handle) = self.machine.next_closed() {
             self.event_files.remove(&handle);
@@ -226,7 +228,8 @@ impl Guest {
         Some(ready[self.scheduler.draw(ready.len() as u64) as usize])
     }
 
-    /// Retries the current thread's blocked call, or runs the thread until its next call.
+    /// If the current thread is blocked in a system call, retries that call. Otherwise, runs the thread until it makes
+    /// its next system call.
     fn step(&mut self) -> Result<(), Termination> {
         if self.process.signals.is_killed() {
             return Err(Termination::Killed(libc::SIGKILL));
@@ -251,8 +254,8 @@ impl Guest {
                     return Ok(());
                 }
             }
-            // How often an allocator requests memory depends on details such as path lengths. These calls are not
-            // scheduling points, so that such details cannot change the schedule.
+            // Do not switch threads at memory management calls. How often an allocator makes them depends on incidental
+            // details, such as the length of a file path, which must not affect the thread schedule.
             let is_invisible = matches!(
                 Sysno::new(thread.registers.orig_rax as usize),
                 Some(Sysno::brk | Sysno::mmap | Sysno::munmap | Sysno::mremap | Sysno::mprotect)
@@ -339,7 +342,8 @@ impl Guest {
         WaitCondition::Change(self.machine.changes())
     }
 
-    /// Blocks without a timeout. A signal restarts the call if its handler has `SA_RESTART`.
+    /// Blocks the current system call with no timeout. If a signal interrupts the call and the signal's handler was
+    /// installed with `SA_RESTART`, the call is restarted.
     pub(crate) fn block(&self, wait: WaitCondition) -> SyscallError {
         match self.interrupting_handler_restarts() {
             None => SyscallError::Wait(wait),
@@ -348,8 +352,9 @@ impl Guest {
         }
     }
 
-    /// Blocks with an optional timeout, measured from when the call first blocked. Returns `Ok` once the timeout
-    /// expires. A signal always fails the call with `EINTR`, even with `SA_RESTART`.
+    /// Blocks the current system call, and returns `Ok` once the optional timeout expires. The timeout is measured from
+    /// when the call first blocked. If a signal interrupts the call, it always fails with `EINTR`, even if the handler
+    /// was installed with `SA_RESTART`.
     pub(crate) fn sleep(&mut self, wait: WaitCondition, timeout: Option<u64>) -> SyscallResult<()> {
         let (now, slack) = (self.clock.now, self.scheduler.timer_slack);
         if self.thread().call.wait.is_none() {

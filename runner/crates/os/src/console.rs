@@ -1,4 +1,4 @@
-//! Standard output and standard error, which the simulation receives line by line.
+//! Buffers a program's standard output and standard error, and passes them to the simulation one line at a time.
 
 use crate::ResourceLimit;
 use crate::journal::{Effect, EffectLog};
@@ -15,7 +15,7 @@ pub(crate) enum OutputStream {
     ServerLog,
 }
 
-/// The incomplete last line of each stream.
+/// Buffers the text written to each output stream since its last newline.
 #[derive(Default)]
 pub(crate) struct Console([Vec<u8>; 3]);
 

@@ -1,5 +1,6 @@
-//! The start-up handshake. A program gets `init`, then `topology`, and then client requests, each only after replying
-//! to the previous stage. Maelstrom programs rely on this, because Go's library handles messages concurrently.
+//! The start-up handshake. A program is sent `init`, then `topology`, and then client requests. Each stage begins only
+//! after the program has replied to the previous message. Maelstrom programs rely on this ordering, because Maelstrom's
+//! Go library handles incoming messages concurrently.
 
 use std::collections::VecDeque;
 
@@ -14,11 +15,12 @@ pub(crate) const CLIENT: &str = "c0";
 /// The timeout for each handshake reply.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The unanswered handshake messages, and the client requests that are queued behind them.
+/// The state of the start-up handshake. Holds the handshake messages that the program has not answered yet, and the
+/// client requests that must wait until it has.
 #[derive(Default, Debug)]
 pub(crate) struct Handshake {
     unanswered: VecDeque<Value>,
-    /// When the first unanswered message was sent, if it has been.
+    /// The time at which the first message in `unanswered` was sent, or `None` if it has not been sent yet.
     sent: Option<Time>,
     /// The queued requests, as `(client, body)` pairs.
     queued: Vec<(String, String)>,
@@ -38,7 +40,7 @@ impl Handshake {
         Self { unanswered: [init].into_iter().chain(topology).collect(), ..Self::default() }
     }
 
-    /// Returns the `(sender, body)` messages that can be delivered now.
+    /// Returns the messages that can now be delivered to the program, as `(sender, body)` pairs.
     pub(crate) fn next(&mut self, now: Time) -> Vec<(String, String)> {
         match self.unanswered.front() {
             Some(_) if self.sent.is_some() => Vec::new(),
@@ -50,7 +52,8 @@ impl Handshake {
         }
     }
 
-    /// Returns the request if the handshake is complete, and queues it otherwise.
+    /// If the handshake is complete, returns the client request so that the caller can deliver it. Otherwise, queues
+    /// the request and returns `None`.
     pub(crate) fn admit(&mut self, client: String, body: String) -> Option<(String, String)> {
         if self.unanswered.is_empty() {
             return Some((client, body));

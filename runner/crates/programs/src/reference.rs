@@ -1,8 +1,10 @@
-//! Reference solutions for Maelstrom's workloads, which run on nodes without a program. They let users try a scenario
-//! before writing a program, and show that a correct implementation passes.
+//! Built-in reference solutions for Maelstrom's workloads. A node runs the reference solution if the scenario does not
+//! give it a program. This lets users try a scenario before writing a program, and shows that a correct implementation
+//! passes.
 //!
-//! Broadcasts, set elements and counter updates are *items*, which a node resends to all others until they are
-//! acknowledged. The first node serves registers, logs and transactions, and the others forward such requests to it.
+//! Broadcast messages, set elements and counter updates are collectively called *items*. A node keeps resending its
+//! items to every other node until they are acknowledged. Requests for registers, logs and transactions are all handled
+//! by the first node, and the other nodes forward such requests to it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +20,7 @@ use crate::store::ReferenceStore;
 /// The interval between retransmissions of unacknowledged items.
 const RESEND_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The write-ahead log, with one line per acknowledged change.
+/// The file name of the write-ahead log. The log has one line for each acknowledged change.
 const LOG: &str = "log";
 
 /// The state of a node that runs the built-in reference solution.
@@ -27,18 +29,19 @@ pub(crate) struct ReferenceSolution {
     pub(super) me: usize,
     workload: Option<Workload>,
     pub(super) flaw: Option<Flaw>,
-    /// The start time of this process, which keeps item names unique across restarts.
+    /// The time at which this process started. It is included in generated item names so that they stay unique across
+    /// restarts.
     pub(super) started_at: u64,
     pub(super) id_counter: u64,
     pub(super) last_echo: Value,
-    /// All broadcast messages, set elements and counter updates that this node knows, by unique name.
+    /// All broadcast messages, set elements and counter updates that this node has seen, each keyed by a unique name.
     items: BTreeMap<String, Value>,
     unacknowledged: Vec<BTreeSet<String>>,
     /// The registers, lists and logs. Only the first node uses this, and the others forward requests to it.
     store: ReferenceStore,
-    /// The replies by request ID, used to deduplicate requests.
+    /// The replies that have already been sent, keyed by request ID. Used to answer duplicate requests.
     served: BTreeMap<String, Value>,
-    /// The last value of each key that this node forwarded.
+    /// The last value that this node saw for each key while forwarding requests and replies.
     pub(super) copies: BTreeMap<String, Value>,
     /// The length of the log file in bytes.
     written: usize,
@@ -77,7 +80,7 @@ impl ReferenceSolution {
             cx.reached("restarted");
         }
         for line in log.split_inclusive(|byte| *byte == b'\n') {
-            // Stop at a line that was torn by a crash.
+            // Stop at the first line that does not parse. It was only partially written before a crash.
             let Ok(record) = serde_json::from_slice::<Value>(line) else { break };
             self.written += line.len();
             if let Some(name) = record["item"].as_str() {
@@ -233,7 +236,8 @@ impl ReferenceSolution {
             }
             Some(Workload::Broadcast) => json!({ "messages": fields("message") }),
             Some(Workload::GSet) => json!({ "value": fields("element") }),
-            // The broadcast and set workloads use the same request, so infer the workload from the items.
+            // The broadcast and set workloads have identical `read` requests, so choose the reply format from the kind
+            // of items that this node has stored.
             _ => match (fields("message"), fields("element")) {
                 (messages, elements) if messages.is_empty() == elements.is_empty() => {
                     json!({ "messages": messages, "value": elements })

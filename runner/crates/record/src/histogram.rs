@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 use sim_core::Duration;
 
-/// A histogram whose buckets have a relative width below 1/32, as in HdrHistogram. The merge order does not affect the
-/// percentiles.
+/// A histogram of durations in which each bucket's width is less than 1/32 of the values that it holds, as in
+/// HdrHistogram. Merging histograms gives the same percentiles regardless of the order in which they are merged.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Histogram {
     buckets: Vec<u64>,
@@ -49,7 +49,8 @@ impl Histogram {
         self.longest
     }
 
-    /// The cumulative count at the upper bound of each non-empty bucket, in ascending order.
+    /// Iterates over the non-empty buckets in ascending order. Yields each bucket's upper bound, and the number of
+    /// recorded durations up to that bound.
     pub fn steps(&self) -> impl Iterator<Item = (Duration, u64)> + '_ {
         let mut upto = 0;
         let filled = self.buckets.iter().enumerate().filter(|(_, count)| **count > 0);
@@ -59,8 +60,8 @@ impl Histogram {
         })
     }
 
-    /// Returns a quantile, given in thousandths (990 for p99), to bucket precision. Returns `None` if the histogram is
-    /// empty.
+    /// Returns the duration at the given quantile, or `None` if the histogram is empty. `permille` is in thousandths,
+    /// so 990 means the 99th percentile. The result is only accurate to within one bucket.
     #[must_use]
     pub fn permille(&self, permille: u64) -> Option<Duration> {
         let rank = (self.count * permille).div_ceil(1_000).max(1);
@@ -87,13 +88,14 @@ mod nanos {
     }
 }
 
-/// The bucket index for a value, determined by its highest set bit and the next five bits.
+/// Returns the index of the bucket that holds `value`. The index is computed from the position of the value's highest
+/// set bit, and the five bits below it.
 pub(crate) const fn bucket(value: u64) -> usize {
     let exponent = u64::BITS - 1 - SUB_BITS - (value | 1 << SUB_BITS).leading_zeros();
     (exponent << SUB_BITS) as usize + (value >> exponent) as usize
 }
 
-/// The largest value of a bucket.
+/// Returns the largest value that falls into the given bucket.
 pub(crate) fn upper_end(bucket: usize) -> u64 {
     let bucket = bucket as u64;
     let exponent = (bucket >> SUB_BITS).saturating_sub(1);

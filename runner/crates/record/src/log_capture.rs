@@ -42,8 +42,8 @@ pub(crate) fn capture(level: Level) -> CaptureGuard {
     CaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }
 }
 
-/// Whether pending log messages belong to this event rather than the previous one. A new process or client logs before
-/// the engine reports that it has started.
+/// Returns whether the log messages captured so far belong to this event rather than to the previous event. This is
+/// true when a process or client starts, because its code runs, and may log, before the engine reports the event.
 pub(crate) const fn logs_precede(what: &EngineEvent<'_>) -> bool {
     matches!(
         what,
@@ -64,8 +64,8 @@ pub(crate) fn take() -> Vec<LogMessage> {
 
 /// Returns a function that records a log message directly, or `None` if logs are not being captured.
 ///
-/// The function bypasses `tracing`, because a simulated service's own subscriber would print the message, and that
-/// output would then be captured a second time.
+/// The returned function bypasses `tracing`. Otherwise, a simulated service that has its own subscriber would print the
+/// message, and the printed output would be captured as a duplicate.
 pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
     let is_listening = tracing::dispatcher::get_default(|current| current.is::<CaptureLayer>());
     is_listening.then_some(|text| {
@@ -100,7 +100,7 @@ impl Visit for LogMessage {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
             "message" => self.parts.insert(0, TextWithNodeIds::new(format_args!("{value:?}"))),
-            // The trace already shows which node logged the message.
+            // Omit this field, because the trace already shows which node logged the message.
             "node" => {}
             name => self.parts.push(TextWithNodeIds::new(format_args!(" {name}={value:?}"))),
         }

@@ -23,7 +23,8 @@ impl NamedEnvironment {
         Self { names, world, in_full: false }
     }
 
-    /// Pairs a seed's environment with the scenario's names, generating names for any extra nodes.
+    /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
+    /// names, the missing names are generated.
     pub(crate) fn drawn(names: &Names, world: World) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
@@ -54,7 +55,8 @@ impl NamedEnvironment {
     pub(crate) fn print(&self, value: &dyn fmt::Debug) -> String {
         let text = self.names.format(format_args!("{value:?}"));
         let whole = self.in_full.then(|| self.names.format(format_args!("{value:#?}")));
-        // Prefer the compact form if the two only differ in whitespace and commas, as most do.
+        // Use the compact `{:?}` output if the `{:#?}` output differs from it only in whitespace and commas, which is
+        // true for most values.
         let says = |text: &str| -> String {
             text.chars().filter(|letter| !letter.is_whitespace() && *letter != ',').collect()
         };
@@ -66,7 +68,8 @@ impl NamedEnvironment {
         self.names.format(format_args!("{:#?}", process.state))
     }
 
-    /// Formats endpoints as `A,B,c1`. The output is sorted, because randomly generated faults list them in any order.
+    /// Formats endpoints as `A,B,c1`. The endpoints are sorted first, because randomly generated faults list them in an
+    /// arbitrary order.
     pub(crate) fn group(&self, ends: &[Endpoint]) -> String {
         let ends: BTreeSet<Endpoint> = ends.iter().copied().collect();
         joined(ends.into_iter().map(|end| self.endpoint(end)))
@@ -87,7 +90,7 @@ impl NamedEnvironment {
         (0..self.world.seats()).all(|seat| ends.contains(&Endpoint::Seat(MachineId(seat))))
     }
 
-    /// The names of all nodes.
+    /// Returns the names of all nodes, separated by commas.
     pub(crate) fn node_list(&self) -> String {
         let nodes = (0..self.world.nodes).map(|node| self.node(NodeId(node)));
         nodes.collect::<Vec<_>>().join(", ")
@@ -116,7 +119,7 @@ pub(crate) fn find_node(names: &Names, name: &str) -> Option<NodeId> {
     names.find(name).or_else(identity)
 }
 
-/// The client with this name.
+/// Parses a client name, such as `c1`, into a client ID.
 pub(crate) fn client(name: &str) -> Option<ClientId> {
     let number: u32 = name.strip_prefix('c')?.parse().ok()?;
     number.checked_sub(1).map(ClientId)

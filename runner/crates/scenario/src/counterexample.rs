@@ -13,7 +13,8 @@ use super::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
 use super::{key_order, tree_of};
 use sim_text::names::Names;
 
-/// Builds a scenario that reproduces the counterexample, based on the scenario that was searched.
+/// Builds a scenario that reproduces the counterexample. It is a modified copy of `text`, the scenario in which the
+/// search found the counterexample.
 ///
 /// # Panics
 /// If the text is not a valid scenario.
@@ -28,8 +29,8 @@ pub fn counterexample_scenario(
         tree.set(key, None);
     }
     if tree.get("nodes").is_some_and(|nodes| nodes.items().is_empty()) {
-        // List the nodes explicitly if the original only gives their number, because the schedule refers to them by
-        // name.
+        // The schedule refers to nodes by name, so if the original scenario only gives a node count, replace it with a
+        // list of names.
         tree.set("nodes", Some(list(names.iter().map(scalar).collect())));
     }
     let beat = scalar(Counterexample::BEAT.to_string());
@@ -55,8 +56,8 @@ fn since_start(time: Time) -> Node {
     scalar(time.since(Time::ZERO).to_string())
 }
 
-/// Returns the script lines that the counterexample uses, with their times updated. The counterexample refers to lines
-/// by their position in chronological order.
+/// Returns the lines of the scenario's `script` that the counterexample uses, with their times changed to match the
+/// counterexample. The counterexample identifies each line by its index after the script is sorted by time.
 fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     let mut lines = tree.get("script").map_or(&[][..], Node::items).to_vec();
     lines.sort_by_key(|line| {

@@ -1,7 +1,8 @@
-//! The JSON schema of scenarios, for editors.
+//! Generates a JSON schema for scenario files, which text editors can use for completion and validation.
 //!
-//! Keys and value types are derived from the `Deserialize` implementations, and valid names from each protocol's
-//! metadata, so the schema cannot go stale. The compiler performs further checks that a schema cannot express.
+//! The keys and value types are derived from the `Deserialize` implementations, and the valid names come from each
+//! protocol's metadata, so the schema cannot go out of date. Rules that a schema cannot express are checked when the
+//! scenario is compiled.
 
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
@@ -15,7 +16,8 @@ use super::vocabulary::{ALWAYS_CHECKED, COMMON};
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
 
-/// Builds the complete schema from the list of protocols and their protocol-specific parts.
+/// Builds the complete scenario schema. `protocols` lists the available protocols, and `parts` yields the subschema for
+/// each protocol.
 pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item = Value>) -> Value {
     let mut schema = of_shape(&shape_of::<ScenarioDocument>());
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
@@ -24,7 +26,8 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
     let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
     let mut swarm = schema["properties"]["swarm"].take();
     swarm["properties"][swarm_all::EXTENDS] = everything.clone();
-    // Allow null everywhere under `swarm`, because `~` removes a default that `extends: all` would add.
+    // Allow null for every key under `swarm`, because a scenario can set a key to null (`~`) to remove a default
+    // inherited from `extends: all`.
     schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
     let (mut all, mut definitions) = (Vec::new(), Map::new());
     for mut part in parts {
@@ -41,7 +44,7 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
 /// The JSON Schema keyword under which reusable subschemas are stored.
 const NAMED: &str = "definitions";
 
-/// The schema of the parts of a scenario that depend on this protocol.
+/// Builds the schema for the parts of a scenario that are specific to the given protocol.
 pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
     let config = shape_read_by(|offer| {
         drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));

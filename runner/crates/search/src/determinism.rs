@@ -1,4 +1,4 @@
-//! Runs a seed twice, and finds the first event at which the runs differ.
+//! Runs a scenario twice with the same seed, and finds the first event at which the two runs differ.
 
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::watch;
@@ -8,17 +8,19 @@ use sim_record::run::watch;
 pub struct RunDivergence {
     /// The number of the first event that differs, counted from 1.
     pub event: usize,
-    /// The event in the first run, with the effect that differs; `None` if that run had ended.
+    /// A description of the event as it occurred in the first run, including the effect that differs. `None` if the
+    /// first run ended before this event.
     pub first: Option<String>,
-    /// The event in the second run, with the effect that differs; `None` if that run had ended.
+    /// A description of the event as it occurred in the second run, including the effect that differs. `None` if the
+    /// second run ended before this event.
     pub second: Option<String>,
 }
 
 /// The former name of [`RunDivergence`], kept for backward compatibility.
 pub use self::RunDivergence as Parting;
 
-/// Runs a seed twice and returns the first difference. Returns `None` if the runs are identical, or if a signal
-/// interrupts them.
+/// Runs the scenario twice with the given seed, and returns the first difference between the runs. Returns `None` if
+/// they are identical or are interrupted by a signal.
 pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergence> {
     let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
     let (first, second) = watch::unless_interrupted(twice)?;
@@ -31,7 +33,8 @@ pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergen
         run.get(event).map(|entry| entry.1.lines().map(String::from).collect())
     };
     let (first, second) = (lines(&first), lines(&second));
-    // Find the first line that differs. Usually both runs have the same input, and differ in one of its effects.
+    // Find the first line at which the two descriptions of the event differ. Usually the node received the same input
+    // in both runs, but produced a different effect.
     let of = |run: &Option<Vec<String>>, line: usize| {
         run.as_ref().and_then(|run| run.get(line).cloned())
     };

@@ -1,5 +1,5 @@
-//! An interactive terminal debugger. It steps forwards and backwards through a run, and can rerun it with a changed
-//! decision, an extra fault or an extra request.
+//! An interactive terminal debugger. It lets the user step forwards and backwards through a run. The user can also
+//! change one of the simulator's decisions, or add a fault or a request, and see how the run changes.
 //!
 //! A run is a pure function of its scenario and seed, so stepping back just shows an earlier event of the trace, and
 //! making a change just runs the scenario again.
@@ -41,7 +41,7 @@ pub enum ExitReason {
     Interrupted,
 }
 
-/// Shows the run until the user quits.
+/// Opens the run in the interactive debugger, and returns when the user quits.
 pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<ExitReason> {
     if !FullScreenTerminal::is_available() {
         bail!("--interactive needs a terminal for input and output");

@@ -117,7 +117,7 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
 
     let is_compared = requested.is_some() || summary.ran >= MIN_SEEDS_FOR_REPEAT;
     let determinism = is_compared.then(|| sweeper.check_determinism(&fingerprints, &swept));
-    // Only report an automatic determinism check if it found a difference.
+    // If the user did not ask for the determinism check, only report its result when it found a difference.
     let determinism = determinism.filter(|found| requested.is_some() || found.difference.is_some());
 
     task.reports.add(sweeper.conclude(&swept, determinism)?)
@@ -141,8 +141,8 @@ struct SweepRunner<'a> {
 }
 
 impl SweepRunner<'_> {
-    /// Runs all seeds once. Returns the summary, the seeds that the time budget cut short, the fingerprints needed for
-    /// the determinism check, and the elapsed time.
+    /// Runs each seed once. Returns the summary, the seeds that were stopped because the time budget expired, the run
+    /// fingerprints for the determinism check, and the elapsed time.
     fn first_pass(&self) -> (Summary, UnfinishedSeeds, Vec<u64>, Duration) {
         let ScenarioJob { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
             *self.task;
@@ -179,8 +179,8 @@ impl SweepRunner<'_> {
         (summary, unfinished, fingerprints, progress.over())
     }
 
-    /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
-    /// finds state that leaks from one run to the next.
+    /// Reruns the first few seeds, and compares each run's fingerprint with the original. The worker threads pick up
+    /// seeds in an unpredictable order, so this also detects state that leaks from one run into the next.
     fn check_determinism(
         &self,
         fingerprints: &[u64],
@@ -240,8 +240,8 @@ impl SweepRunner<'_> {
         let mut report = SweepReport { ending, determinism, ..report };
         let results = results::write(&args.out, &report, self.scenario, args.max_failures);
         let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
-        // Mention the stopped seeds only after writing the result files. The files then match those from running the
-        // completed seeds without `--budget`.
+        // Add the note about stopped seeds only after the result files have been written. This keeps the files
+        // identical to what running just the completed seeds without `--budget` would produce.
         report.ending.why.extend(stopped(unfinished));
         let session = ExecutionDetails { elapsed, jobs: self.plan.jobs, invocation, results };
         let seeds = match unfinished.stopped() {
@@ -262,19 +262,20 @@ fn undetected_flaw_hint(flaw: &Flaw, summary: &Summary, ending: &FinalVerdict) -
     })
 }
 
-/// Sweeps of at least this many seeds always run the first seed twice, since the extra cost is negligible.
+/// A sweep of at least this many seeds always runs its first seed twice to check determinism. At this size, the cost of
+/// one extra run is negligible.
 pub(super) const MIN_SEEDS_FOR_REPEAT: u64 = 100;
 
-/// The result of a sweep, complete or not.
+/// The result of a sweep, which may have ended before all its seeds had run.
 struct SweepResult<'a> {
     summary: &'a Summary,
     unfinished: &'a UnfinishedSeeds,
-    /// The seeds that were still running when an interrupted sweep stopped waiting.
+    /// If the sweep was interrupted, the seeds that were still running when it gave up waiting for them.
     overdue: &'a [RunningSeed],
     elapsed: Duration,
 }
 
-/// Describes the seeds that an interrupted sweep did not wait for.
+/// Returns a message that lists the seeds that were still running when an interrupted sweep ended, if there were any.
 pub(super) fn describe_overdue(overdue: &[RunningSeed]) -> Option<String> {
     let seeds = describe_slow_seeds(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
@@ -330,7 +331,8 @@ pub(super) fn plan<'a>(
 /// The maximum number of failing seeds that `summary.json` lists per property, unless `--max-failures` is higher.
 const MAX_LISTED_SEEDS: usize = 100;
 
-/// The seeds to run, from the command line or the scenario. With only a time budget, the range is unbounded.
+/// Returns the range of seeds to run, taken from the command line or else from the scenario. If the command line gives
+/// a time budget but no seeds, the range is unbounded.
 pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u64> {
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
@@ -343,8 +345,8 @@ pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u6
     }
 }
 
-/// The scenario's seed range, shifted to a start derived from `salt`. Different starts are at least a million seeds
-/// apart.
+/// Returns the scenario's seed range. If `salt` is given, the range is moved to start at a seed derived from the salt.
+/// That seed is always a multiple of one million.
 pub(super) fn salted(scenario: &dyn PreparedScenario, salt: Option<&str>) -> Range<u64> {
     let own = scenario.seeds();
     let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);

@@ -66,7 +66,7 @@ fn remove_tree(fs: &mut FileSystem, base: InodeId, path: &str) -> sim_os::Result
     fs.remove_directory(base, path)
 }
 
-/// The entries of a directory, without `.` and `..`.
+/// Returns the entries of a directory, excluding `.` and `..`.
 fn entries(fs: &mut FileSystem, directory: InodeId) -> sim_os::Result<Vec<sim_os::DirEntry>> {
     Ok(fs.list(directory)?.split_off(2))
 }
@@ -84,7 +84,7 @@ impl DirBuilder {
         Self::default()
     }
 
-    /// Sets whether missing parents are created, as by [`create_dir_all`].
+    /// Sets whether to create missing parent directories, as [`create_dir_all`] does.
     pub const fn recursive(&mut self, recursive: bool) -> &mut Self {
         self.recursive = recursive;
         self

@@ -61,7 +61,7 @@ macro_rules! devices {
                 Ok(None)
             }
 
-            /// Has no effect, because a node has one interface.
+            /// Has no effect, because a simulated node has only one network interface.
             pub const fn bind_device(&self, _: Option<&[u8]>) -> io::Result<()> {
                 Ok(())
             }

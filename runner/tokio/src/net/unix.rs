@@ -82,7 +82,7 @@ fn name(path: &Path) -> io::Result<&str> {
     path.to_str().ok_or_else(|| io::ErrorKind::InvalidInput.into())
 }
 
-/// A stream between two tasks of a node.
+/// A Unix stream socket that connects two tasks on the same node.
 #[derive(Debug)]
 pub struct UnixStream(TcpStream);
 
@@ -250,7 +250,8 @@ impl AsyncWrite for UnixStream {
     }
 }
 
-/// A Unix socket that accepts connections. No socket file is created, so the path is free again after a crash.
+/// A Unix socket that accepts connections. Unlike a real listener, it does not create a socket file, so the same path
+/// can be bound again after a crash.
 pub struct UnixListener {
     handle: ResourceHandle,
     binding: PortBinding,
@@ -276,7 +277,7 @@ impl UnixListener {
         Self::bind(address.path()?)
     }
 
-    /// Always returns `None`, because a listener has no pending error.
+    /// Always returns `Ok(None)`, because a simulated listener never has a pending error.
     pub const fn take_error(&self) -> io::Result<Option<io::Error>> {
         Ok(None)
     }

@@ -7,7 +7,8 @@ use super::bits::contains_bit;
 use super::plan::{OptionalOperation, PendingOperation, SearchPlan};
 use crate::observe::history::{Operation, Outcome};
 
-/// The input of a linearizability search: a history's operations, and the plan that indexes them for one key.
+/// The input to a linearizability search. It consists of the operations in a history, and a precomputed index (the
+/// plan) of the operations on the key being checked.
 pub(super) struct SearchInput<'a, M: Model> {
     pub(super) plan: &'a SearchPlan,
     operations: &'a [Operation<M::Operation, M::Result>],
@@ -19,15 +20,17 @@ pub(super) struct SearchInput<'a, M: Model> {
 #[derive(Clone, Copy)]
 pub(super) struct CandidateOperation {
     pub(super) operation: u32,
-    /// The operation's bit in a configuration.
+    /// The position of this operation in the bit set that records which operations have been linearized.
     pub(super) bit: usize,
     pub(super) required: bool,
-    /// The bit of an identical, earlier operation, which must be linearized before this one.
+    /// If an earlier operation is identical to this one, the bit position of that operation. It must be linearized
+    /// first.
     duplicate_of: Option<usize>,
 }
 
 impl CandidateOperation {
-    /// Whether this operation can be linearized next, after those in `placed` and `more`.
+    /// Returns whether this operation can be linearized next, given that the operations in the bit set `placed`, and
+    /// `more` if present, have already been linearized.
     pub(super) fn is_available(self, placed: &[u64], more: Option<Self>) -> bool {
         let placed = |bit| contains_bit(placed, bit) || more.is_some_and(|more| more.bit == bit);
         !placed(self.bit) && self.duplicate_of.is_none_or(placed)
@@ -42,8 +45,9 @@ impl<'a, M: Model> SearchInput<'a, M> {
         Self { plan, operations, steps: Cell::new(0) }
     }
 
-    /// Returns the `number`th operation that is pending at a return, starting with the one that returns. If there are
-    /// too few, the error is `number` minus their count.
+    /// Returns the operation at index `number` among those pending at the return event `event`. Index 0 is the
+    /// operation that is returning. If `number` is out of range, returns `Err` with `number` minus the number of
+    /// pending operations.
     pub(super) fn required(
         &self,
         event: usize,
@@ -55,8 +59,8 @@ impl<'a, M: Model> SearchInput<'a, M> {
         Ok(CandidateOperation { operation, bit: slot as usize, required: true, duplicate_of: None })
     }
 
-    /// Returns the optional operation at the given index as a candidate. Its bit follows those of the required
-    /// operations.
+    /// Returns the optional operation at the given index as a candidate. In the bit set of linearized operations,
+    /// optional operations come after all the required operations.
     pub(super) fn optional(&self, index: usize) -> CandidateOperation {
         let OptionalOperation { operation, duplicate_of, .. } = self.plan.optional()[index];
         let first = self.plan.slot_words() * 64;
@@ -64,12 +68,14 @@ impl<'a, M: Model> SearchInput<'a, M> {
         CandidateOperation { operation, bit: first + index, required: false, duplicate_of }
     }
 
-    /// Whether an optional operation is interchangeable with others at the given return.
+    /// Returns whether the optional operation at `index` is interchangeable with other optional operations at the
+    /// return event `event`.
     pub(super) fn is_interchangeable(&self, index: usize, event: usize) -> bool {
         self.plan.optional()[index].interchangeable_from as usize <= event
     }
 
-    /// The candidates whose result or effect can depend on earlier operations.
+    /// Returns the candidate operations at `event` whose result or effect can depend on the operations linearized
+    /// before them.
     pub(super) fn observers(&self, event: usize) -> impl Iterator<Item = CandidateOperation> {
         let open = (0..).map_while(move |number| self.required(event, number).ok());
         let optional_ops = self.plan.observers_at(event).iter();
@@ -86,7 +92,8 @@ impl<'a, M: Model> SearchInput<'a, M> {
         (after != *state).then_some(after)
     }
 
-    /// The state after a required operation, if it returns its recorded result.
+    /// Applies a required operation to `state` and returns the new state, or `None` if the operation's result differs
+    /// from the result recorded in the history.
     pub(super) fn apply_required(&self, state: &M::State, operation: u32) -> Option<M::State> {
         let (after, result) = self.apply(state, operation);
         match &self.get(operation).outcome {
@@ -95,8 +102,8 @@ impl<'a, M: Model> SearchInput<'a, M> {
         }
     }
 
-    /// Whether an operation observes the change from `before` to `after`: it is valid in state `after`, and would have
-    /// a different effect or result in state `before`.
+    /// Returns whether an operation observes the state change from `before` to `after`. It does so if it is valid in
+    /// state `after`, and would have a different effect or result in state `before`.
     pub(super) fn observes(
         &self,
         choice: CandidateOperation,

@@ -1,24 +1,27 @@
-//! Precomputes which optional operations are worth trying at each return event.
+//! Precomputes which optional operations (operations that may or may not have taken effect) the search should try at
+//! each return event in the history.
 //!
-//! The search only linearizes an optional operation immediately before another that observes its effect (rule 2 in
-//! `search`). A blind write always produces the same state, so its possible observers can be computed once instead of
-//! in every configuration. This module only filters out operations that the search would reject anyway.
+//! The search only linearizes an optional operation immediately before another operation that observes its effect (rule
+//! 2 in `search`). A blind write produces the same state whatever the previous state was. The operations that can
+//! observe it can therefore be computed once, instead of in every search configuration. This module only filters out
+//! operations that the search would reject anyway.
 
 use super::Model;
 use super::plan::{PendingOperation, to_u32};
 use super::problem::SearchInput;
 
-/// Lazily built lists of the optional operations that are relevant at each return.
+/// For each return event, a list of the optional operations that the search should try there. The lists are built on
+/// demand.
 pub(super) struct RelevantOperations<S> {
     /// The state that each optional operation produces, or `None` if it is not a blind write.
     left: Vec<Option<S>>,
-    /// The optional operations that are relevant at every return, because they are not blind writes or because another
-    /// optional operation can observe them.
+    /// The optional operations that must be tried at every return event. An operation is in this list if it is not a
+    /// blind write, or if another optional operation can observe its effect.
     always: Vec<u32>,
-    /// A cache with one entry per bit position: the required operation that last used the position, and the optional
-    /// writes that it can observe.
+    /// Caches the optional writes that each required operation can observe. The cache is indexed by the operation's bit
+    /// position. Positions are reused, so each entry also stores the operation that it was computed for.
     seen: Vec<(u32, Vec<u32>)>,
-    /// For each return, where its list is stored in `listed`.
+    /// For each return event, the range of `listed` that holds the operations relevant to that event.
     lists: Vec<Option<RelevantSubset>>,
     listed: Vec<u32>,
 }
@@ -55,8 +58,8 @@ impl<S: Clone + Eq> RelevantOperations<S> {
         self.listed.clear();
     }
 
-    /// Returns the `number`th optional operation that is relevant at a return, in order of invocation. The result does
-    /// not depend on `state`.
+    /// Returns the optional operation at index `number` among those relevant to the return event `event`, ordered by
+    /// invocation time. The result does not depend on `state`.
     pub(super) fn get<M: Model<State = S>>(
         &mut self,
         problem: &SearchInput<'_, M>,

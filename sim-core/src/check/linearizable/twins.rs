@@ -1,18 +1,21 @@
-//! Finds writes with an unknown outcome that are interchangeable, because no other operation can distinguish them.
+//! Finds interchangeable writes among the writes whose outcome is unknown. Two writes are interchangeable if no other
+//! operation can tell which of them took effect.
 //!
-//! A put can matter even if its value is never read or compared, because it can make a compare-and-set fail. Any other
-//! unobserved put would explain that failure equally well, so with dozens of them, a few failures have thousands of
-//! equivalent explanations. The search therefore only tries the first of these puts that is still unused.
+//! A put can matter even if its value is never read or compared, because it can cause a compare-and-set to fail. Any
+//! other unobserved put would explain that failure equally well. A history with dozens of unobserved puts and a few
+//! failed compare-and-sets therefore has thousands of equivalent linearizations. To avoid exploring them all, the
+//! search only tries the first such put that it has not yet linearized.
 //!
 //! A put whose value was observed also becomes interchangeable once the last operation that observed it has returned.
 //! Most values are either observed soon after they are written or not at all.
 //!
-//! In general, two optional blind writes that produce states `s` and `t` are interchangeable from a given return
-//! onwards if every operation that returns then or later, other than a blind write, is either invalid in both states,
-//! or valid in both and changes neither. To see why, swap the two writes in a linearization, or replace one with the
-//! other. Every other operation sees either the same state as before, or `s` instead of `t`, which does not change its
-//! effect or result. If a linearization exists, there is therefore one of the same length that uses the first write
-//! next.
+//! More formally, take two optional blind writes that produce the states `s` and `t`. They are interchangeable from a
+//! given return event onwards if each operation that returns then or later is a blind write, or is invalid in both
+//! states, or is valid in both states and modifies neither.
+//!
+//! To see why, take a linearization and swap the two writes, or replace one with the other. Every other operation sees
+//! either the same state as before, or `s` instead of `t`, so its effect and result do not change. Therefore, if any
+//! linearization exists, there is a linearization of the same length that uses the first write next.
 //!
 //! This analysis compares every optional operation with every other operation. For most histories that costs more than
 //! the whole search, so it only runs once the search has stalled.
@@ -22,7 +25,7 @@ use super::plan::SearchPlan;
 use super::problem::SearchInput;
 use crate::observe::history::Operation;
 
-/// Finds the writes of a plan that no operation can tell apart, and marks them in the plan.
+/// Finds the writes in `plan` that no other operation can tell apart, and marks them as interchangeable.
 pub(super) fn find<M: Model>(
     plan: &mut SearchPlan,
     operations: &[Operation<M::Operation, M::Result>],
@@ -42,7 +45,8 @@ pub(super) fn find<M: Model>(
     let left = overwrites
         .map(|(index, optional_op)| (index, M::apply(initial, asked(optional_op.operation)).0));
     let left: Vec<(usize, M::State)> = left.filter(|(_, left)| is_kept(left)).collect();
-    // Whether an operation leaves a state unchanged, or `None` if it cannot return its result there.
+    // Returns whether `operation` leaves `state` unchanged, or `None` if the operation would not produce its recorded
+    // result in that state.
     let keeps = |state: &M::State, operation| {
         problem.apply_required(state, operation).map(|after| after == *state)
     };

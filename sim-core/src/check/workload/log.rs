@@ -1,7 +1,8 @@
 //! The Kafka workload: messages are appended to partitions and identified by offset.
 //!
-//! A partition's order is reconstructed from the offsets that sends and polls returned, which may have gaps. A send
-//! with an unknown outcome counts as committed if any message from the same operation was polled.
+//! The order of the messages in a partition is reconstructed from the offsets returned by sends and polls. The offsets
+//! need not be consecutive. A send with an unknown outcome is treated as committed if a consumer polled any message
+//! sent by the same operation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -58,16 +59,17 @@ struct Operation {
     open: Range<u64>,
     sent: Vec<Message>,
     polled: Vec<Message>,
-    /// The partitions that the client reads from now on.
+    /// If the operation changes the client's assignment, the partitions that the client reads afterwards.
     assigned: Option<Vec<u32>>,
-    /// The partitions that the client lost or gained during the operation.
+    /// The partitions that were assigned to or revoked from the client during the operation.
     rebalanced: Vec<u32>,
 }
 
 /// The order of the messages of a partition.
 #[derive(Default)]
 struct Partition {
-    /// The messages at each offset, each with an operation that saw it there. A correct log has one per offset.
+    /// Maps each offset to the messages observed there, as `(message, observing operation)` pairs. A correct log has
+    /// only one message at each offset.
     offsets: BTreeMap<u64, Vec<(u32, u32)>>,
     /// Each message's position, ignoring gaps in the offsets. A duplicated message has different first and last
     /// positions.
@@ -82,7 +84,7 @@ struct PositionRange {
 /// Identifies a message by (partition, content).
 type MessageId = (u32, u32);
 
-/// Which operation sent each message.
+/// Maps each message to the operation that sent it.
 type Senders = BTreeMap<MessageId, u32>;
 
 impl Log {
@@ -100,16 +102,16 @@ impl Log {
         self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
     }
 
-    /// Records that the client lost or gained these partitions during the last operation, which allows it to skip
-    /// messages or move backwards in them.
+    /// Records that these partitions were assigned to or revoked from the client during the most recently added
+    /// operation. The client is then allowed to skip messages or move backwards in these partitions.
     pub fn rebalance(&mut self, keys: &[u32]) {
         if let Some(last) = self.operations.last_mut() {
             last.rebalanced.extend_from_slice(keys);
         }
     }
 
-    /// Records that a client now consumes these partitions. With a subscription, the consumer group may reassign them
-    /// at any time.
+    /// Records that a client now consumes these partitions. If `is_subscription` is true, the consumer group may
+    /// reassign the partitions at any time.
     pub fn assign(&mut self, client: u32, fate: CommitStatus, keys: &[u32], is_subscription: bool) {
         self.is_subscribed |= is_subscription;
         let assigned = Some(keys.to_vec()).filter(|_| fate != CommitStatus::Undone);
@@ -169,8 +171,8 @@ impl Log {
         }
     }
 
-    /// Reconstructs the order of each partition. Polls count even if their operation failed, because consumers only
-    /// receive committed messages.
+    /// Reconstructs the order of the messages in each partition. Messages polled by failed operations are included,
+    /// because consumers only ever receive committed messages.
     fn partitions(&self, seen: &BTreeSet<MessageId>) -> BTreeMap<u32, Partition> {
         let mut partitions: BTreeMap<u32, Partition> = BTreeMap::new();
         for (index, operation) in self.numbered() {
@@ -265,7 +267,7 @@ impl Log {
 
     /// Finds consumers that skip messages or move backwards, and producers whose messages were reordered.
     fn find_jumps(&self, partitions: &BTreeMap<u32, Partition>, report: &mut Report) {
-        // The last message that each client polled from, and sent to, each partition.
+        // For each client and partition, track the last message polled and the last message sent.
         let mut polled: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let mut sent: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let step = |key: u32, from: u32, to: u32| {
@@ -300,8 +302,8 @@ impl Log {
                 let mut among = vec![before, index];
                 among.dedup();
                 let finding = Finding::new(Anomaly::Polled { key, from, to, is_back }, among);
-                // A jump between two polls is allowed in a consumer group, because the partition may have been
-                // reassigned to another consumer in between.
+                // A member of a consumer group may skip ahead or move backwards between two polls, because the
+                // partition may have been assigned to another consumer in the meantime.
                 let is_allowed = self.is_subscribed && before != index;
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }
@@ -325,7 +327,8 @@ impl Log {
         }
     }
 
-    /// Finds messages that were polled before they were sent, and cycles of sends and polls.
+    /// Finds messages that were polled before they were sent, and dependency cycles between operations that send and
+    /// poll messages.
     fn find_cycle(&self, senders: &Senders, violations: &mut Vec<Finding>) {
         let mut names: BTreeMap<MessageId, u32> = BTreeMap::new();
         let mut name = |message: &Message| {
@@ -361,7 +364,7 @@ impl Log {
     }
 }
 
-/// Finds offsets with two messages, and messages with two offsets.
+/// Finds offsets that hold more than one message, and messages that appear at more than one offset.
 fn find_offsets(partitions: &BTreeMap<u32, Partition>, violations: &mut Vec<Finding>) {
     for (&key, partition) in partitions {
         let mut first: BTreeMap<u32, (u64, u32)> = BTreeMap::new();

@@ -1,4 +1,5 @@
-//! Generates clogs, in which links hold back their messages and then deliver them all at once.
+//! Generates clogs. A clog is a fault in which network links hold back messages for a while, and then deliver them all
+//! at once.
 
 use super::{Span, Swarm, between, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
@@ -35,8 +36,8 @@ pub struct LinkStallSettings {
     pub every: Span<Duration>,
     /// The duration of a clog.
     pub lasting: Span<Duration>,
-    /// The probability that the nodes are clogged one after another, and released in a different
-    /// order (Zhou et al. 2021, "FoundationDB", §4).
+    /// The probability that a clog is staggered, so that the nodes are clogged one at a time and then unclogged in a
+    /// different order (Zhou et al. 2021, "FoundationDB", §4).
     pub swizzle: Chance,
 }
 

@@ -1,4 +1,4 @@
-//! Checks that each data type's value matches the updates that its replica has received.
+//! Checks, for each data type, that a replica's value is consistent with the updates that the replica has received.
 
 use sim_protocol_parts::prelude::*;
 
@@ -38,12 +38,13 @@ impl Invariant<Replica> for CounterCorrectness {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AddWinsSemantics {
     received: UpdateTracker,
-    /// Maps the ID of each removal to the IDs of the additions that it observed, and therefore cancels.
+    /// Maps the ID of each removal to the IDs of the additions that it cancels. These are the additions that its
+    /// replica had received at the time.
     seen: BTreeMap<Dot, Vec<Dot>>,
     replicas: SortedMap<NodeId, ReceivedAdditions>,
 }
 
-/// The additions that a replica has received, divided into live and removed ones.
+/// The additions that a replica has received, grouped by whether a removal has cancelled them.
 #[derive(Clone, Default, Hash, Debug)]
 struct ReceivedAdditions {
     live: SortedSet<(Key, Dot)>,
@@ -90,8 +91,8 @@ impl Invariant<Replica> for AddWinsSemantics {
             }
         }
         let Some(state) = step.state else { return Ok(()) };
-        // A removed element can reappear in a step that delivers no new update, so check every element in the deltas
-        // too.
+        // Also check every element in the deltas that this step wrote, because a removed element can reappear even in a
+        // step that delivers no new update.
         let records = step.records().flat_map(|record| record.delta.set.iter());
         records.chain(touched).try_for_each(|element| {
             let addition = additions.of(element).next();

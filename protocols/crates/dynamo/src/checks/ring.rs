@@ -5,7 +5,7 @@ use sim_protocol_parts::replica::ObservationTable;
 
 use crate::{Dynamo, ReplicaPlacement};
 
-/// Each node's incarnation (restart count) and ring epoch when it was last observed.
+/// Tracks the most recently observed incarnation (restart count) and ring epoch of each node.
 #[derive(Clone, Default, Hash, Debug)]
 struct EpochTracker(ObservationTable<(u32, u64)>);
 
@@ -22,7 +22,7 @@ impl EpochTracker {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RingAgreement {
     epochs: EpochTracker,
-    /// A hash of the ring of each epoch.
+    /// Maps each epoch to a hash of the ring in that epoch.
     rings: BTreeMap<u64, u64>,
 }
 
@@ -44,7 +44,8 @@ impl Invariant<Dynamo> for RingAgreement {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WeightedPlacement {
     epochs: EpochTracker,
-    /// The epoch and digest of the ring that was checked last. Most nodes share a ring, so this avoids repeated work.
+    /// The epoch and digest of the most recently checked ring. Most nodes have the same ring, so this avoids checking
+    /// it again for each node.
     counted: Option<(u64, u64)>,
 }
 

@@ -39,12 +39,13 @@ impl<M: Machine> Replica for Raft<M> {
 
 /// `no_change_pending`: the latest leader has finished any leadership transfer and left any joint configuration.
 ///
-/// Comparing logs would not detect either problem: the logs can agree while a stuck transfer makes the leader refuse
-/// every command, or while a joint configuration still depends on the former members.
+/// Comparing the nodes' logs would not detect an unfinished transfer or membership change. The logs can agree even
+/// though a stuck transfer makes the leader reject every command, or a joint configuration still needs votes from the
+/// old members.
 #[derive(Clone, Default, Debug, Described)]
 pub(crate) struct NoPendingReconfiguration {
     latest: Option<(Term, NodeId)>,
-    /// Describes what the latest leader has yet to finish.
+    /// A description of the leadership transfer or membership change that the latest leader has not finished, if any.
     pending: Option<&'static str>,
     since: Option<Time>,
 }

@@ -13,7 +13,8 @@ use crate::{Raft, Snapshot};
 ///
 /// The state machine, the client sessions and the membership are all compared (Raft §7).
 ///
-/// The checker replays the committed entries itself, continuing from each node's previous snapshot.
+/// To compute the expected state, the checker replays the committed entries itself. For each node, it resumes from the
+/// state that it computed for that node's previous snapshot.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct SnapshotConsistency<M: Machine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
@@ -21,7 +22,7 @@ pub struct SnapshotConsistency<M: Machine> {
     seen: ObservationTable<Option<ReplayedState<M>>>,
 }
 
-/// The state after a prefix of the committed entries.
+/// The state obtained by applying the committed entries up to a certain index.
 #[derive(Clone, Hash, Debug)]
 struct ReplayedState<M: Machine> {
     commit: Index,
@@ -66,8 +67,8 @@ impl<M: Machine> SnapshotConsistency<M> {
     }
 }
 
-/// Appends a node's newly committed entries to `entries`. Conflicts between nodes are reported by
-/// `state_machine_safety`.
+/// Appends a node's newly committed entries to `entries`. This does not check whether nodes disagree about an entry,
+/// because `state_machine_safety` already does.
 fn learn<C: Clone>(entries: &mut Vec<Entry<C>>, log: &Log<C>, commit: Index) {
     let known = Index(0).plus(entries.len());
     if log.base().index <= known {
@@ -84,7 +85,7 @@ impl<M: Machine> ReplayedState<M> {
         Self { commit: zero, upto: zero, members: zero, machine, sessions }
     }
 
-    /// Replays the entries that `snapshot` covers, and compares the result with it.
+    /// Replays the entries that `snapshot` covers, and checks that the resulting state matches the snapshot.
     #[inline(never)]
     fn replay_and_compare(
         &mut self,
@@ -135,8 +136,8 @@ mod tests {
     use crate::testing::{client_entry, cx, flawed, node};
     use sim_protocol_parts::kv::Kv;
 
-    /// Returns a node before and after taking a snapshot. Its log has `requests` entries, of which `applied` are
-    /// applied.
+    /// Returns the state of a node before and after it takes a snapshot. The node's log has `requests` entries, and the
+    /// first `applied` of them have been applied.
     fn taken(requests: u32, applied: u64, flaw: Option<Flaw>) -> (Raft<Kv>, Raft<Kv>) {
         let mut node = node(&[]);
         node.config.snapshot_after = NonZeroU64::new(2);

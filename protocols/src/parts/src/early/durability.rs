@@ -10,16 +10,16 @@ use crate::rows::grow_to;
 
 /// A protocol that declares which parts of its state must survive a restart, so that [`StateDurability`] can check them.
 ///
-/// To avoid rereading the whole disk, the check calls [`Protocol::restore`] repeatedly on the same process, each time
-/// with the records written since the last call. These calls must not panic. If their result differs from that of a
-/// single call, the check is slower but still correct.
+/// To avoid rereading the whole disk, the checker calls [`Protocol::restore`] repeatedly on the same process, passing
+/// only the records written since the previous call. `restore` must not panic when it is used this way. If restoring
+/// incrementally gives a different state than restoring all the records at once, the check is slower but still correct.
 pub trait DurableProtocol: Protocol {
-    /// Adds every value that a restart must restore to `state`, always in the same order. For a long log, its length
-    /// and a digest are enough.
+    /// Adds to `state` every value that must survive a restart. The values must always be added in the same order. For
+    /// a long log, it is enough to add its length and a digest.
     fn must_survive(&self, state: &mut DurableState);
 
-    /// Returns whether the protocol can afford to lose `record` in a crash, so that messages need not wait for it to be
-    /// synced. If the record does survive, it must still restore the state.
+    /// Returns whether it is safe to lose `record` in a crash. If so, messages may be sent before the record is synced.
+    /// If the record does survive a crash, the state must still be restored correctly from it.
     fn may_lose(&self, record: &Self::Record) -> bool {
         let _ = record;
         false
@@ -31,7 +31,8 @@ pub trait DurableProtocol: Protocol {
         false
     }
 
-    /// Returns whether the process believes that `record` is synced. Only needed by protocols that sync asynchronously.
+    /// Returns whether the process treats `record` as already synced to disk. Only protocols that sync asynchronously
+    /// need to override this.
     fn considers_synced(&self, record: &Self::Record) -> bool {
         let _ = record;
         false
@@ -42,7 +43,8 @@ pub trait DurableProtocol: Protocol {
 #[derive(Default, Debug)]
 pub struct DurableState {
     hasher: CountingHasher,
-    /// The name, the hash and the text of each part. They are collected only to explain a difference.
+    /// The name, hash and `Debug` output of each part of the state. These are only collected when a mismatch has been
+    /// found and needs an error message.
     parts: Option<Vec<(&'static str, u64, String)>>,
 }
 
@@ -121,16 +123,19 @@ impl Hasher for CountingHasher {
     }
 }
 
-/// The checker's hashing budget: the average number of values hashed per step that sends a message or reply. Larger
-/// states are compared less often, so that the cost of checking stays linear in the length of the run.
+/// The average number of values that the checker may hash for each step that sends a message or reply. States with more
+/// values than this are not checked on every such step, so the total cost stays linear in the length of the run.
 const VALUES_PER_STEP: u64 = 32;
 
 /// `state_is_durable`: whenever a node sends a message or a reply, a restart would restore the state that must survive.
 ///
-/// Two things are checked: no message or reply is sent while an earlier write is unsynced, and a shadow process
-/// restored from the written records has the same [durable state](DurableProtocol::must_survive) as the running one. States of
-/// more than 32 values are compared proportionally less often. After a failed sync the contents of the disk are
-/// unknown, so the process is not checked until its next checkpoint.
+/// This invariant checks two things. First, no message or reply is sent while an earlier write is still unsynced.
+/// Second, a copy of the process that is restored from the written records has the same [durable
+/// state](DurableProtocol::must_survive) as the running process. If the state has more than 32 values, the second check
+/// runs proportionally less often.
+///
+/// After a failed sync, the contents of the disk are unknown, so the process is not checked again until its next
+/// checkpoint.
 #[derive(CustomDebug, Described)]
 #[debug("StateDurability")]
 pub struct StateDurability<P: DurableProtocol> {
@@ -143,20 +148,21 @@ struct DiskModel<P: Protocol> {
     records: Vec<RecoveredEntry<P::Record>>,
     /// The number of writes so far. A checkpoint counts as one write.
     writes: u64,
-    /// The records that still need to be synced, each with its write number.
+    /// The records that have not been synced yet, each paired with the sequence number of its write.
     unsynced: VecDeque<(u64, P::Record)>,
-    /// The syncs in progress, each with the last write that it covers.
+    /// The syncs in progress, each paired with the sequence number of the last write that it will make durable.
     syncs: VecDeque<(Tag, u64)>,
     /// Whether a sync has failed since the last checkpoint.
     is_unknown: bool,
     shadow: Option<ShadowProcess<P>>,
-    /// The number of values hashed by the last comparison, minus `VALUES_PER_STEP` for each sending step since.
-    /// Comparisons are skipped until this reaches zero.
+    /// Limits how often states are compared. A comparison sets this to the number of values that it hashed, and each
+    /// later step that sends a message or reply subtracts `VALUES_PER_STEP`. The next comparison happens when it
+    /// reaches zero.
     debt: u64,
 }
 
-/// A second instance of a process, which shows the state that it would have after a restart. The instance is restored
-/// from the first `records` records on disk, but never started.
+/// A second instance of a process, used to compute the state that the real process would have after a restart. It is
+/// restored from the disk, but never started. `records` counts the disk records that have been restored so far.
 struct ShadowProcess<P> {
     process: P,
     records: usize,
@@ -179,7 +185,7 @@ impl<P: DurableProtocol> DiskModel<P> {
     }
 
     fn write(&mut self, process: &P, records: &[P::Record]) {
-        // The next write overwrites a torn record.
+        // If the last record was only partially written before a crash, this write replaces it.
         self.records.pop_if(|last| matches!(last, RecoveredEntry::Torn));
         self.writes += 1;
         for record in records {
@@ -349,7 +355,8 @@ impl<P: DurableProtocol> Default for StateDurability<P> {
 
 impl<P: DurableProtocol> Clone for StateDurability<P> {
     fn clone(&self) -> Self {
-        // A process need not be `Clone`, so the shadow is dropped and rebuilt on demand.
+        // Processes are not required to implement `Clone`, so leave the shadow process out of the copy. It is rebuilt
+        // when it is next needed.
         let copy = |disk: &DiskModel<P>| DiskModel {
             cluster: disk.cluster.clone(),
             records: disk.records.clone(),

@@ -1,4 +1,5 @@
-//! Determines the initial values of registers, which come from the user, from convention, or from the first reads.
+//! Determines the initial values of registers. The values are given by the user, assumed by convention, or inferred
+//! from the first reads in the history.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +15,9 @@ pub(super) const fn has_registers(model: Model) -> bool {
 
 /// Checks the operations of a built-in data type.
 ///
-/// By convention, registers all start as `nil` or all start as 0. If the history fails with those initial values but
-/// passes with others, the verdict is unknown: the cause may be data left by an earlier test or a real bug, and only
-/// the user can tell which.
+/// By convention, either all registers start as `nil` or all start as 0. If the history only passes the check with
+/// different initial values, the verdict is unknown. The cause could be a real bug or just data left over from an
+/// earlier test, and only the user can tell which.
 pub(super) fn check(
     history: &mut RecordedHistory,
     settings: &CheckSettings,
@@ -40,7 +41,8 @@ pub(super) fn check(
     }
     let usual = if history.format == Format::Plume { Symbol::ZERO } else { Symbol::NIL };
     let conventional = starting_as(usual, "change this with --initial")?;
-    // In sim's own format, a read of an empty register returns null, so there is nothing to guess.
+    // In sim's own history format, reading an empty register returns null, so the initial values do not need to be
+    // guessed.
     let is_settled = history.format == Format::History && !settings.infers_initial;
     if !conventional.is_violated() || is_settled {
         return Ok(conventional);
@@ -59,8 +61,8 @@ pub(super) fn check(
     if guesses.is_empty() && inferred.verdict != Verdict::Holds {
         return Ok(conventional);
     }
-    // If both checks fail, report the one that starts from 0. It explains a late read of 0 as a stale read, and not as
-    // a read of a value that was never written.
+    // If the history fails either way, report the check that assumes an initial value of 0. That check describes a late
+    // read of 0 as a stale read, rather than as a read of a value that was never written.
     let are_zero = guesses.values().all(|value| *value == Symbol::ZERO);
     if let Some(zero) = from_zero.filter(|_| are_zero && inferred.is_violated()) {
         return Ok(zero);
@@ -140,7 +142,8 @@ fn run(
             }
         }
         Guarantee::ReadUncommitted => {
-            // The conversion is only run for its validation: it rejects operations that do not belong to the model.
+            // Convert the history to transactions only to validate it, and discard the result. The conversion rejects
+            // operations that the model does not support.
             transactions::read(history, model, initial)?;
             checked = CheckReport::new(uncommitted::check(history, model, initial)?);
         }

@@ -1,4 +1,5 @@
-//! Validates replies: what `nil` means, whether each reply matches its request, and whether any reply is checkable.
+//! Validates the replies in a history. This module decides how to interpret `nil` results, checks that each reply
+//! matches its request, and detects histories in which no reply can be checked.
 
 use super::{Assumption, CheckReport, workloads};
 use crate::calls::SingleObjectCall;
@@ -9,11 +10,12 @@ use crate::{
     RecordedHistory, Verdict,
 };
 
-/// How to interpret a `nil` result. Each variant holds the assumption to report.
+/// How to interpret a `nil` result. Each variant holds a description of the interpretation, which is reported to the
+/// user as an assumption.
 enum NilMeaning {
     /// `nil` is an ordinary result.
     Result(&'static str),
-    /// `nil` says nothing about the state.
+    /// `nil` gives no information about the object's state, so the result is not checked.
     Unchecked(&'static str),
 }
 
@@ -53,8 +55,8 @@ fn nil(model: Model, function: &str) -> Option<NilMeaning> {
     })
 }
 
-/// Interprets each `nil` result for the model. Returns the updated calls, if any changed, and the assumption that was
-/// made.
+/// Interprets each `nil` result according to `model`. Returns the updated calls (or `None` if no call changed), and the
+/// assumption that was made about the meaning of `nil`.
 pub(super) fn with_nil_resolved(
     history: &RecordedHistory,
     model: Model,
@@ -92,8 +94,8 @@ pub(super) fn with_nil_resolved(
     (calls, assumption)
 }
 
-/// Adjusts a verdict for problems that the checker cannot see, since it assumes that results are complete and match
-/// their requests.
+/// Revises the checker's verdict if any results are missing or do not match their requests. The checker itself assumes
+/// that neither happens, so it cannot detect these problems.
 pub(super) fn review(
     history: &RecordedHistory,
     model: Model,
@@ -127,7 +129,7 @@ pub(super) fn review(
     checked
 }
 
-/// Returns a violation if a reply has a different key or different steps than its request.
+/// Returns a violation if a reply does not have the same key and the same sub-operations as its request.
 fn mismatch(
     history: &RecordedHistory,
     model: Model,
@@ -156,7 +158,8 @@ fn mismatch(
     Some(history.explanation(anomaly, Symbol::NIL, vec![index], Some(0), because))
 }
 
-/// Whether a reply has the same steps as its request, for workloads with multi-step operations.
+/// Returns whether a reply lists the same sub-operations as its request. This only matters for workloads in which an
+/// operation can have several sub-operations.
 fn has_requested_steps(symbols: &SymbolTable, model: Model, single: SingleObjectCall<'_>) -> bool {
     let has_steps = match model.workload_info().map(|info| info.workload) {
         Some(Workload::Kafka) => matches!(single.function, "send" | "poll" | "txn"),
@@ -185,8 +188,8 @@ fn has_requested_steps(symbols: &SymbolTable, model: Model, single: SingleObject
     steps(single.argument).is_none_or(|requested| steps(result) == Some(requested))
 }
 
-/// Explains the ambiguity if a write completes with a different value than it was invoked with. A plain
-/// acknowledgement, such as `:ok`, does not count as a value.
+/// If a write's completion has a different value from its invocation, returns a message explaining that it is unclear
+/// which value was written. A plain acknowledgement, such as `:ok`, does not count as a different value.
 fn altered_write(history: &RecordedHistory, model: Model, call: &Call) -> Option<String> {
     const WRITES: [&str; 9] =
         ["write", "cas", "put", "append", "add", "remove", "enqueue", "broadcast", "transfer"];
@@ -206,7 +209,7 @@ fn altered_write(history: &RecordedHistory, model: Model, call: &Call) -> Option
     let kind = |value| (symbols.integer(value).is_some(), symbols.is_collection(value));
     let is_acknowledgement =
         || matches!(symbols.text(result).trim_start_matches(':'), "ok" | "OK" | "true");
-    // A completion may add fields to a map, such as a timestamp.
+    // If the value is a map, allow the completion to contain extra fields, such as a timestamp.
     let extends = || match (symbols.entries(argument), symbols.entries(result)) {
         (Some(mut argument), Some(result)) => {
             let result: Vec<_> = result.collect();
@@ -230,7 +233,7 @@ fn altered_write(history: &RecordedHistory, model: Model, call: &Call) -> Option
     ))
 }
 
-/// Whether a successful read has no result, not even `nil`.
+/// Returns whether `call` is a successful read with no recorded result. `nil` counts as a result.
 fn lacks_result(history: &RecordedHistory, model: Model, call: &Call) -> bool {
     let is_long_fork =
         model.workload_info().is_some_and(|info| info.workload == Workload::LongFork);
@@ -240,7 +243,8 @@ fn lacks_result(history: &RecordedHistory, model: Model, call: &Call) -> bool {
         })
 }
 
-/// Whether the reply of a successful operation depends on the state, so that a faulty system could have got it wrong.
+/// Returns whether the reply to a successful operation depends on the system's state. Only such replies can reveal a
+/// bug.
 fn could_be_wrong(history: &RecordedHistory, model: Model, call: &Call) -> bool {
     if let CallBody::Transaction { from, to } = call.body {
         let accesses = &history.accesses[from as usize..to as usize];
@@ -253,7 +257,8 @@ fn could_be_wrong(history: &RecordedHistory, model: Model, call: &Call) -> bool 
     match function {
         "cas" | "acquire" | "release" | "drain" | "poll" | "txn" => true,
         "read" | "get" | "dequeue" | "generate" | "echo" => result != CallResult::Unknown,
-        // A user-defined model's functions can have any name, so assume that their replies are checkable.
+        // The functions of a user-defined model cannot be recognised by name, so assume that their replies depend on
+        // the state.
         _ => {
             matches!(model, Model::Specified(_))
                 && model.workload_info().is_none()

@@ -15,7 +15,8 @@ fn events(text: &str) -> String {
     text.split(';').map(event).collect()
 }
 
-/// Checks a history against the given consistency model, or the strongest one, with an optional initial value.
+/// Checks a history against the given consistency model, which defaults to the strongest model. `initial` optionally
+/// sets the initial value of the registers.
 fn checked(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> Verdict {
     let mut history =
         read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{text}\n{error:?}"));
@@ -45,7 +46,7 @@ fn the_initial_value_may_be_written_again() {
     let plume = "w(1,0,1,1)\nr(1,0,1,2)\nw(1,5,1,3)\n";
     assert!(holds(plume, None, None));
     assert!(!holds(&format!("{plume}r(1,0,1,4)\n"), None, None), "5 had replaced it");
-    // The read follows the write of 1, so neither the initial 0 nor the rewritten 0 explains it.
+    // The read comes after the write of 1, so it can see neither the initial value 0 nor the earlier write of 0.
     let late = events(
         "0 invoke write 0;0 ok write 0;0 invoke write 1;0 ok write 1;0 invoke read;0 ok read 0",
     );
@@ -59,7 +60,7 @@ fn a_read_implies_an_initial_value_only_if_no_write_explains_it() {
         // A write that failed had no effect.
         (false, &*format!("{failed}1 invoke read;1 ok read 3"), None),
         (true, &*format!("1 invoke read;1 ok read 3;{failed}1 invoke read;1 ok read 3"), None),
-        // The first read only overlaps the first write.
+        // The first read is concurrent with the first write, so it may still return the initial value.
         (true, "0 invoke read;1 invoke write 2;0 ok read 0;1 ok write 2", None),
         (true, "0 invoke cas [0 1];0 ok cas [0 1];0 invoke read;0 ok read 1", None),
         (false, "0 invoke write 2;0 ok write 2;0 invoke read;0 ok read 9", None),
@@ -81,7 +82,8 @@ fn registers_that_are_not_empty_at_first_need_no_flag() {
         usize::try_from(state >> 33).expect("31 bits") % bound
     };
     for _ in 0..400 {
-        // Two registers start with values that clients also write. Each operation takes effect when it returns.
+        // Generate a history for two registers whose initial values may also be written by clients. Each operation
+        // takes effect at the moment it returns.
         let (mut held, mut text) = ([below(3), below(3)], String::new());
         let mut open: Vec<Option<(usize, &str, String)>> = vec![None; 3];
         for _ in 0..14 {
@@ -116,7 +118,7 @@ fn registers_that_are_not_empty_at_first_need_no_flag() {
 
 #[test]
 fn logs_that_were_joined_are_put_in_order() {
-    // The read of the second client began after the write of the first one had returned.
+    // One client's read begins after the other client's write has returned, but the read comes first in the file.
     let [write, read] =
         ["1 invoke write 1 | T1;1 ok write 1 | T2", "0 invoke read | T3;0 ok read 0 | T4"];
     let joined = events(&format!("{read};{write}"));
@@ -160,10 +162,11 @@ fn all_processes_but_those_that_inject_faults_are_clients() {
     // The write has an unknown outcome, but another client reads its value.
     let unknown = format!("{write}:c2 invoke write 2;:c2 info write 2;0 invoke read;0 ok read 2");
     assert!(holds(&events(&unknown), None, None));
-    // The only operation of c2 never returns, and no other client calls that function.
+    // Client `c2` invokes a single `cas`, which never returns. No other client calls `cas`.
     let open = format!("{write}:c2 invoke cas [1 2];:c3 invoke read;:c3 ok read 2");
     assert!(holds(&events(&open), None, None));
-    // Without process names, each completion is paired with an invocation that matches it.
+    // If the history does not name the processes, each completion is paired with a pending invocation of a matching
+    // operation.
     let unnamed =
         events(&format!("{write}0 invoke read;0 invoke write 2;0 ok write 2;0 ok read 2"))
             .replace(":process 0,", "");
@@ -212,7 +215,7 @@ fn independent_tuples_are_distinguished_from_cas_pairs() {
     let keys =
         "0 invoke write [:x 1];0 ok write [:x 1];1 invoke cas [:y [0 1]];1 ok cas [:y [0 1]]";
     assert!(holds(&events(keys), None, Some("0")));
-    // A read without a result matches any state, even when it has a key.
+    // A read that returns `nil` is consistent with any state, even when it is written with a key, as in `[:x nil]`.
     let nothing = format!("{keys};0 invoke read [:x nil];0 ok read [:x nil]");
     assert!(holds(&events(&nothing), None, None));
 }
@@ -284,7 +287,7 @@ fn text_logs_are_checked_like_histories() {
     let stale = right.replace("[[:r 5 [7]]]", "[[:r 5 []]]");
     assert!(!holds(&stale, None, None) && !holds(&log(&stale), None, None));
     assert!(holds(&format!("; of the new cluster\n\n{}", log(right)), None, None), "a note");
-    // A cas that fails with an error has no effect, and reveals nothing about the value.
+    // A compare-and-swap that fails with an error has no effect, and says nothing about the register's current value.
     let cas = "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n\
                INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]\t:refused\n";
     assert!(holds(cas, None, None));

@@ -17,8 +17,9 @@ const SIGNAL_SIZE: usize = size_of::<libc::signalfd_siginfo>();
 pub(crate) struct EventFile(EventSource);
 
 enum EventSource {
-    /// On Linux, a `signalfd` reports the signals of whichever thread uses it. Here it is ready when `reader`, the last
-    /// thread to create, change or read it, has a pending signal.
+    /// A `signalfd`. On Linux, it reports the signals of whichever thread uses it. The simulator instead treats it as
+    /// readable when `reader` has a pending signal. `reader` is the thread that most recently created, changed or read
+    /// the file.
     Signals {
         mask: u64,
         reader: Tid,
@@ -149,8 +150,8 @@ impl Guest {
         self.add_descriptor(handle, flags)
     }
 
-    /// Returns the file's state for modification. This clears the file's readiness, so that edge-triggered pollers are
-    /// notified when it is next readable.
+    /// Returns a mutable reference to the file's state. Also marks the file as not ready, so that edge-triggered
+    /// pollers are notified the next time it becomes readable.
     fn source(&mut self, handle: FileHandle) -> SyscallResult<&mut EventSource> {
         let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
             return fail(libc::EINVAL);

@@ -7,7 +7,7 @@ use crate::abi::{PAGE, StructBuilder, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallResult, fail};
 
-/// The bits of a mode that give the type of a file.
+/// Returns the file type bits of `st_mode` for this kind of file.
 pub(super) const fn file_type(kind: FileKind) -> u32 {
     match kind {
         FileKind::File => libc::S_IFREG,
@@ -20,7 +20,8 @@ pub(super) const fn file_type(kind: FileKind) -> u32 {
     }
 }
 
-/// All files belong to the guest's user, and changing the owner is not permitted.
+/// Implements `chown`. All files belong to the user that runs the guest program, so any attempt to change the owner or
+/// group fails with `EPERM`.
 pub(super) fn chown(owner: u64, group: u64) -> SyscallResult {
     let is_kept = |id: u64| [USER, u32::MAX].contains(&(id as u32));
     if is_kept(owner) && is_kept(group) { Ok(0) } else { fail(libc::EPERM) }

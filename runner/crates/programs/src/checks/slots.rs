@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{HistoryEntry, evidence, result};
 use crate::operation::Operation;
 
-/// Checks that all replies for a slot contain the same value, and that some client proposed it for that slot.
+/// Checks that all replies for a slot contain the same value, and that a client proposed this value for that slot.
 pub(super) fn one_value_chosen(history: &[HistoryEntry]) -> Result<(), String> {
     let proposal = |entry: &HistoryEntry| match entry.asked {
         Operation::Propose(slot, value) => Some((slot, value)),

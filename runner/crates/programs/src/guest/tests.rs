@@ -13,8 +13,9 @@ const RUNTIMES: &[Runtime] = &[
     Runtime::Compiler,
 ];
 
-/// Builds a module whose `_start` has the body `main`. The string `hello` is at address 100, with an `iovec` for it
-/// at 0. The path of the packed file `lib/a` is at 110.
+/// Builds a WebAssembly module that uses `main` as the body of its `_start` function. Its memory holds the string
+/// `hello` at address 100, and an `iovec` pointing to that string at address 0. Address 110 holds the path `lib/a`,
+/// which names a file bundled with the program.
 fn program(main: &str) -> Program {
     let text = format!(
         r#"(module
@@ -94,8 +95,8 @@ fn a_program_waits_for_a_line() {
 
 #[test]
 fn the_instruction_count_resets_after_each_wait() {
-    // Each iteration takes about 60,000 instructions, so the total is several times the limit. The recursion is also
-    // deeper than the interpreter's default stack allows.
+    // Each iteration executes about 60,000 instructions, so together the iterations exceed the instruction limit
+    // several times over. The program also recurses more deeply than the interpreter's default stack size would allow.
     for (mut guest, _) in started(&format!("(loop {READS} (call $down (i32.const 10000)) (br 0))"))
     {
         for _ in 0..100 {
@@ -147,7 +148,8 @@ fn skipped_instructions_do_not_count() {
 
 #[test]
 fn a_program_sleeps_in_simulated_time() {
-    // The subscription at address 200 waits two seconds on the monotonic clock.
+    // Sleep by calling `poll_oneoff` with one subscription, stored at address 200: a two-second timeout on the
+    // monotonic clock.
     let sleeps = "(i32.store (i32.const 216) (i32.const 1)) (i64.store (i32.const 224) (i64.const 2000000000))
                   (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 1) (i32.const 20)))";
     for (mut guest, end) in started(&format!("{sleeps} {SAYS_HELLO}")) {
@@ -162,7 +164,8 @@ fn a_program_sleeps_in_simulated_time() {
 
 #[test]
 fn a_program_that_busy_waits_for_input_lets_time_pass() {
-    // The subscription at 200 is a zero timeout, and the one at 248 is standard input. Both fire once there is input.
+    // Call `poll_oneoff` in a loop with two subscriptions: a zero timeout (at address 200) and standard input (at
+    // address 248). The loop ends when both are ready, which happens once input arrives.
     let spins = "(i32.store8 (i32.const 256) (i32.const 1))
                  (loop (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 2) (i32.const 20)))
                        (br_if 0 (i32.ne (i32.load (i32.const 20)) (i32.const 2))))";
@@ -177,7 +180,8 @@ fn a_program_that_busy_waits_for_input_lets_time_pass() {
     }
 }
 
-/// Returns code that opens or creates a file as descriptor 4. Its five-byte name is at address `at`.
+/// Returns WebAssembly code that opens a file as descriptor 4, creating it if necessary. `at` is the address of the
+/// file's name, which must be five bytes long.
 fn opens(at: u32) -> String {
     format!(
         "(drop (call $open (i32.const 3) (i32.const 0) (i32.const {at}) (i32.const 5) (i32.const 1) (i64.const 0)

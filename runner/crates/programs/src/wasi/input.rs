@@ -18,10 +18,10 @@ pub(super) struct StdinState {
 enum StdinMode {
     /// A read blocks until input arrives.
     Blocking,
-    /// A read without input fails with `EAGAIN`, because the program set the non-blocking flag.
+    /// The program has set the non-blocking flag, so a read fails with `EAGAIN` if no input is available.
     NonBlocking,
-    /// A read without input fails with `EAGAIN` regardless of that flag, and the language runtime then calls
-    /// `poll_oneoff`.
+    /// A read fails with `EAGAIN` if no input is available, even if the non-blocking flag is not set. The language
+    /// runtime then waits for input by calling `poll_oneoff`.
     Polled,
 }
 

@@ -5,7 +5,7 @@ use sim_core::explore::Exploration;
 
 use sim_scenario::CompiledScenario;
 
-/// Sets up an exhaustive search for violations of `properties`, and returns it with its depth limit.
+/// Sets up an exhaustive search for violations of `properties`. Returns the search and the maximum depth to explore.
 pub(crate) fn exploration(
     scenario: &CompiledScenario,
     facts: &ProtocolMetadata,

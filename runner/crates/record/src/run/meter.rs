@@ -11,7 +11,8 @@ use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENE
 pub(crate) struct RunMeasurements<'a> {
     /// The results of the clients' operations.
     pub(crate) asked: &'a OperationStats,
-    /// The numerator and denominator of the mean number of round trips, if measured.
+    /// The mean number of round trips, as a `(numerator, denominator)` pair. Only meaningful if the scenario measures
+    /// round trips.
     pub(crate) round_trips: (u64, u64),
 }
 

@@ -1,4 +1,5 @@
-//! Executes runs. Contains the protocol catalogue, prepared scenarios and saved failures.
+//! Runs simulations. This module also defines the protocol catalogue, scenarios that are ready to run, and saved
+//! failures.
 //!
 //! All runs are started from this module.
 

@@ -8,7 +8,7 @@ use sim_core::Duration;
 use sim_text::durations::spent;
 use sim_text::words::grouped;
 
-/// Measures real time since its creation.
+/// A stopwatch that measures real (not simulated) time.
 #[derive(Clone, Copy)]
 pub struct Stopwatch(Instant);
 
@@ -19,7 +19,7 @@ impl Stopwatch {
         Self(Instant::now())
     }
 
-    /// The real time since the start.
+    /// Returns the real time that has elapsed since the stopwatch was started.
     pub fn elapsed(self) -> Duration {
         Duration::from_nanos(u64::try_from(self.0.elapsed().as_nanos()).unwrap_or(u64::MAX))
     }
@@ -38,7 +38,7 @@ pub fn speed_up(simulated_ns: u128, real: Duration) -> u64 {
     u64::try_from(simulated_ns / u128::from(real.as_nanos().max(1))).unwrap_or(u64::MAX)
 }
 
-/// Returns the rate per second of `count` events over the given time.
+/// Returns the number of events per second, given that `count` events occurred in the duration `in_all`.
 pub fn per_second(count: u64, in_all: Duration) -> u64 {
     let nanos = u128::from(in_all.as_nanos().max(1));
     let rate = u128::from(count) * 1_000_000_000 / nanos;

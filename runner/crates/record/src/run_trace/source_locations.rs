@@ -19,7 +19,8 @@ pub struct EffectSourceLocations(BTreeMap<(EventId, usize), SourceLocation>);
 pub use self::EffectSourceLocations as Lines;
 
 impl EffectSourceLocations {
-    /// The location that caused an effect, given the effect's index in [`Event::effects`](super::Event::effects).
+    /// Returns the source location of the code that caused an effect. `effect` is an index into
+    /// [`Event::effects`](super::Event::effects).
     #[must_use]
     pub fn of(&self, event: EventId, effect: usize) -> Option<&'static Location<'static>> {
         self.0.get(&(event, effect)).copied()
@@ -32,7 +33,8 @@ impl EffectSourceLocations {
     }
 }
 
-/// Formats a location briefly, as in `election.rs:211`. Common file names include their folder: `raft/mod.rs:80`.
+/// Formats a source location as a file name and line number, such as `election.rs:211`. If the file has a common name,
+/// its folder is included too, as in `raft/mod.rs:80`.
 pub fn short(line: SourceLocation) -> String {
     let parts: Vec<&str> = line.file().split(['/', '\\']).collect();
     let name = parts.last().copied().unwrap_or_default();
@@ -46,8 +48,9 @@ pub fn short(line: SourceLocation) -> String {
     format!("{file}:{}", line.line())
 }
 
-/// Whether a location is in the code under test. Cargo uses relative paths for workspace members and absolute paths for
-/// dependencies. The engine and the program host are excluded even within their own workspace.
+/// Returns whether a source location is in the code under test rather than in a dependency. Cargo uses relative paths
+/// for workspace members and absolute paths for dependencies. The simulator's engine and its runner for external
+/// programs never count as code under test, even when they are workspace members.
 pub fn is_under_test(line: SourceLocation) -> bool {
     let is_library =
         ["sim-core", "runner/crates/programs"].iter().any(|prefix| line.file().starts_with(prefix));
@@ -57,7 +60,7 @@ pub fn is_under_test(line: SourceLocation) -> bool {
 /// Matches effects with their source locations.
 #[derive(Default)]
 pub(super) struct SourceLocationRecorder {
-    /// The locations of each endpoint's pending effects.
+    /// For each endpoint, the source locations of the effects that it has recorded but the engine has not applied yet.
     due: BTreeMap<Endpoint, VecDeque<SourceLocation>>,
     /// The location of the current effect.
     now: Option<SourceLocation>,
@@ -77,7 +80,8 @@ impl SourceLocationRecorder {
             EngineEvent::Invoked { id, .. }
             | EngineEvent::Asked { id, .. }
             | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
-            // These events describe the message that was just sent, so they keep its source location.
+            // Leave the current source location unchanged, because these events refer to the message that was just
+            // sent.
             EngineEvent::Fate { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => return,
             EngineEvent::Lied { seat, .. } => {
                 self.due.remove(&Endpoint::Seat(*seat));

@@ -42,7 +42,7 @@ impl ColumnLayout {
         width: usize,
     ) -> Self {
         let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
-        // For each actor, collect its name and the width that its role adds to the column.
+        // For each node or client, collect its name and the extra width needed to show its role next to the name.
         let actors = actors.into_iter().map(|(actor, role)| {
             (name(environment, actor), usize::from(!role.is_empty()) + chars(role))
         });
@@ -66,7 +66,8 @@ impl ColumnLayout {
         let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
         let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
         let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
-        // A list of receivers may be shortened, but a single name must always fit.
+        // Make the column wide enough for an arrow and the longest name. A list of several receivers may be abbreviated
+        // to fit, but a single name must not be.
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
         Self {
             time: chars(&environment.world.end.to_string()).max("time".len()),
@@ -85,7 +86,7 @@ impl ColumnLayout {
 const GAP: usize = 2;
 /// The width of the arrow and the space before a name, as in `-> A`.
 const ARROW_WIDTH: usize = 3;
-/// The minimum column width, which gives short traces a consistent layout.
+/// The minimum width of a column. It keeps the layout of short traces consistent.
 const NARROWEST: usize = 8;
 /// The start of a horizontal rule.
 const RULE: &str = "─────";
@@ -135,7 +136,7 @@ impl TracePrinter {
         writeln!(out)
     }
 
-    /// Writes those lines of an event whose indices satisfy `wanted`.
+    /// Writes an event, including only the lines for whose index `wanted` returns `true`.
     pub(super) fn block(
         &self,
         out: &mut dyn io::Write,
@@ -315,7 +316,7 @@ impl TracePrinter {
     }
 }
 
-/// The name of the node or client that acts; empty for a fault.
+/// Returns the name of the node or client at which an event occurs. Fault events have no actor, so their name is empty.
 fn name(environment: &NamedEnvironment, actor: Option<Endpoint>) -> String {
     actor.map(|actor| environment.endpoint(actor)).unwrap_or_default()
 }
@@ -352,7 +353,7 @@ fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<Styled
     let mut rows = LineWrapper { rows: vec![Vec::new()], used: 0, fresh: true };
     for (piece, line_style) in text {
         if rows.used + usize::from(!rows.fresh) + chars(piece) <= width {
-            // A segment that fits is kept intact, including its whitespace.
+            // If the whole segment fits in the current row, add it unchanged, preserving its whitespace.
             rows.push(piece, *line_style);
             continue;
         }
@@ -380,7 +381,7 @@ fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<Styled
 
 struct LineWrapper {
     rows: Vec<StyledLine>,
-    /// The used width of the last row. `fresh` is true while that row contains only indentation.
+    /// The number of characters in the last row so far. `fresh` is true while that row contains only indentation.
     used: usize,
     fresh: bool,
 }

@@ -1,4 +1,5 @@
-//! Recognises keys that belong in another section, or that use another tool's name for a setting.
+//! Detects two common mistakes in scenario files: putting a key in the wrong section, and using the name that another
+//! tool has for a setting.
 
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -10,7 +11,7 @@ use crate::schema::ScenarioDocument;
 use crate::shape::{InferredSchema, shape_of};
 use crate::suggestion::{SuggestedFix, cut, replace, set, set_at, write};
 
-/// Returns a more specific message and fix for an unknown key, if the mistake is a common one.
+/// If an unknown key matches a common mistake, returns an error message that explains the mistake, and a suggested fix.
 pub(super) fn misplaced(
     text: &str,
     (map, key): (&Node, &str),
@@ -53,7 +54,7 @@ pub(super) fn misplaced(
     }
 }
 
-/// Names that users commonly write instead of the correct key, as (section, wrong name, correct key).
+/// Common wrong names for keys, as `(section, wrong name, correct name)`.
 const NAMES: [(&[&str], &str, &str); 6] = [
     (&["run"], "duration", "for"),
     (&["run"], "length", "for"),
@@ -63,7 +64,7 @@ const NAMES: [(&[&str], &str, &str); 6] = [
     (&[], "invariants", "expect"),
 ];
 
-/// Names that users commonly write in a fault instead of the correct key, as (wrong name, correct key).
+/// Common wrong names for the keys in a fault definition, as `(wrong name, correct name)`.
 const FAULTS: [(&str, &str); 4] =
     [("stop", "crash"), ("split", "partition"), ("begin", "at"), ("end", "until")];
 

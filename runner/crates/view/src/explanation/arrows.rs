@@ -1,7 +1,8 @@
-//! Replaces the arrows in an event's description, such as `->`, with verbs such as "sends to". Exports and JSON keep
-//! the arrows.
+//! Replaces the arrows in an event's description, such as `->`, with verbs such as "sends to". Exported files and JSON
+//! output still use arrows.
 
-/// Rewrites a step with a verb: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
+/// Rewrites the description of a step to use a verb instead of an arrow. For example, `<- A Vote(term 1)` becomes
+/// `receives from A: Vote(term 1)`.
 pub(super) fn with_verbs(step: &str) -> String {
     with_verb(step).or_else(|| of_a_timer_or_point(step)).unwrap_or_else(|| step.to_owned())
 }
@@ -19,10 +20,10 @@ fn of_a_timer_or_point(step: &str) -> Option<String> {
 
 fn with_verb(step: &str) -> Option<String> {
     let (arrow, rest) = step.split_once(' ')?;
-    // In a list of receivers, each name but the last is followed by a comma.
+    // Find the end of the list of receivers, which is the first space that does not follow a comma.
     let (end, _) = rest.match_indices(' ').find(|(at, _)| !rest[..*at].ends_with(','))?;
     let (peers, message) = (&rest[..end], rest[end + 1..].replace(" (cut)", " (link cut)"));
-    // The ID of a request begins with the name of its client, which need not be repeated.
+    // A request ID, such as `c1#2`, already includes the client's name, so do not print the name separately.
     let of_client = message.split_once(' ').filter(|(id, _)| id.starts_with(&format!("{peers}#")));
     Some(match (arrow, of_client) {
         ("->", Some((id, reply))) => format!("replies to {id}: {reply}"),

@@ -6,7 +6,8 @@ use sim_record::outcome::AvailabilitySamples;
 use sim_record::summary::Summary;
 use sim_text::durations::rough;
 
-/// The totals from which the metrics are computed. They are integers so that the output is identical on every machine.
+/// The raw totals from which a sweep's service metrics are computed. They are stored as integers so that the output is
+/// identical on every machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServiceMetrics {
     /// The number of messages sent between nodes.
@@ -44,12 +45,13 @@ impl ServiceMetrics {
     pub(crate) const HEADINGS: [&'static str; 5] =
         ["msgs/reply", "p50", "p99", "replies/s", "available"];
 
-    /// The column names of the figures in CSV.
+    /// The column names for the metrics in CSV output.
     pub(crate) const NAMES: [&'static str; 5] =
         ["messages", "half in", "99% in", "answers/s", "available"];
 
-    /// Formats the messages per reply (counting all messages), p50 and p99 latency, replies per simulated second, and
-    /// the percentage of 100 ms intervals that contain a reply.
+    /// Formats the five metrics: the total number of messages divided by the number of replies, the p50 latency, the
+    /// p99 latency, the replies per simulated second, and the availability. Availability is the percentage of 100 ms
+    /// intervals with at least one reply.
     pub(crate) fn figures(&self) -> [String; 5] {
         let none = || String::from("–");
         let answered = u128::from(self.answered);

@@ -28,7 +28,7 @@ pub(super) struct Grader<'a> {
 
 /// The result of running one scenario against a solution.
 pub(super) enum ScenarioVerdict {
-    /// All of the scenario's seeds passed. Contains their number.
+    /// The scenario passed on all of its seeds. Contains the number of seeds.
     Passed(u64),
     /// All runs passed, but `--seeds` skipped some of the scenario's seeds. Contains the number of runs.
     PassedSome(u64),
@@ -37,7 +37,7 @@ pub(super) enum ScenarioVerdict {
     Cancelled,
 }
 
-/// Describes how a solution first failed a scenario.
+/// The first failure found when running a solution against a scenario.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SolutionFailure {
     pub(super) scenario: String,
@@ -48,8 +48,8 @@ pub(super) struct SolutionFailure {
     pub(super) message: String,
 }
 
-/// Returns the overrides that make a scenario's nodes run `program`. They select the WebAssembly interpreter, which
-/// gives the learner the first results sooner than compiling would.
+/// Returns the configuration overrides that make a scenario's nodes run `program`. WebAssembly programs are interpreted
+/// rather than compiled, so that the learner sees the first results sooner.
 pub(super) fn overrides(program: &Path) -> [String; 2] {
     let program = serde_json::Value::from(program.to_string_lossy());
     [format!("config.program={program}"), "config.runtime=interpreter".into()]
@@ -75,8 +75,8 @@ impl Grader<'_> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 
-    /// Runs a scenario's seeds until one fails or `should_continue` returns false. `should_continue` receives the
-    /// number of runs so far.
+    /// Runs a scenario with each of its seeds, stopping early if a run fails or `should_continue` returns `false`.
+    /// `should_continue` is called with the number of runs so far.
     pub(super) fn sweep(
         &self,
         (name, source): (&str, Source),
@@ -124,8 +124,9 @@ impl Grader<'_> {
         })
     }
 
-    /// Runs an exercise's scenarios in order until one fails. Returns how many passed, and the failure if there was
-    /// one. Scenarios for which `all_seeds` returns true are exempt from the seed limit.
+    /// Runs an exercise's scenarios in order, stopping at the first failure. Returns the number of scenarios that
+    /// passed, and the failure, if any. The `max_seeds` limit is ignored for scenarios for which `all_seeds` returns
+    /// `true`.
     pub(super) fn first_failure(
         &self,
         exercise: &Exercise,
@@ -149,7 +150,7 @@ impl Grader<'_> {
 }
 
 impl SolutionFailure {
-    /// A short description, such as `seed 3 violates one_holder`.
+    /// Returns a one-line summary of the failure, such as `seed 3 violates one_holder`.
     pub(super) fn headline(&self) -> String {
         self.seed.map_or_else(
             || self.breaks.clone(),

@@ -1,7 +1,8 @@
-//! Tests a solution for `--mark` in a process of its own.
+//! Tests a solution in a separate process when it is being graded with `--mark`.
 //!
-//! The simulator limits the resources of each node, but not a solution's total memory or wall-clock time. With a
-//! separate process, a solution that exhausts either cannot affect the grades of other solutions.
+//! The simulator limits the resources of each node, but not the total memory or wall-clock time used to test a
+//! solution. Testing each solution in its own process ensures that running out of memory or time cannot affect the
+//! grades of other solutions.
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _, Write as _};
@@ -18,7 +19,7 @@ use super::lesson::{pause, sim};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::words::clipped;
 
-/// The real time that testing one solution may take, unless `--budget` is given.
+/// The default wall-clock time limit for testing one solution. `--budget` overrides it.
 const BUDGET: Duration = Duration::from_secs(3_600);
 
 /// The result of testing a solution.
@@ -29,10 +30,12 @@ pub(super) struct TestResult {
     pub(super) failed: Option<SolutionFailure>,
 }
 
-/// Tests a program in a child process. The inner error explains why there is no result.
+/// Tests a program in a child process. If the child does not produce a result, for example because it timed out,
+/// returns `Ok(Err(reason))`.
 ///
 /// # Errors
-/// Fails if the process cannot be started, which is not the fault of the solution.
+///
+/// Returns an error if the child process cannot be started. Such an error is not caused by the solution.
 pub(super) fn test(
     exercise: &Exercise,
     program: &Path,
@@ -55,7 +58,7 @@ pub(super) fn test(
     Ok(Err(format!("the solution could not be tested ({status}): {errors}")))
 }
 
-/// The child's side of [`test()`]: tests a program and prints the result as JSON.
+/// Tests a program and prints the result as JSON. This runs in the child process that [`test()`] starts.
 pub(super) fn print(
     grader: &Grader<'_>,
     exercise: &Exercise,

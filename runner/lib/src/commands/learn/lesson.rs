@@ -30,7 +30,7 @@ use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 /// How often to poll the solution file for changes.
 const POLL_INTERVAL: RealTime = RealTime::from_millis(100);
 
-/// The time limit for shrinking or explaining while the learner waits.
+/// The command-line option that limits how long the learner has to wait for a failure to be shrunk or explained.
 const TIME: &str = "--budget=30s";
 
 /// Builds and tests a learner's solution to one exercise, and shows the results and hints.
@@ -171,7 +171,7 @@ impl<'a> ExerciseSession<'a> {
         }
     }
 
-    /// Builds the solution, and runs the scenarios that it has not passed, up to the first failure.
+    /// Builds the solution, and runs the scenarios that it has not passed yet. Stops at the first failure.
     fn round(&mut self) -> anyhow::Result<AttemptResult> {
         let solution = self.builder.solution();
         self.tested_source =
@@ -248,8 +248,9 @@ impl<'a> ExerciseSession<'a> {
         Ok(self.out.flush()?)
     }
 
-    /// Returns the path of the shrunk scenario for a failure, shrinking it first unless the result is cached. Returns
-    /// `None` if the failure is not tied to one seed, or if the solution changes in the meantime.
+    /// Shrinks a failing run to a minimal scenario, and returns the path of that scenario. Reuses a cached result if
+    /// there is one. Returns `None` if the failure has no specific seed, or if the learner edits the solution during
+    /// shrinking.
     fn shrunk(&self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
         let Some(seed) = failure.seed else { return Ok(None) };
         let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
@@ -302,8 +303,8 @@ impl<'a> ExerciseSession<'a> {
         self.print_wrapped("")
     }
 
-    /// Shows the output of another `sim` command as a hint. The command line is printed first, because the output
-    /// suggests options that belong to that command and not to `sim learn`.
+    /// Runs another `sim` command and shows its output as a hint. The command line is printed first, to make it clear
+    /// that any options suggested in the output apply to that command and not to `sim learn`.
     fn show(&mut self, command: &str, scenario: &Path, options: &[&str]) -> anyhow::Result<()> {
         let program = SimCommandLine::of_this_process().program();
         let line = [&[&*program, command, &quoted(&shown(scenario))], options].concat().join(" ");
@@ -317,8 +318,9 @@ impl<'a> ExerciseSession<'a> {
         Ok(())
     }
 
-    /// Returns the failure in the easiest scenario that the solution fails, because known mistakes are matched by that
-    /// scenario. Easier scenarios are rerun, since an edit may have broken one that passed before.
+    /// Finds the easiest scenario that the solution fails, and returns that failure. Known mistakes are recognised by
+    /// the first scenario in which they cause a failure. Easier scenarios are rerun even if they passed before, because
+    /// the learner may have introduced a bug since then.
     fn earliest(
         &self,
         failure: &SolutionFailure,
@@ -334,7 +336,8 @@ impl<'a> ExerciseSession<'a> {
         Ok(failure.clone())
     }
 
-    /// Runs a command silently, killing it if the solution changes. Returns whether it completed.
+    /// Runs a command with its output hidden, and kills it if the learner edits the solution. Returns whether the
+    /// command ran to completion.
     fn finish(&self, command: &mut Command) -> anyhow::Result<bool> {
         let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, "shrinking"));
@@ -352,8 +355,8 @@ impl<'a> ExerciseSession<'a> {
         }
     }
 
-    /// Whether the solution has changed since the current test started. A missing or empty file does not count, because
-    /// editors can cause that briefly while saving.
+    /// Returns whether the solution file has changed since the current test started. A missing or empty file does not
+    /// count as a change, because some editors briefly delete or truncate a file while saving it.
     fn solution_has_changed(&self) -> bool {
         fs::read(self.builder.solution())
             .is_ok_and(|now| !now.is_empty() && now != self.tested_source)
@@ -364,8 +367,8 @@ impl<'a> ExerciseSession<'a> {
             .unwrap_or_else(|| LearnerProgress::new(self.exercise)))
     }
 
-    /// Reads the learner's copy of a scenario. That copy is used so that the commands shown to the learner reproduce
-    /// the same runs.
+    /// Reads a scenario from the learner's exercise folder. The commands shown to the learner refer to this file, so
+    /// testing with it ensures that they reproduce the same runs.
     fn source(&self, name: &str) -> anyhow::Result<Source> {
         Ok(Source::read(self.at(&course::file_of(name)))?)
     }
@@ -379,7 +382,8 @@ impl<'a> ExerciseSession<'a> {
     }
 }
 
-/// Builds a command that runs this executable. Using a child process lets a search be cancelled immediately.
+/// Builds a command that runs a `sim` subcommand using the current executable. Long searches run in a child process so
+/// that they can be cancelled immediately.
 pub(super) fn sim(command: &str) -> anyhow::Result<Command> {
     let mut sim =
         Command::new(std::env::current_exe().context("cannot find the path of this executable")?);

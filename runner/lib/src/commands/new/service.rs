@@ -29,8 +29,8 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
         fs::read_to_string(path).with_context(|| format!("cannot read {}", shown(path)))
     };
     let (manifest, lock) = (workspace.join("Cargo.toml"), workspace.join("Cargo.lock"));
-    // Compute the relative path from `simulation/` to the workspace root. That folder is next to the service's
-    // manifest, so it needs one `..` for each component of the manifest's path.
+    // Compute the relative path from `simulation/` to the workspace root. `simulation/` is at the same depth as the
+    // service's `Cargo.toml`, so use one `..` for each component in that file's path within the workspace.
     let root = match Path::new(&package.manifest_path).strip_prefix(&workspace) {
         Ok(inside) => inside.components().map(|_| "..").collect(),
         Err(_) => workspace,

@@ -141,8 +141,8 @@ fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
         .max_message_latency(Duration::from_nanos(hi))
         .udp_capacity(4096)
         .build();
-    // This rate puts the mean latency halfway between the bounds, as in the other simulators: an exponential variable X
-    // with this rate has E[min(X, 1)] = 1/2.
+    // Choose the rate of the exponential distribution so that the mean latency is halfway between the minimum and
+    // maximum, as in the other simulators. If X is exponentially distributed with this rate, then E[min(X, 1)] = 1/2.
     sim.set_message_latency_curve(1.5936);
     let counts = Rc::new(SharedCounts::default());
     let addrs: Addresses = Rc::default();

@@ -1,4 +1,5 @@
-//! Builds the protocol-independent parts of a run's schedule and a sweep's expectations.
+//! Builds the schedule for a run and the expected results for a sweep. Only the parts that do not depend on the
+//! protocol are built here.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,8 +15,8 @@ use crate::summary::Expectations;
 use sim_scenario::ScenarioSettings;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 
-/// Combines the scenario's schedule, the times of scripted requests, and `more`. If decisions conflict, the last one
-/// wins.
+/// Builds a schedule from the scenario's own schedule, the times of the scripted requests, and the extra decisions in
+/// `more`. If two decisions conflict, the later entry takes precedence.
 pub(super) fn schedule_with(
     outline: &ScenarioSettings,
     asked: &[Vec<Time>],
@@ -60,7 +61,8 @@ fn families(outline: &ScenarioSettings) -> Vec<FaultCategory> {
     planned.chain(drawn).chain(traps).collect()
 }
 
-/// Returns the scheduled pauses that make a client send a request at each of these times, and none afterwards.
+/// Returns schedule entries that set the delays between a client's requests, so that the client sends one request at
+/// each of `times` and then stops.
 fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = ScheduledDecision> {
     let mut last = Time::ZERO;
     let gaps = times.iter().map(move |&at| {

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::step_start;
 use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace};
 
-/// Summarises each step by its role and the kinds of its input, effects and state changes. The result is keyed by the
-/// event in which the step began.
+/// Returns a summary of each step, made up of the node's role, the kinds of its input and effects, and the state fields
+/// that changed. The map is keyed by the ID of each step's first event.
 pub(in crate::explain) fn shapes(run: &RunTrace) -> BTreeMap<EventId, String> {
     let mut parts: BTreeMap<EventId, BTreeSet<&str>> = BTreeMap::new();
     for (id, event) in (0..).map(EventId).zip(&run.events) {

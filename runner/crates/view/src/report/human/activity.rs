@@ -49,10 +49,10 @@ pub(super) fn exercised(summary: &Summary) -> Vec<String> {
     lines
 }
 
-/// The message counts, grouped so that the parts on each line add up to a stated total.
+/// Formats the message counts. Each line shows a total, followed by the counts that add up to it.
 ///
 /// `sent` and `delivered` count only messages between nodes, and `delivered` includes duplicates. The other counters
-/// also include the requests and replies of clients, so they are not parts of `sent`.
+/// also include client requests and replies, so they cannot be shown as a breakdown of `sent`.
 fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     let mut lines = Vec::new();
     if totals.sent > 0 {
@@ -90,8 +90,8 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     lines
 }
 
-/// Formats the non-zero parts with their total in front of the first, such as `12 in total: 10 answered` and
-/// `2 refused`. Returns nothing if all parts are zero.
+/// Formats each non-zero count in `parts`, and prefixes the first item with the total, as in `12 in total: 10 answered`
+/// and `2 refused`. Returns an empty list if all the counts are zero.
 fn breakdown(what: &str, parts: &[(&str, u64)]) -> Vec<String> {
     let total = grouped(parts.iter().map(|(_, count)| count).sum());
     let mut items = counted(parts.iter().copied());

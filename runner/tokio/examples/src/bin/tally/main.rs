@@ -197,7 +197,8 @@ mod tests {
 
     use super::*;
 
-    /// Fingerprints are the same in every process, even though the service uses the system clock and random numbers.
+    /// Also checks that runs are reproducible. Their fingerprints must be the same each time the test is run, even
+    /// though the service uses the system clock and random numbers.
     #[test]
     fn no_addition_is_lost() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/tally.yaml");

@@ -1,5 +1,5 @@
-//! A file-backed key-value store over gRPC. Replicas stream its log and serve reads. It contains no simulation-specific
-//! code.
+//! A file-backed key-value store with a gRPC interface. Replicas receive a stream of the store's log, and serve reads
+//! from their own copies. This module contains no simulation-specific code.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub mod proto {
 pub enum Flaw {
     /// Executes a command again when its client retries it.
     ExecutesAgain,
-    /// Replaces the file by a new one that is not yet durable.
+    /// Renames the new log file over the old file before the new contents are durable.
     RenamesEarly,
     /// Reads from the replica without checking that its log is up to date.
     ReadsAtOnce,
@@ -47,7 +47,7 @@ fn value(log: &[Entry], key: &str) -> Option<u64> {
 #[derive(Clone)]
 pub struct Store {
     pub log: Log,
-    /// Held while the log file is being replaced.
+    /// A lock that is held while the log file is being replaced.
     file: Arc<Mutex<()>>,
     flaw: Option<Flaw>,
 }
@@ -104,7 +104,8 @@ impl Store {
 impl store_server::Store for Store {
     async fn execute(&self, request: Request<Command>) -> Result<Response<Entry>, Status> {
         let store = self.clone();
-        // A client timeout cancels this call, so use a separate task to keep the file and the in-memory log consistent.
+        // Run the command in a separate task, because this future is cancelled if the client times out. Stopping
+        // halfway could leave the file and the in-memory log inconsistent.
         let task = tokio::spawn(async move { Self::execute(&store, request.into_inner()).await });
         Ok(Response::new(task.await.map_err(io::Error::from).flatten()?))
     }
@@ -151,7 +152,8 @@ impl Replica {
         let channel = store
             .connect_timeout(Duration::from_millis(500))
             .timeout(Duration::from_millis(300))
-            // Without keep-alive pings, an idle stream would never notice that the store is down.
+            // Enable keep-alive pings. Without them, a replica waiting on an idle stream would never detect that the
+            // store is down.
             .http2_keep_alive_interval(Duration::from_millis(500))
             .keep_alive_timeout(Duration::from_millis(500))
             .connect_lazy();
@@ -182,7 +184,7 @@ impl Replica {
         }
     }
 
-    /// Reads a key from the local copy, after waiting for it to catch up with the store's current log.
+    /// Waits until the local log has caught up with the store's current log, and then reads the key locally.
     pub async fn read(&mut self, key: &str) -> Option<u64> {
         let length = loop {
             if self.flaw == Some(Flaw::ReadsAtOnce) {
