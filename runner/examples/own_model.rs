@@ -1,4 +1,4 @@
-//! A custom model for `sim check`: a counter, which none of the built-in models describes.
+//! Shows how to add a custom model to `sim check`. The example is a counter, for which there is no built-in model.
 //!
 //! ```text
 //! cargo run --release --example own_model -- check history.edn

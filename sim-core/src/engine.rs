@@ -1,13 +1,14 @@
 //! A type-erased interface to the engine.
 //!
-//! Generic code is compiled once per protocol. A tool that supports many protocols can use these traits instead, and is
-//! then compiled only once. The crate that defines a protocol instantiates the engine for it by calling [`of`].
+//! The engine is generic, so code that uses it directly is compiled again for every protocol. A tool that supports many
+//! protocols can avoid this by using the traits in this module. Each crate that defines a protocol calls [`of`] to
+//! instantiate the engine for that protocol.
 //!
 //! - An [`Engine`] lists the names that a scenario can use ([`ProtocolMetadata`]).
 //! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
 //!   refers to them by [ID](ConfigId).
-//! - A [`Simulator`] runs one [`Plan`] after another. An untraced run costs a few virtual calls in total, and none per
-//!   event.
+//! - A [`Simulator`] runs a [`Plan`], and can be reused for further runs. Unless tracing is enabled, it makes only a
+//!   few virtual calls per run, regardless of the number of events.
 //! - A [`Tracer`] checks the event logs of another implementation of the protocol.
 
 mod drawn;

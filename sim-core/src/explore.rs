@@ -27,14 +27,15 @@
 //! assert!(matches!(found.ending, StopReason::Complete));
 //! ```
 //!
-//! If nodes are [interchangeable](Model::alike), states that differ only in node names are searched only once, but are
-//! [all counted](SearchResult::stand_for).
+//! If nodes are [interchangeable](Model::alike), the search visits only one of each group of states that differ only in
+//! node names. The other states in the group are [still counted](SearchResult::stand_for).
 //!
 //! # Assumptions
 //!
 //! States with the same 64-bit hash are treated as equal. With ten million states, the probability of a collision is
-//! below 1 in 300,000. Steps must not depend on a clock, and each step is tested for this. A crash loses all unsynced
-//! log records. With [files](crate::files), every possible state of the disk after a crash is explored.
+//! below 1 in 300,000. A node's behaviour must not depend on its clock, and the search verifies this for every step. A
+//! crash loses all unsynced log records. If the protocol uses [files](crate::files), the search explores every state in
+//! which a crash could leave the disk.
 
 mod budget;
 mod clients;
@@ -102,8 +103,8 @@ impl<P: Protocol + Clone + Eq + Hash> Explorable for P {}
 pub struct Model<P: Protocol, C: Client<P>> {
     /// The nodes and their configs.
     pub cluster: Cluster<P::Config>,
-    /// The requests. Each client sends its own in order and one at a time, but different clients interleave freely.
-    /// Expected outcomes are not checked.
+    /// The client requests. Each client sends its requests in order, one at a time, but requests from different clients
+    /// can interleave in any way. Any expected results in the script are not checked.
     pub script: Vec<ScriptedTask<C::Task, C::Told>>,
     /// The invariants, by name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
@@ -147,7 +148,7 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for Model<P, C> {
 /// let model = Model::<Highest, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
 /// let go_on = |_: &_| ControlFlow::Continue(());
 /// let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
-/// // Zero, one or two nodes are up. The default budget lets no timer fire.
+/// // The states differ only in whether 0, 1 or 2 nodes have started, because by default no timer may fire.
 /// assert_eq!((found.states, found.depth), (3, 2));
 /// ```
 pub struct Exploration {
@@ -167,7 +168,8 @@ impl Exploration {
         Self { search: Search::new(Box::new(Stepper::new(model, names)), ways), budget }
     }
 
-    /// Also checks history properties and, if `checks_script` is set, the script's expected results.
+    /// Makes the search also run `checkers` on the client history. If `checks_script` is set, it also checks that each
+    /// scripted request gets its expected result.
     #[cfg(feature = "serde")]
     pub(crate) fn checking_clients<O: 'static, R: 'static>(
         mut self,
@@ -182,7 +184,9 @@ impl Exploration {
     /// stop the search.
     ///
     /// # Errors
-    /// If the protocol does something that cannot be enumerated.
+    ///
+    /// Returns an error if the protocol's behaviour depends on a clock, or if it makes a random choice with too many
+    /// alternatives to enumerate.
     pub fn run(
         self,
         limits: &Limits,
@@ -196,7 +200,9 @@ impl Exploration {
     /// check.
     ///
     /// # Errors
-    /// If the protocol does something that cannot be enumerated.
+    ///
+    /// Returns an error if the protocol's behaviour depends on a clock, or if it makes a random choice with too many
+    /// alternatives to enumerate.
     pub fn explore(
         self,
         limits: &Limits,
@@ -221,8 +227,8 @@ impl Exploration {
 pub struct SearchReport {
     /// The search statistics, and the reason why the search ended.
     pub found: SearchResult,
-    /// The properties that could not be checked, each with the reason. For example, a history property is vacuous if no
-    /// request is ever answered.
+    /// The name of each property that could not be checked, and the reason why. For example, a property of the client
+    /// history has nothing to check if no request is ever answered.
     pub unchecked: Vec<(&'static str, String)>,
 }
 
@@ -232,7 +238,7 @@ impl fmt::Debug for Exploration {
     }
 }
 
-/// The bounds at which a search gives up.
+/// Limits on the depth and memory use of a search. The search stops early if it reaches either limit.
 ///
 /// ```
 /// use sim_core::explore::Limits;
@@ -295,7 +301,7 @@ pub struct SearchResult {
     pub states: u64,
     /// The number of states there would be without symmetry reduction.
     pub stand_for: u64,
-    /// The number of symmetric permutations of the nodes, including the identity.
+    /// The number of ways in which the interchangeable nodes can be permuted, including the identity permutation.
     pub namings: usize,
     /// The number of transitions between states.
     pub transitions: u64,
@@ -385,7 +391,7 @@ impl std::error::Error for ExplorationError {}
 /// ```
 /// use sim_core::explore::Workers;
 ///
-/// /// Runs the last part first.
+/// /// Processes the work items in reverse order.
 /// struct Backwards;
 ///
 /// impl Workers for Backwards {
@@ -399,7 +405,7 @@ impl std::error::Error for ExplorationError {}
 /// assert_eq!(Backwards.share(vec![1, 2, 3], |number| number * number), [1, 4, 9]);
 /// ```
 pub trait Workers {
-    /// Calls `run` with each part, and returns the results in the order of the parts.
+    /// Calls `run` on each item of `work`, and returns the results in the same order as the items.
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R>;
 }
 

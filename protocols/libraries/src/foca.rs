@@ -1,7 +1,8 @@
 //! An adapter for `foca`, a group membership library based on SWIM.
 //!
-//! The library returns datagrams to send, timer events to schedule, and notifications. The adapter supplies what the
-//! library leaves to the application: a fresh identity on each start, and a way for an isolated member to rejoin.
+//! The library returns datagrams to send, timer events to schedule, and notifications. It expects the application to do
+//! two things, which this adapter implements: create a fresh identity each time a node starts, and help an isolated
+//! member rejoin the group.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -46,8 +47,8 @@ pub(crate) struct FocaNode {
     declared: NodeSet,
 }
 
-/// The adapter's settings. They have the same names as in the built-in `swim` protocol, so that its scenarios can be
-/// reused.
+/// The adapter's settings. They have the same names as the settings of the built-in `swim` protocol, so that scenarios
+/// written for `swim` also work with `foca`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -105,7 +106,7 @@ impl Identity for Id {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Timer {
-    /// Announces this process to its peers, unless one has already accepted it.
+    /// When this timer fires, the process announces itself to its peers, unless a peer has already accepted it.
     Join,
     /// An event scheduled by the library.
     Event(u64),
@@ -157,9 +158,9 @@ impl Protocol for FocaNode {
                 self.call(cx, |library, runtime| library.handle_timer(event, runtime));
             }
             Timer::Join => {
-                // Keep announcing this node until a peer accepts it. After a partition, all members may renew their
-                // identities at once while still addressing each other by the old ones, and announcements are the
-                // messages that get through regardless.
+                // Keep announcing this node until a peer accepts it. After a partition, all members may take new
+                // identities at the same time and still address each other by their old identities. Unlike other
+                // messages, an announcement is accepted even if it is addressed to an old identity.
                 let is_accepted = self.is_accepted;
                 for peer in cx.peers().into_iter().filter(|_| !is_accepted) {
                     self.call(cx, |library, runtime| library.announce(any(peer), runtime));
@@ -251,7 +252,8 @@ impl Config {
             probe_rtt: length(self.timeout),
             num_indirect_probes: self.helpers,
             suspect_to_down_after: length(self.suspicion),
-            // The set of nodes is fixed, so dead members need not be forgotten.
+            // Never remove dead members from the member list. The set of nodes is fixed, so the list cannot keep
+            // growing.
             remove_down_after: None,
             periodic_announce_to_down_members: (!forsakes).then(|| every(length(self.suspicion))),
             periodic_gossip: Some(every(length(self.period))),
@@ -269,15 +271,15 @@ fn header(mut bytes: &[u8]) -> ::foca::Header<Id> {
     PostcardCodec.decode_header(&mut bytes).expect("the network does not corrupt messages")
 }
 
-/// Lets the built-in SWIM's liveness properties check this library.
+/// Allows `foca` to be checked against the liveness properties of the built-in SWIM protocol.
 impl Detector for FocaNode {
     fn dead(&self) -> &NodeSet {
         &self.dead
     }
 }
 
-/// Applies a liveness checker of the built-in SWIM protocol to `foca`. The function passes each step of a `foca` node
-/// to that checker.
+/// Adapts a liveness checker from the built-in SWIM protocol for use with `foca`. The first field is the checker, and
+/// the second is a function that passes a `foca` node's step to it.
 struct LivenessAdapter<G>(G, fn(&mut G, &Step<'_, FocaNode>));
 
 impl<G: LivenessChecker<Swim>> LivenessChecker<FocaNode> for LivenessAdapter<G> {

@@ -1,6 +1,7 @@
 //! A small Raft cluster in which the test controls every message and timer.
 //!
-//! No step is interrupted, each flush succeeds at once, and all invariants of Raft are checked.
+//! Nodes never crash in the middle of a step, and every disk flush succeeds immediately. All of Raft's invariants are
+//! checked.
 
 use sim_core::Context;
 use sim_core::check::{Invariant, Step};
@@ -44,7 +45,8 @@ impl TestCluster {
         Self::with_logs(&vec![&[][..]; nodes as usize], Config::default())
     }
 
-    /// Starts one node per log, each given as a list of entry terms. A node's term is that of its last entry.
+    /// Starts one node for each element of `logs`, which lists the terms of the entries in that node's initial log.
+    /// Each node's current term is set to the term of its last entry.
     pub(crate) fn with_logs(logs: &[&[u64]], config: Config) -> Self {
         let cluster = Cluster::new(vec![config; logs.len()]);
         let invariants = RaftKv::PROPERTIES.iter().filter_map(|property| match property.check {
@@ -78,7 +80,7 @@ impl TestCluster {
         self.nodes[node as usize].as_ref().expect("the node is up")
     }
 
-    /// The terms of a node's entries.
+    /// Returns the term of each entry in a node's log.
     pub(crate) fn terms(&self, node: u32) -> Vec<u64> {
         let log = self.node(node).log();
         log.entries_after(Index(0)).map(|entry| entry.term.0).collect()
@@ -118,7 +120,7 @@ impl TestCluster {
         self.step(node, |raft, cx| raft.on_request(cx, id, Request::Command(command)));
     }
 
-    /// Delivers an arbitrary message, which need not have been sent.
+    /// Delivers `message` to `node` as if it came from `from`, whether or not that node actually sent it.
     pub(crate) fn deliver(&mut self, node: u32, from: u32, message: Message<Kv>) {
         self.step(node, |raft, cx| raft.on_message(cx, NodeId(from), message));
     }
@@ -140,7 +142,7 @@ impl TestCluster {
         }
     }
 
-    /// Removes all messages in flight, and returns them for a late delivery.
+    /// Removes and returns all messages in flight, so that the test can deliver them later.
     pub(crate) fn drop_in_flight(&mut self) -> Vec<Envelope> {
         std::mem::take(&mut self.in_flight)
     }

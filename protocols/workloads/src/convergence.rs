@@ -1,4 +1,5 @@
-//! The liveness property of eventually consistent protocols.
+//! The `converges` liveness property, which checks that the replicas of an eventually consistent protocol end up in
+//! agreement.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -13,7 +14,7 @@ pub trait Replica: Protocol {
     /// other workloads.
     type Value: PartialEq + Debug;
 
-    /// The value that this node would return to a read. It is called after every step.
+    /// Returns the value that a client would get by reading from this node. This method is called after every step.
     fn value(&self) -> Self::Value;
 }
 
@@ -26,7 +27,8 @@ pub(crate) trait AcknowledgedUpdates<P: Replica>: Default {
     fn missing_from(&self, value: &P::Value) -> Option<String>;
 }
 
-/// Tracks nothing. This suits workloads in which a later update may legitimately overwrite an acknowledged one.
+/// An implementation that does not track any updates. Use it for workloads in which an acknowledged update may
+/// legitimately be overwritten by a later update.
 impl<P: Replica> AcknowledgedUpdates<P> for () {
     fn note(&mut self, _: RequestId, _: &P::Reply) {}
 
@@ -57,7 +59,7 @@ impl<P: Replica, A: Default> Default for Convergence<P, A> {
 }
 
 impl<P: Replica, A: AcknowledgedUpdates<P>> Convergence<P, A> {
-    /// The value of all running nodes, if they agree.
+    /// Returns the value shared by all running nodes, or `None` if they disagree or no node is running.
     fn common(&self) -> Option<&P::Value> {
         let mut values = self.values.values();
         values.next().filter(|first| values.all(|value| value == *first))

@@ -1,5 +1,5 @@
-//! A starting point for your own protocol: one server executes every request, and the other nodes
-//! forward requests to it. It is correct, but it is unavailable whenever the server is.
+//! A starting point for your own protocol: one server executes every request, and the other nodes forward requests to
+//! it. The protocol is correct, but it cannot serve requests while the server is down or unreachable.
 
 use std::process::ExitCode;
 
@@ -26,7 +26,7 @@ enum Message {
     Executed(RequestId, Reply),
 }
 
-/// Interesting situations that the tests should exercise. `sim run` reports those that never occurred.
+/// Interesting situations that the tests should exercise. `sim run` reports any situation that never occurred.
 #[derive(Points)]
 enum CoveragePoint {
     /// The server received a request that it had already executed.
@@ -82,7 +82,7 @@ impl Node {
             cx.reached(CoveragePoint::Duplicate.name());
         } else {
             self.replies.insert(id, self.state.apply(id, &request));
-            // All later effects, such as the reply, wait until the record is durable.
+            // `persist` delays all later effects, such as sending the reply, until the record is durable.
             cx.persist((id, request));
         }
         self.replies[&id].to_owned()

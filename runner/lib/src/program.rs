@@ -14,13 +14,14 @@ use crate::assets::Assets;
 use crate::commands::args::Cli;
 use crate::{Catalogue, commands, released};
 
-/// Runs the `sim` command line with these protocols, and returns the exit code. Call it once, from `main`.
+/// Runs the `sim` command-line interface with the protocols in `catalogue`, and returns the exit code. Call this
+/// function once, from your own `main`.
 #[must_use = "it is the program's exit code"]
 pub fn main(catalogue: impl Borrow<Catalogue>) -> ExitCode {
     main_with(catalogue.borrow(), Assets::default())
 }
 
-/// Like [`main`], with the files that `sim new` and `sim learn` write.
+/// Like [`main`], but also takes the files that the `sim new` and `sim learn` commands write to disk.
 #[must_use = "it is the program's exit code"]
 pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     panics::install();
@@ -36,7 +37,8 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
         }
         Err(error) => {
             let error = commands::usage::with_tip(error, catalogue.scenarios());
-            // `--help` and `--version` are reported as errors too, but print to standard output.
+            // clap also returns an error for `--help` and `--version`. Unlike real usage errors, these are printed to
+            // standard output.
             let is_usage_error = error.use_stderr();
             // A closed pipe, as in `sim --help | head -1`, is not an error.
             let is_lost = error.print().is_err_and(|error| error.kind() != ErrorKind::BrokenPipe);
@@ -45,11 +47,12 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     }
 }
 
-/// Prints a warning if this program was built without overflow checks, because the simulator guarantees that an integer
-/// overflow fails the run in every build.
+/// Prints a warning if this program was built without overflow checks. The simulator needs them to guarantee that an
+/// integer overflow fails the run, even in a release build.
 ///
-/// A library cannot enable the checks, since Cargo takes that setting from the root manifest. Stable Rust has no `cfg`
-/// for it either, so this function causes an overflow and checks whether it panics.
+/// A library cannot enable overflow checks itself, because Cargo reads that setting from the root manifest. Stable Rust
+/// also has no `cfg` option for detecting them, so this function deliberately overflows an integer and checks whether
+/// that panics.
 fn warn_without_overflow_checks(color: ColorMode) {
     // Skip the check with `panic = "abort"`, where the deliberate overflow would kill the process.
     if cfg!(panic = "unwind") && !overflow_panics() {

@@ -1,4 +1,4 @@
-//! Tests `sim play` in a real browser, where clicks change the run.
+//! Tests `sim play` in a real browser, by clicking the page's controls to change the simulated run.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
@@ -162,8 +162,8 @@ fn a_change_that_cannot_be_made_says_why() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn three_clicks_make_a_flawed_raft_fail() {
-    // Enable a bug that lets an isolated leader serve stale reads, and make the clients access one key often enough to
-    // hit it.
+    // Enable a bug that lets an isolated leader serve stale reads. Make the clients access a single key at a high rate,
+    // so that they trigger the bug.
     let flaw = ["--set", "config={ reads: read_index, flaw: no_read_index }"];
     let busy = ["--set", "clients={ count: 4, rate: 50/s, timeout: 1s, keys: 1 }"];
     let play = PlayServer::of(FAULT_FREE, &[&flaw[..], &busy, &["--seed", "1"]].concat());
@@ -189,7 +189,8 @@ fn three_clicks_make_a_flawed_raft_fail() {
 fn no_single_click_makes_correct_raft_fail() {
     let play = PlayServer::of(PLAYGROUND, &["--for", "4s"]);
     let mut browser = play.open();
-    // Select the event in which the leader is elected. It sends messages, so the page offers actions on those too.
+    // Select the event in which the leader is elected. The leader sends messages in this event, so the page also offers
+    // actions that apply to messages.
     let leader = choose_leader(&mut browser);
     let changes = browser.texts("#body .act:not(.node, .side, :disabled)");
     let changes =

@@ -29,7 +29,7 @@ fn names_that_look_like_node_ids_are_preserved() {
             sandbox.sim(&arguments).assert_code(1).out
         };
         let (numbers, letters) = (replay("numbers.yaml", false), replay("letters.yaml", true));
-        // Compare words only, because column widths depend on the names.
+        // Compare only the words and ignore spacing, because column widths depend on the length of the node names.
         let words = |text: &str| -> Vec<String> {
             let renamed = [("A", "n1"), ("B", "n2"), ("C", "n3"), ("D", "n4")];
             let is_part = |letter: char| !letter.is_alphanumeric();

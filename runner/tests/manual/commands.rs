@@ -1,4 +1,5 @@
-//! Runs the commands in the manual's `console` blocks, and compares the sample output below them.
+//! Runs the commands in the manual's `console` blocks, and checks that their output matches the sample output in the
+//! manual.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -27,8 +28,8 @@ pub(super) fn examples(block: &str) -> Vec<ConsoleExample> {
     examples
 }
 
-/// The first piece of expected text that is missing from the output, or out of order. Line breaks and indentation are
-/// ignored, because they depend on the width of the terminal.
+/// Returns the first piece of expected text that is missing from `output` or appears out of order. Line breaks and
+/// indentation are ignored, because they depend on the width of the terminal.
 pub(super) fn first_missing(expected: &[String], output: &str) -> Option<String> {
     let normalise = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let output = normalise(output);
@@ -47,7 +48,7 @@ fn check(example: &ConsoleExample, sim: &Path, folder: &Path) -> Result<(), Stri
     let script = format!("sim() {{ \"$SIM\" \"$@\"; }}\nexec 2>&1\n{}", example.command);
     let mut shell = Command::new("sh");
     shell.args(["-c", &script]).env("SIM", sim).current_dir(folder).stdin(Stdio::null());
-    // Unset `CARGO`, which would make `sim` print `cargo run` in the commands that it suggests.
+    // Unset `CARGO`. When it is set, `sim` uses `cargo run` in the commands that it suggests.
     let ran = shell.env_remove("CARGO").env("NO_COLOR", "1").output().expect("a shell exists");
     let output = String::from_utf8_lossy(&ran.stdout);
     let shows = |words: &[&str]| {
@@ -100,7 +101,7 @@ fn every_command_runs_and_prints_what_the_manual_shows() {
     let only = std::env::var_os("PAGE").unwrap_or_default().to_string_lossy().into_owned();
     let (mut ran, mut problems) = (0, Vec::new());
     for (name, text) in pages().into_iter().filter(|(name, _)| name.contains(&only)) {
-        // The tutorial has a test of its own.
+        // Skip the tutorial, which is covered by a separate test.
         if !text.contains("\n$ sim") || name == tutorial::PAGE {
             continue;
         }

@@ -1,5 +1,6 @@
-//! Runs every scenario in the repository on a few seeds. Each must meet its own expectations and have the recorded
-//! fingerprints on any number of threads. Larger sweeps and `sim zoo` run separately, in a release build.
+//! Runs every scenario in the repository with a few seeds. Each scenario must meet the expectations that it declares,
+//! and its runs must match the recorded fingerprints regardless of the number of threads. Larger sweeps and `sim zoo`
+//! are run separately, in a release build.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -54,7 +55,8 @@ fn the_number_of_threads_changes_nothing() {
         let name = flaw.name;
         let scenario = prepare(&scenarios[flaw.scenario], &[&format!("config.flaw={name}")]);
         let found = run(&*scenario, 0..2_000, 1, true);
-        // Use the seeds around the first failure, because some flaws take a hundred seeds to appear.
+        // Use a range of seeds around the first failing seed, because some flaws only cause a failure after about a
+        // hundred seeds.
         let failures = found.failures.values().flat_map(|failures| &failures.lowest);
         let first =
             failures.map(|failure| failure.seed).min().expect("some seed fails with the flaw");
@@ -68,12 +70,13 @@ fn the_number_of_threads_changes_nothing() {
     }
 }
 
-/// Runs the first seeds of a scenario, and returns their fingerprint, or an error if they violate a property. The
-/// shrunk scenarios in `flaws` folders have almost no randomness, so one seed is enough for them.
+/// Runs a scenario with its first few seeds and returns the combined fingerprint of the runs. Returns an error if any
+/// run violates a property. The shrunk scenarios in `flaws` folders have almost no randomness, so they are run with
+/// only one seed.
 fn fingerprint(name: &str, path: &Path) -> Result<String, String> {
     let seeds = if name.contains("/flaws/") { 0..1 } else { 0..2 };
     let summary = run(&*prepare(path, &[]), seeds, 1, false);
-    // Only violations count here, because coverage points need more seeds.
+    // Only check for property violations. There are too few seeds here to expect every coverage point to be reached.
     if summary.verdict() == SweepVerdict::Failed {
         return Err(format!("{name}: {:?}", summary.failures));
     }
@@ -102,8 +105,8 @@ fn every_scenario_meets_its_expectations_with_the_recorded_fingerprints() {
     }
     let golden = fs::read_to_string(&path).unwrap_or_default();
     let golden: BTreeSet<String> = golden.split_inclusive('\n').map(String::from).collect();
-    // Ignore lines for `flaws` scenarios that are not in the golden file, so that adding one does not require
-    // `BLESS=1`. A change to an existing one is still detected, because its old line goes missing.
+    // Ignore new lines for `flaws` scenarios, so that adding such a scenario does not require `BLESS=1`. A changed
+    // fingerprint is still detected, because the old line in the golden file no longer appears in the output.
     let is_of_a_new_flaw = |line: &&String| line.contains("/flaws/") && !golden.contains(*line);
     let differ = now.symmetric_difference(&golden).filter(|line| !is_of_a_new_flaw(line));
     let differ: Vec<&String> = differ.collect();

@@ -1,8 +1,9 @@
 //! The simulated kernel of a node, which owns its timers, sockets and files. [`sim_os`] implements the sockets and
 //! files.
 //!
-//! tokio's types are `Send`, but the node's handle is not. Sockets and sleeps therefore only hold an index, and every
-//! call finds the running node's kernel through a thread-local variable.
+//! tokio's types must be `Send`, but the handle to a simulated node is not, so they cannot store it. Instead, sockets
+//! and sleep futures only store an index into the kernel's tables. Each call looks up the running node's kernel in a
+//! thread-local variable.
 
 use std::cell::{Cell, LazyCell, RefCell};
 use std::collections::BTreeMap;
@@ -39,7 +40,7 @@ thread_local! {
     static BOOTED: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Runs a tokio program on this node until it returns. Tasks that the program spawned keep running afterwards.
+/// Runs a tokio program on this node until the program returns. Any tasks that it spawned keep running afterwards.
 ///
 /// `hosts` gives the nodes' host names in order, so that the program can connect to `"server:80"`. Every node is also
 /// reachable by its [`address`](crate::address). This function takes over the node's disk and messages, so nothing else
@@ -117,7 +118,8 @@ pub(crate) struct Kernel {
     pub(crate) sleeps: RefCell<Slab<BoxedFuture<()>>>,
     pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), DiskFailed>>>>,
     pub(crate) driver: NetworkDriver,
-    /// Streams that have been exchanged for placeholder sockets; see `TcpStream::into_std`.
+    /// The simulated streams on which `TcpStream::into_std` was called, keyed by the file descriptor of the placeholder
+    /// socket that the call returned.
     #[cfg(unix)]
     pub(crate) placeholder_streams: RefCell<BTreeMap<RawFd, TcpStream>>,
     /// The node's file system. This is a whole `sim_os::Machine`, but its other features, such as pipes, are not used.
@@ -131,8 +133,8 @@ pub(crate) struct Kernel {
     pub(crate) alive: Cell<usize>,
     /// The running task, or `None` for the main task.
     pub(crate) task: Cell<Option<Id>>,
-    /// The seed for the random choices that the kernel makes itself, without the engine's generator, such as the
-    /// polling order of `select!`.
+    /// The seed for random choices that the kernel makes itself, such as the polling order of `select!`. These choices
+    /// do not use the simulation engine's random number generator.
     key: Key,
     drawn: Cell<u64>,
 }
@@ -182,7 +184,8 @@ impl Kernel {
         self.libc_state.now()
     }
 
-    /// Returns a random number below `of`, derived from the current time and the number of earlier draws modulo 64.
+    /// Returns a pseudo-random number in `0..of`. It is derived from the current time and from a call counter that is
+    /// taken modulo 64.
     #[inline]
     fn choose(&self, of: u64) -> u64 {
         self.drawn.set(self.drawn.get().wrapping_add(1));
@@ -194,7 +197,8 @@ impl Kernel {
 /// Calls `act` with the running node's kernel. Panics outside a node.
 #[inline]
 pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
-    // Cloning the `Rc` is cheaper than moving a large result out through the closures of `try_with`.
+    // Clone the `Rc` and call `act` outside `try_with`. This is cheaper than returning a large result through the
+    // nested closures inside `try_with`.
     act(&try_with(Rc::clone).expect(
         "the simulated tokio was called outside of a node: it can only be used by the future passed \
          to `sim_tokio::run`, and by tasks that this future spawns through tokio",
@@ -225,7 +229,8 @@ impl ResourceHandle {
         Self { kernel: kernel.number, slot }
     }
 
-    /// Calls `act` with the owning kernel and the slot. Panics if another kernel is running.
+    /// Calls `act` with the kernel that owns this resource and the resource's slot index. Panics if a different kernel
+    /// is running.
     #[inline]
     pub(crate) fn with<T>(self, act: impl FnOnce(&Rc<Kernel>, usize) -> T) -> T {
         with(|kernel| {
@@ -258,7 +263,8 @@ pub fn first_branch(branches: usize) -> usize {
 }
 
 pin_project! {
-    /// Wraps a future so that its kernel is current whenever it is polled or dropped.
+    /// Wraps a future so that the kernel it belongs to is set as the thread's current kernel whenever the future is
+    /// polled or dropped.
     pub(crate) struct KernelScopedFuture<F> {
         kernel: Rc<Kernel>,
         task: Option<Id>,
@@ -327,8 +333,8 @@ impl KernelGuard {
 impl Drop for KernelGuard {
     fn drop(&mut self) {
         IS_IN_NODE.set(self.0.is_some());
-        // Dropping the outgoing kernel can run code that reads the clock, so `CURRENT` must not be borrowed at that
-        // point.
+        // Drop the replaced kernel only after the borrow of `CURRENT` has ended. Dropping it can run code that reads
+        // the clock, which borrows `CURRENT` again.
         drop(CURRENT.replace(self.0.take()));
     }
 }

@@ -49,8 +49,9 @@ impl Handle {
         spawn_blocking(work)
     }
 
-    /// Always returns `MultiThread`, although one thread runs all nodes. Libraries check the flavour before calling
-    /// [`block_in_place`](crate::task::block_in_place), which is supported here.
+    /// Always returns `MultiThread`, even though all nodes run on a single thread. Libraries check for this flavour
+    /// before they call [`block_in_place`](crate::task::block_in_place), and the simulated runtime supports that
+    /// function.
     #[must_use]
     pub const fn runtime_flavor(&self) -> RuntimeFlavor {
         RuntimeFlavor::MultiThread
@@ -74,7 +75,7 @@ impl Handle {
         RuntimeMetrics(())
     }
 
-    /// Does nothing, because code in a node is always inside its runtime.
+    /// Does nothing, because code that runs on a simulated node is always in the context of that node's runtime.
     #[must_use]
     pub const fn enter(&self) -> EnterGuard<'_> {
         EnterGuard(std::marker::PhantomData)
@@ -198,7 +199,8 @@ macro_rules! runtimes {
         $(
             #[doc = $about]
             ///
-            /// This is only a handle to the node's single runtime, so its tasks keep running after it is dropped.
+            /// This type is only a handle to the node's single runtime. Dropping it does not stop the tasks that were
+            /// spawned through it.
             #[derive(Debug)]
             pub struct $type(Handle);
 
@@ -232,7 +234,8 @@ macro_rules! runtimes {
                     spawn_blocking(work)
                 }
 
-                /// Does nothing, because code in a node is always inside its runtime.
+                /// Does nothing, because code that runs on a simulated node is always in the context of that node's
+                /// runtime.
                 #[must_use]
                 pub const fn enter(&self) -> EnterGuard<'_> {
                     self.0.enter()

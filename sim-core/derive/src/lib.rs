@@ -13,7 +13,7 @@ mod tables;
 use proc_macro::TokenStream;
 use syn::{DeriveInput, Error, Result, parse_macro_input};
 
-/// Derives the names of an enum's variants:
+/// Generates the following items, which expose the names of an enum's variants:
 /// - `NAMES`, the names in declaration order, for `Subject::MESSAGES` or `Subject::TIMERS`;
 /// - `fn kind(&self)`, the index of the variant, for `Protocol::kind`;
 /// - `fn name(&self)`, the name of the variant.
@@ -25,18 +25,19 @@ pub fn named(input: TokenStream) -> TokenStream {
     tokens(named::derive(&input))
 }
 
-/// Derives the table of a protocol's flaws from the enum that declares them:
+/// Generates the following items for an enum that lists a protocol's flaws (deliberate bugs):
 /// - `TABLE`, for `Subject::FLAWS`;
 /// - `fn name(&self)`, the flaw's name in scenarios, which is the variant's name in `snake_case`;
 /// - `fn named(name)`, which looks up a flaw by name.
 ///
 /// The first paragraph of a variant's documentation describes the flaw. Each variant also needs two attributes:
 /// - `#[breaks(property, …)]`: the properties that the flaw violates, starting with the one that usually fails first;
-/// - `#[flaw(trigger = "…", scenario = "…")]`: the coverage point or message which shows that a run reached the line
-///   that the flaw changes, and the scenario that provokes the flaw.
+/// - `#[flaw(trigger = "…", scenario = "…")]`: `trigger` names a coverage point or message whose occurrence shows that
+///   a run reached the code affected by the flaw. `scenario` names a scenario that exposes the flaw.
 ///
-/// `#[flaw(swarm = "…")]` on the enum names a swarm scenario that may also find its flaws. A variant can name a
-/// different swarm, or opt out with `no_swarm`. The keys `about` and `name` override a flaw's description and name.
+/// Put `#[flaw(swarm = "…")]` on the enum itself to name a randomised (swarm) scenario that may also expose its flaws.
+/// An individual variant can name a different swarm scenario, or opt out with `no_swarm`. The keys `about` and `name`
+/// override a flaw's description and name.
 #[proc_macro_derive(Flaws, attributes(breaks, flaw))]
 pub fn flaws(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
@@ -51,7 +52,7 @@ pub fn described(input: TokenStream) -> TokenStream {
     tokens(described::derive(&input))
 }
 
-/// Derives the coverage points of a protocol from an enum with one documented variant for each:
+/// Generates the following items for an enum that has one documented variant for each of a protocol's coverage points:
 /// - `TABLE`, for `Subject::POINTS` or `Subject::SITES`;
 /// - `fn name(&self)`, the name of the variant in `snake_case`, for `Context::reached` or `Context::buggify`.
 #[proc_macro_derive(Points)]
@@ -60,7 +61,7 @@ pub fn points(input: TokenStream) -> TokenStream {
     tokens(tables::points(&input))
 }
 
-/// Derives the roles of a protocol from an enum with one variant for each, which may have fields:
+/// Generates the following items for an enum that has one variant, with or without fields, for each role in a protocol:
 /// - `NAMES`, the names of the variants in `snake_case`, for `Subject::ROLES`;
 /// - `fn name(&self)`, the name of a value, for `Protocol::role`.
 #[proc_macro_derive(Roles)]

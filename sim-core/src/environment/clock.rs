@@ -12,7 +12,8 @@ const MILLION: i128 = 1_000_000;
 pub(crate) struct Clock {
     drift_ppm: i32,
     offset_nanos: i64,
-    /// Whether the clock has never drifted, jumped or stopped. If so, it can return the simulated time unchanged.
+    /// `true` as long as the clock has never drifted, jumped or stopped. Reading such a clock simply returns the
+    /// simulated time.
     is_exact: bool,
     /// When the clock resumes after its most recent stop.
     resumes_at: Time,
@@ -58,7 +59,7 @@ impl Clock {
         ClockError { offset_nanos: self.offset_nanos, drift_ppm: self.drift_ppm }
     }
 
-    /// The readings of the monotonic clock and of the wall clock.
+    /// Returns what the monotonic clock and the wall clock show at the simulated time `time`.
     #[inline(always)]
     pub(crate) fn read(&self, time: Time) -> (Time, Time) {
         if self.is_exact { (time, time) } else { self.read_skewed(time) }
@@ -71,10 +72,10 @@ impl Clock {
         (now, Time::from_nanos(now.as_nanos().saturating_add_signed(self.offset_nanos)))
     }
 
-    /// The reading of the monotonic clock.
+    /// Returns what the monotonic clock shows at the simulated time `time`.
     #[inline(always)]
     fn now(&self, time: Time) -> Time {
-        // A stopped clock shows the value from which it will resume.
+        // While the clock is stopped, its reading is frozen, so use the reading that it will have at `resumes_at`.
         let ran = time.max(self.resumes_at).as_nanos() - self.stopped_for.as_nanos();
         // Use 64-bit arithmetic where it cannot overflow. 128-bit division is slow, and only very long runs need it.
         if let Some(scaled) =
@@ -86,7 +87,7 @@ impl Clock {
         nanos_since_zero(nanos + nanos * i128::from(self.drift_ppm) / MILLION)
     }
 
-    /// The true time at which this clock will have advanced by `shown`.
+    /// Returns the simulated time at which this clock will have advanced by `shown`, counting from `time`.
     #[inline]
     pub(crate) fn after(&self, time: Time, shown: Duration) -> Time {
         if self.is_exact { time.saturating_add(shown) } else { self.after_skewed(time, shown) }
@@ -99,7 +100,8 @@ impl Clock {
         time.max(self.resumes_at).saturating_add(self.true_length(shown))
     }
 
-    /// How long a running clock really takes to advance by `shown`.
+    /// Returns how much simulated time it takes for this clock to advance by `shown`, allowing for drift and assuming
+    /// that the clock does not stop.
     fn true_length(&self, shown: Duration) -> Duration {
         let nanos = i128::from(shown.as_nanos()) * MILLION;
         let rate = MILLION + i128::from(self.drift_ppm);
@@ -109,8 +111,8 @@ impl Clock {
         Duration::from_nanos(nanos_since_zero((nanos + rate - 1) / rate).as_nanos())
     }
 
-    /// Stops the clock until the given time. Returns `(after, by)`: deadlines later than `after` must be postponed by
-    /// `by`.
+    /// Stops the clock until the given time. Returns a pair `(after, by)`, which tells the caller to add the duration
+    /// `by` to every deadline that is later than `after`.
     pub(crate) fn stop(&mut self, now: Time, until: Time) -> (Time, Duration) {
         let runs_until = self.resumes_at.max(now);
         let longer = until.max(runs_until).since(runs_until);
@@ -150,10 +152,11 @@ fn nanos_since_zero(nanos: i128) -> Time {
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct ClockSettings {
-    /// The range of wall clock offsets. Each machine gets a random offset from this range, either ahead or behind.
+    /// The minimum and maximum offset of a wall clock. Each machine's clock is set ahead or behind by a random amount
+    /// in this range.
     pub skew: (Duration, Duration),
-    /// The range of clock drift, in parts per million. Each machine gets a random drift from this range, either fast or
-    /// slow.
+    /// The minimum and maximum clock drift, in parts per million. Each machine's clock runs fast or slow by a random
+    /// amount in this range.
     pub drift_ppm: (u32, u32),
     /// The machines whose offset and drift are set explicitly instead of at random.
     pub fixed: BTreeMap<MachineId, ClockError>,
@@ -233,7 +236,8 @@ mod tests {
             [0, 1].map(|secs| clock.after(at(6), Duration::from_secs(secs))),
             [6, 9].map(at)
         );
-        // A second stop that ends earlier changes nothing; one that ends later extends the first.
+        // Stopping a clock that is already stopped only has an effect if the new stop ends later. In that case, it
+        // extends the current stop.
         assert_eq!(clock.stop(at(6), at(7)).1, Duration::ZERO);
         assert_eq!(clock.stop(at(7), at(9)), (at(8), SECOND));
         assert_eq!([8, 9, 11].map(|secs| clock.now(at(secs))), [5, 5, 7].map(at));

@@ -53,16 +53,16 @@ pub struct Counterexample {
     pub message: String,
     /// The decisions that differ from the default.
     pub decisions: Vec<ScheduledDecision>,
-    /// Crashes between two steps.
+    /// The crashes that occur between steps, rather than in the middle of a step.
     pub crashes: Vec<Fault>,
     /// The index and start time of each script line that is executed.
     pub asked: Vec<(usize, Time)>,
-    /// The end of the run.
+    /// The time at which the run ends.
     pub end: Time,
 }
 
 impl Counterexample {
-    /// The time between two steps, and the latency of a message.
+    /// The simulated time between consecutive steps. It is also the default latency of a message.
     pub const BEAT: Duration = Duration::from_millis(1);
 }
 
@@ -140,7 +140,8 @@ impl CounterexampleBuilder {
             self.now += BEAT;
         }
         self.cause(node, step, input);
-        // If a handler panicked, nothing more is known about the step, and the run ends with it.
+        // There is no result if a handler panicked. In that case the run ends at this step, and there are no effects to
+        // record.
         let Some(result) = result else { return };
         for call in &result.calls {
             self.call(node, call, environment.cut.filter(|_| call.state.is_none()));
@@ -160,7 +161,7 @@ impl CounterexampleBuilder {
         }
     }
 
-    // Not generic, so that it is not compiled again for each protocol.
+    // This function is deliberately not generic, so that it is compiled once instead of once per protocol.
     fn sent(&mut self, sent: TrafficHeader, content: u64) {
         let (nth, at) = (next(&mut self.sent, sent), self.now);
         self.messages.push(SentMessage { content, sent, nth, at, arrives: None, copy: None });
@@ -201,7 +202,8 @@ impl CounterexampleBuilder {
         self.timers.push(TimerRecord { node, timer, nth, at, shortest, fires: false, over: None });
     }
 
-    /// Sets the time of the event that caused the step.
+    /// Records that the event that triggered this step, such as a message arriving or a timer firing, happens at the
+    /// current time.
     fn cause<P: Explorable, C: Client<P> + Clone + Hash>(
         &mut self,
         node: NodeId,
@@ -283,7 +285,7 @@ impl CounterexampleBuilder {
         for timer in self.timers.iter_mut().filter(|timer| timer.node == node) {
             timer.over.get_or_insert(now);
         }
-        // Pending syncs must complete after the crash, so that their writes are not durable.
+        // Give pending syncs a completion time later than the crash, so that their writes do not become durable.
         for sync in self.syncs.iter_mut().filter(|sync| sync.node == node) {
             sync.over.get_or_insert(now + BEAT);
         }
@@ -306,8 +308,8 @@ impl CounterexampleBuilder {
 }
 
 impl SentMessage {
-    /// Returns the schedule entry that reproduces this message's delivery, or `None` if the default latency already
-    /// does.
+    /// Returns the schedule entry needed to reproduce what happened to this message. Returns `None` if delivering it
+    /// with the default latency has the same effect.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let after = |arrives: Time| Some(arrives.since(self.at));
         let fate = match (self.arrives, self.copy.flatten()) {
@@ -323,8 +325,8 @@ impl SentMessage {
 }
 
 impl TimerRecord {
-    /// Returns the schedule entry that makes this timer fire at the right time or not at all. Returns `None` if the
-    /// timer should not fire, and is too long to do so anyway.
+    /// Returns the schedule entry that makes this timer fire at the recorded time, or prevents it from firing. Returns
+    /// `None` if no entry is needed, because the timer should not fire and would not expire in time anyway.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let over = self.over.unwrap_or(end);
         if !self.fires && self.at.saturating_add(self.shortest) > over {

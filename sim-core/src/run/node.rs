@@ -14,7 +14,7 @@ use crate::values::id::{MachineId, NodeId, RequestId};
 use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::{Duration, Time};
 
-/// A mid-step crash that is not part of the fault schedule.
+/// A crash that occurs in the middle of a step and is not listed in the fault schedule.
 #[derive(Clone, Copy)]
 pub(crate) struct UnscheduledCrash {
     /// The sequence number of this crash within the run.
@@ -37,25 +37,25 @@ pub(crate) struct Node<P: Protocol> {
     pub(crate) timers: Timers<P::Timer>,
     /// The source of the process's random choices.
     pub(crate) choices: ChoiceStream,
-    /// The key from which this incarnation's random numbers are derived.
+    /// The seed from which the process derives its random numbers until its next restart.
     pub(crate) key: Key,
-    /// How many syncs this incarnation has started.
+    /// The number of disk syncs that the process has started since it last booted.
     pub(crate) syncs: u64,
     /// Inputs that arrived while the process was busy or paused.
     pub(crate) waiting: VecDeque<Input<P>>,
     /// The step that is waiting for a flush, if any.
     pub(crate) suspended: Option<SuspendedStep<P>>,
-    /// Why the process is down, or will be once a pending mid-step crash happens.
+    /// The faults that are keeping the process down. This includes a fault whose mid-step crash has not happened yet.
     pub(crate) down_by: FaultCauses,
-    /// Why the process is paused.
+    /// The faults that are keeping the process paused.
     pub(crate) paused_by: FaultCauses,
     /// Set when a crash is scheduled for the middle of the next step. Holds the generator that picks the crash point.
     pub(crate) pending_crash: Option<KeyedRng>,
-    /// An unscheduled crash that has been decided but has not happened yet.
+    /// An unscheduled crash that the simulator has decided to inject, but that has not happened yet.
     pub(crate) unplanned: Option<UnscheduledCrash>,
     /// The adversaries that rewrite the process's effects, in the order in which they are applied.
     pub(crate) adversaries: Vec<ActiveAdversary<P>>,
-    /// Why the disk is wiped at every restart.
+    /// The active faults that cause the disk to be wiped whenever the process restarts.
     pub(crate) wiped_by: FaultCauses,
     /// Whether the node has ever been Byzantine. Properties ignore such nodes.
     pub(crate) is_byzantine: bool,
@@ -112,7 +112,7 @@ pub(crate) struct SuspendedStep<P: Protocol> {
     pub(crate) effects: Vec<Effect<P>>,
     /// The number of effects that have been applied.
     pub(crate) applied: usize,
-    /// If the process crashes in this step, the number of effects that are applied first.
+    /// The number of effects to apply before the process crashes, or `None` if it does not crash in this step.
     pub(crate) crash_after: Option<usize>,
     /// Whether the flush that blocks this step has completed.
     pub(crate) durable: bool,
@@ -128,7 +128,8 @@ impl<P: Protocol> SuspendedStep<P> {
 pub(crate) struct ActiveAdversary<P: Protocol> {
     /// The index of the fault that installed this adversary, if any.
     pub(crate) fault: Option<u32>,
-    /// Distinguishes this adversary's random numbers from those of other adversaries on the same node.
+    /// A value that is mixed into this adversary's random seed, so that adversaries on the same node get different
+    /// random numbers.
     pub(crate) about: u64,
     pub(crate) adversary: Box<dyn Adversary<P>>,
     pub(crate) choices: ChoiceStream,
@@ -184,7 +185,8 @@ impl<P: Protocol> Node<P> {
         self.paused_by.clear();
     }
 
-    /// Whether a mid-step crash is pending: in the next step, or in one that waits for a flush.
+    /// Returns whether the process is due to crash in the middle of a step. This can be either its next step or a step
+    /// that is currently waiting for a flush.
     pub(crate) fn has_pending_crash(&self) -> bool {
         self.pending_crash.is_some()
             || self.suspended.as_ref().is_some_and(|step| step.crash_after.is_some())

@@ -1,4 +1,4 @@
-//! The simulation: one run, from its first event to its last.
+//! Runs a single simulation from start to finish.
 //!
 //! A [`Simulation`] owns the clock, the event queue, the network, the nodes and the clients, and calls the protocol's
 //! handlers. It can be restarted to reuse its buffers for many runs (rule 12 in the crate docs). It uses no threads or
@@ -63,7 +63,7 @@ pub use setup::{Setup, Workload};
 /// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(0), "there was no request");
 /// ```
 pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
-    /// Everything that does not depend on the types of the protocol.
+    /// The part of the simulation's state that is not generic over the protocol.
     state: RunState,
     cluster: Cluster<P::Config>,
     upgrades: Vec<P::Config>,
@@ -73,8 +73,9 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
     script: Vec<ScriptedTask<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
-    /// The context that handlers run in. Each step takes it out, so that the recorded effects can be applied without
-    /// copying them. It stays `None` if a step panics (rule 12 in the crate docs).
+    /// The context that is passed to handlers. Each step temporarily moves it out of this field, so that the recorded
+    /// effects can be applied without copying them. If a step panics, the field is left as `None` (rule 12 in the crate
+    /// docs).
     cx: Option<Box<Context<P>>>,
     /// Unused effect buffers, kept to avoid allocations.
     spare: Vec<Vec<Effect<P>>>,
@@ -89,11 +90,13 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     cause: Option<unplanned::InputKind<P::Timer>>,
 }
 
-// An explicit tag is cheaper to read than one stored in the niche of a message.
+// Give the enum an explicit discriminant. This is cheaper to read than a discriminant that the compiler packs into a
+// niche of the message type.
 #[repr(u8)]
 enum Event<P: Protocol> {
     Message { from: MachineId, to: MachineId, hash: u64, message: P::Message },
-    // A message that the scheduler or a busy receiver may still delay on arrival.
+    // A message whose delivery may still be postponed when it arrives, either by the adversarial scheduler or because
+    // the receiver is busy.
     Scheduled { from: MachineId, to: MachineId, hash: u64, message: P::Message },
     Timer { seat: MachineId, slot: u32 },
     Durable { seat: MachineId, incarnation: u32, upto: u64 },
@@ -113,7 +116,8 @@ enum Event<P: Protocol> {
     Reseed { seed: u64 },
 }
 
-/// The kinds of events in the fingerprint. Recorded runs depend on these numbers.
+/// The tag that is hashed into the run's fingerprint for each kind of event. Changing these numbers would invalidate
+/// all recorded fingerprints.
 #[derive(Clone, Copy)]
 enum FingerprintTag {
     Message = 1,
@@ -136,19 +140,21 @@ enum FingerprintTag {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// The time of the last event, or the end of the run once it has been reached.
+    /// Returns the current simulated time. This is the time of the most recent event or, if the run is complete, its
+    /// end time.
     #[must_use]
     pub const fn now(&self) -> Time {
         self.state.now
     }
 
-    /// The first violation, if there is one. It ends the run.
+    /// Returns the violation that ended the run, if any. A run stops at its first violation.
     #[must_use]
     pub const fn violation(&self) -> Option<&Violation> {
         self.state.violation.as_ref()
     }
 
-    /// Creates a violation with the timestamp of the end of the run, for checks of the whole history.
+    /// Creates a violation whose timestamp is the end of the run. Use this for checks that examine the whole history
+    /// after the run.
     ///
     /// ```
     /// use sim_core::check::linearizable::{Checker, Verdict};
@@ -178,17 +184,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.history
     }
 
-    /// When the request for an operation arrived. This is earlier than its invocation if the client was busy.
+    /// Returns the time at which the workload handed the given operation to its client. If the client was busy, this is
+    /// earlier than the time at which the operation was invoked.
     ///
     /// # Panics
-    /// If the history has no such operation.
+    ///
+    /// Panics if the history has no such operation.
     #[must_use]
     pub fn arrived(&self, operation: usize) -> Time {
         let arrived = self.state.arrived_early(operation);
         arrived.unwrap_or_else(|| self.history.operations()[operation].invoked.time)
     }
 
-    /// The arrival times of the requests that are still queued at busy clients.
+    /// Iterates over the requests that have not been sent yet because their client is busy, yielding the time at which
+    /// each was queued.
     pub fn waiting(&self) -> impl Iterator<Item = Time> + '_ {
         self.clients.iter().flat_map(ClientState::waiting)
     }
@@ -223,7 +232,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// # Panics
     ///
-    /// If there is no such machine.
+    /// Panics if there is no such machine.
     #[must_use]
     pub fn process(&self, seat: MachineId) -> Option<&P> {
         self.nodes[seat.index()].process.as_ref()
@@ -240,7 +249,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// # Panics
     ///
-    /// If there is no such machine.
+    /// Panics if there is no such machine.
     #[must_use]
     pub fn status(&self, seat: MachineId) -> Status {
         self.nodes[seat.index()].status
@@ -304,8 +313,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-/// Increments a counter without an overflow check, which would cost more than the increment. A run of 2⁶⁴ events would
-/// take centuries.
+/// Increments a counter without checking for overflow, because the check would cost more than the increment. The
+/// counter cannot overflow in practice, since simulating 2⁶⁴ events would take centuries.
 const fn count(counter: &mut u64) {
     *counter = counter.wrapping_add(1);
 }

@@ -1,5 +1,5 @@
-//! Tests for symmetry reduction. States that differ only in the names of interchangeable nodes are explored once, but
-//! all of them are counted.
+//! Tests for symmetry reduction. When several states differ only in the names of interchangeable nodes, the search
+//! explores just one of them, but still counts them all.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -11,12 +11,12 @@ use sim_core::id::NodeSet;
 use sim_core::protocol::Never;
 use sim_core::{Cluster, Context, NodeId, Protocol};
 
-/// The nodes that answered n0, in different representations.
+/// The set of nodes that have replied to node n0. Each variant stores this set in a different way.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Responders {
     Set(NodeSet),
     Table(Unordered<BTreeMap<NodeId, u32>>),
-    /// A vector indexed by node, which the engine cannot permute.
+    /// A vector indexed by node ID. The engine cannot rename the nodes in this representation.
     Places(Vec<bool>),
 }
 
@@ -32,7 +32,7 @@ impl Responders {
     }
 }
 
-/// n0 sends a message to all other nodes, and notes which of them answer.
+/// A test protocol in which node n0 sends a message to all other nodes and records which of them reply.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct PollingNode(Responders);
 
@@ -75,8 +75,9 @@ fn search(notes: Responders, alike: SymmetryRelation) -> SearchResult {
     found
 }
 
-/// Startup has four states, with zero to three nodes up. After that, each of n0's three peers is in one of three
-/// phases: message in flight, reply in flight, or reply delivered.
+/// The number of states without symmetry reduction. There are 4 states during startup, with zero to three nodes
+/// running. After that, each of n0's three peers is in one of three phases (message in flight, reply in flight, or
+/// reply delivered), which gives 27 more.
 const ALL: u64 = 4 + 27;
 
 /// The number of states with symmetry reduction, where only the number of nodes in each phase matters.

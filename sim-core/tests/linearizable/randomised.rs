@@ -26,9 +26,9 @@ struct HistoryParameters {
     keys: u64,
     /// Whether every write uses a unique value.
     unique: bool,
-    /// If set, one in this many results is fabricated.
+    /// If this is `Some(n)`, each result has a 1 in `n` chance of being fabricated.
     wrong_results: Option<u64>,
-    /// One operation in this many is refused or has an unknown outcome.
+    /// Each operation has a 1 in `failures` chance of being refused or having an unknown outcome.
     failures: u64,
 }
 
@@ -148,7 +148,8 @@ fn shapes() -> Vec<HistoryParameters> {
     shapes
 }
 
-/// Compares the checker with the reference, and returns the numbers of good and bad histories.
+/// Checks that the checker agrees with the reference implementation on random histories. Returns how many histories
+/// were linearizable and how many were not.
 fn compare<M>(
     shapes: Vec<HistoryParameters>,
     seeds: u64,

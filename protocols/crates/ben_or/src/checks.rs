@@ -35,8 +35,9 @@ impl Invariant<BenOr> for Validity {
             Some(state) => {
                 self.proposed.extend(state.told().filter(|value| !self.proposed.contains(value)))
             }
-            // The node crashed during this step, so its state is unavailable. Use its round 1 reports instead: any
-            // value in them was proposed by a client, to this node or another.
+            // The node crashed during this step, so its state is unavailable. Take the proposed values from the round 1
+            // report messages that it sent instead. Every value in such a message was originally proposed by a client,
+            // though possibly to a different node.
             None => self.proposed.extend(step.messages().filter_map(first_report)),
         }
         match step.state.and_then(BenOr::decided) {

@@ -1,4 +1,4 @@
-//! Known bugs in implementations of reliable broadcast that a scenario can switch on.
+//! Known bugs in implementations of reliable broadcast. A scenario can switch on any one of them.
 
 use sim_protocol_parts::prelude::*;
 

@@ -1,5 +1,5 @@
-//! The coordinator, which reads from a majority of the replicas or from the database, and then fills or invalidates the
-//! replicas.
+//! Coordinates client requests. The coordinator reads a row from a majority of the cache replicas or from the database.
+//! It then either stores the row in the replicas or invalidates their copies.
 
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{Command, Output};
@@ -55,7 +55,8 @@ impl CacheNode {
         }
     }
 
-    /// Handles a replica's response to a read. The read is a hit if a quorum has the same version.
+    /// Handles a replica's response to a read. The read counts as a cache hit if a quorum of replicas returns the same
+    /// version.
     pub(super) fn on_copy(&mut self, cx: &mut Cx, from: NodeId, id: RequestId, copy: LookupResult) {
         let Some(operation) = self.operation(id) else { return };
         operation.copies.insert(from, copy);
@@ -73,7 +74,8 @@ impl CacheNode {
         cx.send(DATABASE, Message::Read(id, key, Rc::new(leases.collect())));
     }
 
-    /// Handles the database's response by filling the replicas that issued a lease and invalidating the rest.
+    /// Handles the database's response. The row is stored in each replica that issued a lease for it, and the key is
+    /// invalidated on all other replicas.
     pub(super) fn on_row(&mut self, cx: &mut Cx, id: RequestId, row: Row, leases: &Leases) {
         let pending = self.operation(id).filter(|operation| operation.row.is_none());
         let Some(command) = pending.map(|operation| operation.command) else { return };

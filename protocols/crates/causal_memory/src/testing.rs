@@ -31,7 +31,8 @@ pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
     Rc::new(Write { dot, id, key: Key(0), value, after, over, at: 1 })
 }
 
-/// A test client with a session, which calls a node directly and expects an immediate reply.
+/// A test client that keeps track of its session's causal past. It calls a node directly and expects an immediate
+/// reply.
 #[derive(Default)]
 pub(super) struct TestClient {
     pub(super) id: u32,
@@ -44,7 +45,8 @@ impl TestClient {
         self.past.ask(&parsed(command))
     }
 
-    /// Executes `command` and returns its effects. The node treats all clients with the default ID as the same client.
+    /// Executes `command` on `node` and returns the resulting effects. Test clients that leave `id` at its default
+    /// value all appear to the node as the same client.
     pub(super) fn effects(&mut self, node: &mut Node, command: &str) -> Vec<Effect<CausalMemory>> {
         let number = u32::try_from(node.known.len()).expect("the number is small") + 1;
         let id = RequestId { client: ClientId(9 + self.id), number };

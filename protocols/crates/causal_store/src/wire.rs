@@ -63,7 +63,7 @@ pub struct WriteMetadata {
     pub over: VersionVector,
 }
 
-/// Formats as `put x 5`, followed by the writes that its client had seen, if any.
+/// Formats the command, such as `put x 5`, followed by any writes that the client had seen.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.command)?;
@@ -71,7 +71,7 @@ impl fmt::Debug for Request {
     }
 }
 
-/// Formats as `c1#2 as 1/n0`, followed by the writes that it replaced, if any.
+/// Formats the request ID and the write ID, such as `c1#2 as 1/n0`, followed by any writes that this write replaced.
 impl fmt::Debug for WriteMetadata {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} as {:?}", self.id, self.dot)?;

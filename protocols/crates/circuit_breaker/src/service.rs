@@ -41,7 +41,8 @@ impl PaymentService {
         }
     }
 
-    /// Completes the call at the head of the queue, making its payment unless it is a duplicate.
+    /// Finishes processing the call at the head of the queue. The requested payment is made unless an earlier call has
+    /// already made it.
     pub(super) fn on_work(&mut self, cx: &mut Context<PaymentNode>) {
         let Some((caller, attempt)) = self.queue.pop_front() else { return };
         self.pay(cx, attempt.id);

@@ -14,9 +14,11 @@ pub(super) struct CausalGraph<F> {
     events: Vec<Vec<Option<AnnotatedEvent<F>>>>,
     /// The latest event of each node.
     latest: Vec<Option<EventId>>,
-    /// For each node, an event that a crash interrupted, and that may or may not have reached the disk.
+    /// For each node, the event that it was processing when it crashed. It is not yet known whether this event reached
+    /// the disk.
     interrupted: SortedMap<NodeId, Rc<Event>>,
-    /// Whether checking is disabled because a node is Byzantine, and so could refer to events that never happened.
+    /// Whether checking is disabled. This is set when a node becomes Byzantine, because such a node could refer to
+    /// events that never happened.
     is_disabled: bool,
 }
 
@@ -35,9 +37,9 @@ impl<F> Default for CausalGraph<F> {
 }
 
 impl<F> CausalGraph<F> {
-    /// Applies `rule` to the step's event, if any, and its direct predecessors: the previous event on the same node,
-    /// and the event that sent the message. By transitivity, an order that holds for direct predecessors holds for the
-    /// whole causal history.
+    /// If the step produced an event, calls `rule` with that event and its direct predecessors. These are the previous
+    /// event on the same node and, for a received message, the send event. Checking direct predecessors is enough,
+    /// because the ordering then holds for the whole causal history by transitivity.
     pub(super) fn check(
         &mut self,
         step: &Step<'_, ClockNode>,
@@ -62,7 +64,8 @@ impl<F> CausalGraph<F> {
         Ok(())
     }
 
-    /// Returns the event that occurred in this step, or an interrupted event that turns out to have survived a crash.
+    /// Returns the event that occurred in this step. After a restart, this may instead be the event that the crash
+    /// interrupted, if the node recovered it from disk.
     fn event(&mut self, step: &Step<'_, ClockNode>) -> Option<Rc<Event>> {
         let made = step.effects.iter().find_map(|effect| match effect {
             Effect::Write { record } => Some(record),
@@ -182,8 +185,8 @@ mod tests {
             }
         }
         assert!(causes > 100 && concurrent > 100 && wrong > 10, "{causes} {concurrent} {wrong}");
-        // A hybrid time leads its wall clock by at most the difference between two wall clocks, which is 100 ms here
-        // (Kulkarni et al. 2014, corollary 1).
+        // A hybrid timestamp can be ahead of the node's wall clock by at most the largest difference between any two
+        // wall clocks (Kulkarni et al. 2014, corollary 1). In this test, that difference is 100 ms.
         let (least, most) = (Duration::from_millis(50), Duration::from_millis(100));
         assert!((least..=most).contains(&ahead), "{ahead}");
     }

@@ -12,7 +12,7 @@ use sim_protocol_parts::prelude::*;
 /// use sim_core::Time;
 ///
 /// let at = |nanos, counter| HybridTimestamp { time: Time::from_nanos(nanos), counter };
-/// // The wall clock has advanced, or it has not.
+/// // The counter is reset if the wall clock has advanced, and incremented otherwise.
 /// assert_eq!(at(10, 5).next(Time::from_nanos(11)), at(11, 0));
 /// assert_eq!(at(10, 5).next(Time::from_nanos(9)), at(10, 6));
 /// ```
@@ -26,9 +26,11 @@ pub struct HybridTimestamp {
 }
 
 impl HybridTimestamp {
-    /// Returns the timestamp of the next event, given the node's wall clock. When receiving a message, call this on the
-    /// greater of the local and received timestamps. This is equivalent to the four cases in Kulkarni et al. (2014,
-    /// figure 5), which always continue the counter of the greater timestamp.
+    /// Returns the timestamp of the next event, given the node's current wall-clock time.
+    ///
+    /// When a message is received, call this method on the greater of the local and received timestamps. That is
+    /// equivalent to the receive rule in Kulkarni et al. (2014, figure 5), because each of the rule's four cases either
+    /// resets the counter or increments the counter of the greater timestamp.
     #[must_use]
     pub const fn next(self, wall: Time) -> Self {
         if wall.as_nanos() > self.time.as_nanos() {

@@ -11,7 +11,7 @@ use super::{HybridTimestamp, LamportTimestamp, VectorTimestamp};
 pub struct EventId {
     /// The node on which the event occurred.
     pub node: NodeId,
-    /// The position among that node's events, starting at 1.
+    /// The event's sequence number on its node, starting at 1.
     pub number: u64,
 }
 
@@ -44,7 +44,7 @@ pub enum EventTrigger {
     /// A client's request to do local work or send a message.
     #[debug("{_0}")]
     Request(RequestId),
-    /// A message that was sent by the given event.
+    /// The arrival of a message, identified by the ID of its send event.
     #[debug("message of {_0:?}")]
     Message(EventId),
 }
@@ -64,12 +64,12 @@ pub struct EventTimestamps {
     pub hybrid: HybridTimestamp,
 }
 
-/// A message between nodes, which carries its send event and that event's timestamps.
+/// A message between nodes. It carries the event recorded when it was sent, including that event's timestamps.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 #[debug("Message({:?}: {:?})", self.0.id, self.0.stamp)]
 pub struct Message(pub Rc<Event>);
 
-/// A client request. The reply is the resulting event, with its timestamps.
+/// A client request. The node records an event for the request and replies with that event, including its timestamps.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {

@@ -4,7 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Counter, DotSet, Flaw, OrSet, Register};
 
-/// A replica's full state, or a fragment of it called a *delta*. Both are merged (*joined*) in the same way.
+/// Either the full state of a replica or a *delta*, which is a fragment of such a state. Full states and deltas are
+/// merged (*joined*) in the same way.
 ///
 /// States form a semilattice: joining is commutative, associative and idempotent, so deltas can safely be reordered or
 /// duplicated.
@@ -21,13 +22,15 @@ pub struct CrdtState {
 }
 
 impl CrdtState {
-    /// Merges another state or delta. Returns the part that was new, as a delta, or `None` if nothing changed.
+    /// Merges another state or delta into this state. Returns a delta that contains only what this state did not
+    /// already have, or `None` if nothing changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Option<Self> {
         let (set, gone) = self.set.join(&self.known, &other.set, &other.known, flaw);
         let counter = self.counter.join(&other.counter, flaw);
         let register = self.register.join(other.register, flaw);
-        // A delta expresses a removal by listing the removed additions in its causal context, so include those even
-        // though they were already known.
+        // Include the IDs of the removed set entries (`gone`) in the new delta's causal context, even though this
+        // replica already knew them. A delta represents a removal by having an ID in its causal context but not in its
+        // set.
         let known: DotSet = other.known.missing_in(&self.known).chain(gone).collect();
         self.known.join(&known);
         let unseen = Self { known, counter, set, register };
@@ -55,8 +58,8 @@ impl CrdtState {
     }
 }
 
-/// Formats the counter, set, register and causal context, omitting empty data types:
-/// `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`.
+/// Formats the counter, set, register and causal context in that order, omitting any data type that is empty. For
+/// example: `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`.
 impl fmt::Debug for CrdtState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { known, counter, set, register } = self;
@@ -77,7 +80,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::kv::Key;
 
-    /// Returns the states that three replicas pass through during random updates and occasional merges.
+    /// Applies random updates and occasional merges to three replicas, and returns all of their intermediate states.
     fn reached(seed: u64) -> Vec<CrdtState> {
         let mut draw = Seed::new(seed).draw();
         let mut nodes: Vec<Node> = (0..3).map(|me| node(me, None)).collect();

@@ -37,7 +37,7 @@ pub enum Command {
 /// The reply to an operation.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// The update is durable at this replica, and will reach the others.
+    /// The update is durable on this replica, and will eventually be propagated to the other replicas.
     #[debug("done")]
     Done,
     /// The value of the counter or of the register.
@@ -123,8 +123,8 @@ impl ReadWriteRequest for Command {
     }
 }
 
-/// Formats a local update as in `increment 5 as 1/n0`, and a change from another replica as in
-/// `Heard(n0+5; of ..1/n0)`.
+/// Formats the record for traces. A local update looks like `increment 5 as 1/n0`, and a change received from another
+/// replica looks like `Heard(n0+5; of ..1/n0)`.
 impl fmt::Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.update {

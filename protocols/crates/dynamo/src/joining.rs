@@ -1,14 +1,14 @@
 //! Transfers keys to their new replicas during a ring change.
 //!
-//! A new replica fetches from a majority of the old replicas, because any majority contains every write that a quorum
-//! acknowledged. A single old replica may have missed some writes.
+//! A new replica fetches its keys from a majority of the old replicas. A single old replica may have missed some
+//! writes, but every write that a quorum acknowledged is stored on at least one node of any majority.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, SiblingsByKey};
 use super::{Dynamo, ReplicaPlacement, rules};
 
-/// Tracks the transfers that a node still needs before it can serve the next ring.
+/// Tracks the key transfers that must finish before this node can serve requests under the new ring.
 #[derive(Clone, Default, Debug)]
 pub(super) struct PendingTransfers {
     /// For each key range that this node takes over, the nodes that used to replicate it. An entry is removed once a
@@ -41,11 +41,11 @@ impl Dynamo {
         );
     }
 
-    /// Sends `from` the keys that it takes over in this membership change, limited to those that this node replicated
-    /// on the old ring.
+    /// Handles a `Fetch` request. Replies with every key that this node replicated on the old ring and that `from`
+    /// takes over in the membership change.
     pub(super) fn on_fetch(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) {
-        // Respond only after switching to the same ring epoch. From then on, this node rejects coordinators that use
-        // the old ring, so the transfer cannot miss any of their writes.
+        // Only respond if this node is in the same ring epoch as the requester. Once it is, it rejects writes from
+        // coordinators that still use the old ring, so no such write can be accepted after the keys have been sent.
         if epoch != self.placement.epoch() {
             return;
         }

@@ -51,8 +51,9 @@ impl Session<Dynamo, ClientOperation> for CausalContext {
 pub struct OperationResult {
     /// Whether the operation was a read.
     pub(super) is_read: bool,
-    /// The values that were read, or the written value and its causal context. Equality compares only the values that
-    /// were read, because a scenario can state nothing else as an expected result.
+    /// For a read, the values that it returned. For a write, the written value and its causal context. When two results
+    /// are compared, only the values returned by reads matter, because a scenario cannot specify the other data in an
+    /// expected result.
     pub(super) copy: Siblings,
 }
 
@@ -65,8 +66,8 @@ impl OperationResult {
         self.is_read.then_some(values)
     }
 
-    /// Converts the result to that of an ordinary key-value store. Returns `None` if a read found several concurrent
-    /// values.
+    /// Converts this result to the output type of an ordinary key-value store. Returns `None` if a read found several
+    /// concurrent values.
     pub(super) fn output(&self) -> Option<Output> {
         match self.values().as_deref() {
             None => Some(Output::Done),

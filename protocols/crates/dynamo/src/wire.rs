@@ -68,14 +68,15 @@ pub struct WriteMetadata {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Announces the current ring, either as the membership manager's heartbeat or to update an outdated node.
+    /// Announces the current ring. The membership manager sends this message as its heartbeat. It is also sent to any
+    /// node that is found to be using an outdated ring.
     Ring(Rc<ReplicaPlacement>),
     /// The reply to a heartbeat.
     #[debug("Alive({epoch}, {})", if *settled { "settled" } else { "not settled" })]
     Alive {
         /// The version of the ring that the sender uses.
         epoch: u64,
-        /// Whether the sender has received all of the keys that it takes over in the current membership change.
+        /// Whether the sender has received all of the keys that the current membership change assigns to it.
         settled: bool,
     },
     /// Forwards an administrator's request to the node that manages the membership.
@@ -126,7 +127,8 @@ pub enum Message {
         /// The version of the ring that the sender uses.
         epoch: u64,
     },
-    /// Asks an old replica for the keys that the sender gains in a membership change.
+    /// Requests the keys that a membership change assigns to the sender. It is sent to the nodes that replicated those
+    /// keys before the change.
     #[debug("Fetch({epoch})")]
     Fetch {
         /// The version of the ring in which the membership change is taking place.
@@ -187,8 +189,9 @@ pub enum Record {
 }
 
 impl ReadWriteRequest for ClientOperation {
-    /// Treats membership changes like reads, so that clients may retry them at any node. This is safe because they are
-    /// all forwarded to the membership manager, which executes each only once.
+    /// Returns `true` for reads and also for membership changes, so that clients may retry a membership change at any
+    /// node. This is safe because every such request is forwarded to the membership manager, which executes it only
+    /// once.
     fn is_read(&self) -> bool {
         match self {
             Self::Command { command, .. } => command.is_read(),
@@ -197,7 +200,8 @@ impl ReadWriteRequest for ClientOperation {
     }
 }
 
-/// Formats as `put x 5 at one`, followed by the writes that its client had seen, if any.
+/// Formats the operation and its consistency level, such as `put x 5 at one`, followed by any writes that the client
+/// had seen.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.ask)?;

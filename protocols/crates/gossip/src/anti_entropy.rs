@@ -23,8 +23,8 @@ impl GossipNode {
         theirs: &Digest,
     ) {
         let differs = theirs.checksum != self.map.digest.checksum;
-        // If the sender is not a member, synchronise in both directions, because this node will never start an exchange
-        // with it.
+        // If the sender is not on this node's member list, both push and pull. This node never starts an exchange with
+        // a non-member, so it will have no other opportunity.
         let is_non_member = self.non_members.contains(from);
         let (push, pull) = (push || is_non_member, pull || is_non_member);
         if pull && differs || self.awaits_answers() {
@@ -49,8 +49,9 @@ impl GossipNode {
         cx.send(from, Message::Delta(copies.collect()));
     }
 
-    /// Returns the entries that a peer is missing. A tombstone is included only if the peer has an older version of the
-    /// key. Otherwise, nodes that have dropped the tombstone would keep getting it back from those that have not.
+    /// Returns the entries that are missing or outdated in a peer's digest. A tombstone is only included if the peer
+    /// has an older version of the key. Without this restriction, a node that had dropped a tombstone would keep
+    /// receiving it again from nodes that still have it.
     fn newer_than(&self, theirs: &Digest) -> VersionedItems {
         let own = self.map.copies.iter().map(|(&item, copy)| (item, copy.stored));
         let lacks = own.filter(|(item, stored)| match theirs.versions.get(item) {
@@ -79,7 +80,8 @@ mod tests {
     use super::super::testing::{DELETE, Node, X, copies, node, put, stored};
     use super::*;
 
-    /// Runs a complete exchange, started by `one`, and returns the messages sent.
+    /// Runs a complete anti-entropy exchange between two nodes, with `one` as the initiator. Returns the messages that
+    /// were sent.
     fn compare(one: &mut Node, other: &mut Node, [push, pull]: [bool; 2]) -> Vec<String> {
         let (mut sent, mut from) = (Vec::new(), 0);
         let mut messages = vec![Message::Digest { pull, push, digest: Rc::clone(&one.map.digest) }];

@@ -2,27 +2,28 @@
 //!
 //! # Guarantees
 //!
-//! Every node serves reads and writes locally at any time. Nodes exchange writes, so all connected nodes eventually
-//! have the same map. A write supersedes the writes that its node had seen, and among concurrent writes, the one with
-//! the highest version wins on every node. A deleted key stays deleted. An update reaches all `n` nodes within O(log n)
-//! rounds, even if individual messages or nodes are lost.
+//! Every node can serve reads and writes locally at any time. Nodes exchange writes, so all connected nodes eventually
+//! have the same map. A write supersedes any writes to the same key that the writing node had already seen. If writes
+//! are concurrent, every node keeps the write with the highest version. A deleted key stays deleted. An update reaches
+//! all `n` nodes within O(log n) rounds, even if individual messages or nodes are lost.
 //!
 //! # How it works
 //!
 //! Each write has a version, which consists of a Lamport counter and the ID of the writing node. The node persists the
 //! write before it replies or gossips, so it never reuses a version, even after a crash.
 //!
-//! In each round, a node sends a *digest* of its versions to `fanout` randomly chosen members. [`GossipStrategy`] sets
-//! the direction of the data: with *push*, the peers request what they lack; with *pull*, they send what the digest
-//! lacks; and with *push-pull*, they do both. Only the *delta* is transferred, so nodes with the same data exchange
-//! nothing further.
+//! In each round, a node sends a *digest* that lists its versions to `fanout` randomly chosen members.
+//! [`GossipStrategy`] determines which way the data then flows. With *push*, each peer requests the entries that it is
+//! missing. With *pull*, each peer sends the entries that the node is missing. With *push-pull*, it does both. Only the
+//! differences (the *delta*) are transferred, so nodes with the same data exchange nothing further.
 //!
-//! *Rumour mongering* avoids the digests: a node forwards new updates, and [stops](StoppingRule) once too many peers
-//! already knew them. This misses a few nodes, the *residue*, which occasional anti-entropy repairs.
+//! *Rumour mongering* is an alternative that needs no digests. A node forwards each new update to its peers, and
+//! [stops](StoppingRule) once too many of them turn out to have it already. A few nodes, called the *residue*, never
+//! hear the rumour. They catch up through an occasional exchange of digests (anti-entropy).
 //!
-//! A deletion leaves a *tombstone*, which is a version without a value. Without it, any node that missed the deletion
-//! would bring the value back. Tombstones are dropped after a grace period, which must be longer than any node is
-//! disconnected.
+//! A deletion leaves a *tombstone*, which is a version without a value. Without the tombstone, any node that missed the
+//! deletion would bring the value back. Tombstones are dropped after a grace period, which must exceed the longest time
+//! for which any node stays disconnected.
 //!
 //! The member list is part of the map. A new node gossips as soon as it starts, and peers begin to contact it once they
 //! learn that it was added. A removed node keeps gossiping until it is shut down, so that writes known only to it are
@@ -35,11 +36,12 @@
 //!
 //! # Differences from the papers
 //!
-//! * Versions are logical counters (Lamport 1978) instead of timestamps, so the earlier of two concurrent writes may
-//!   win. The `causal_store` protocol keeps both.
-//! * Even push starts with a digest, so that a value is not sent twice. The papers count the whole exchange as one
-//!   message.
-//! * All tombstones are dropped after the same time. The paper keeps a few for longer, as dormant death certificates.
+//! * Versions are logical counters (Lamport 1978) instead of wall-clock timestamps, so when two writes are concurrent,
+//!   the write that happened earlier in real time may win. The `causal_store` protocol keeps both writes instead.
+//! * Even the push strategy starts by sending a digest, so that a peer is not sent a value that it already has. The
+//!   papers count the whole exchange as a single message.
+//! * Every node drops a tombstone after the same grace period. In the paper, a few nodes keep it for longer, as a
+//!   "dormant death certificate".
 //! * Connection limits, hunting and spatial distributions (§1.4 and §3 of the paper) are left out.
 //!
 //! # Read first
@@ -102,8 +104,8 @@ pub struct GossipNode {
     non_members: NodeSet,
     /// For each client, the request number of the last write that this node executed.
     written: BTreeMap<ClientId, u32>,
-    /// The items that this node is spreading as rumours, each with the number of contacts that have counted towards the
-    /// stopping rule.
+    /// The items that this node is spreading as rumours. Each has a count of exchanges with peers, which the stopping
+    /// rule uses to decide when to stop spreading that item.
     rumours: BTreeMap<ItemKey, u32>,
 }
 

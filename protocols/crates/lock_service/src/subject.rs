@@ -39,7 +39,7 @@ impl Subject for LockServiceSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
-    /// Progress requires the store and a majority of the managers.
+    /// Returns the number of nodes needed to make progress: the storage node plus a majority of the lock managers.
     fn quorum(cluster: &Cluster<Config>) -> usize {
         2 + (cluster.len() - 1) / 2
     }

@@ -61,7 +61,7 @@ pub enum Message<C> {
         from: Slot,
         /// The log entries to accept.
         entries: Rc<[Entry<C>]>,
-        /// All slots up to this one are chosen.
+        /// The leader knows that an entry has been chosen for every slot up to and including this slot.
         chosen: Slot,
     },
     /// An acceptor has accepted entries.
@@ -83,11 +83,11 @@ pub enum Message<C> {
         /// The first slot whose chosen entry the sender is missing.
         from: Slot,
     },
-    /// The reply to a fetch: chosen proposals.
+    /// The reply to a `Fetch` message, containing proposals that have been chosen.
     Chosen {
         /// The slot of the first proposal.
         from: Slot,
-        /// The proposals, as the sender accepted them.
+        /// The chosen proposals for consecutive slots, each with the ballot in which the sender accepted it.
         proposals: Rc<[Proposal<C>]>,
     },
 }
@@ -104,8 +104,8 @@ pub enum Record<C> {
     /// The node has fetched this chosen proposal.
     #[debug("Fetched(slot {_0}: {_1:?})")]
     Fetched(Slot, Proposal<C>),
-    /// The node has applied all slots up to this one. This record is not flushed, because a node that loses it can
-    /// learn the chosen slots from the leader again.
+    /// The node has applied all slots up to and including the given slot. This record is not flushed. If it is lost in
+    /// a crash, the node learns from the leader again which slots are chosen.
     #[debug("Chosen(up to slot {_0})")]
     Chosen(Slot),
 }
@@ -143,7 +143,7 @@ impl Slot {
         self.since(Self(1))
     }
 
-    /// Returns how many slots this one is after `earlier`, or zero if it is not later.
+    /// Returns the distance from `earlier` to `self` in slots, or zero if `self` is not after `earlier`.
     #[must_use]
     pub fn since(self, earlier: Self) -> usize {
         usize::try_from(self.0.saturating_sub(earlier.0)).expect("a slot count fits in a usize")
@@ -161,7 +161,8 @@ impl<C> Entry<C> {
     }
 }
 
-/// Messages print only slot ranges and counts, because a trace already shows the entries in requests and records.
+/// Formats a message with slot ranges and counts instead of full log entries. A trace already shows the entries as part
+/// of client requests and disk records.
 impl<C> fmt::Debug for Message<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())?;

@@ -43,7 +43,8 @@ impl VersionStore {
     /// Returns whether there are versions or tombstones that only older snapshots need.
     #[must_use]
     pub fn has_garbage(&self) -> bool {
-        // Also scan the keys, because `garbage` is the collector's own index and a bug could leave it incomplete.
+        // Scan all keys instead of relying only on `garbage`. That index is maintained by the garbage collector, so a
+        // bug in the collector could leave it incomplete.
         let is_garbage =
             |versions: &Vec<(Timestamp, Value)>| !matches!(versions[..], [(_, Some(_))]);
         !self.garbage.is_empty() || self.keys.values().any(is_garbage)

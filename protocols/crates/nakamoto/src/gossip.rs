@@ -1,4 +1,5 @@
-//! Gossip: a node that accepts a block forwards it, and requests missing parents.
+//! Spreads blocks by gossip. A node forwards each block that it accepts, and requests the parent of a block if it does
+//! not have it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -31,13 +32,15 @@ impl Nakamoto {
         }
     }
 
-    /// Returns an orphan's nearest missing ancestor, given its parent.
+    /// Follows the chain of orphan blocks backwards from `parent`, and returns the ID of the first block that this node
+    /// is missing.
     fn missing_ancestor(&self, parent: BlockId) -> BlockId {
         let below = |id: &BlockId| self.orphans.get(id).map(|orphan| orphan.header().parent);
         std::iter::successors(Some(parent), below).last().unwrap_or(parent)
     }
 
-    /// Validates and adds a block, along with any orphans that were waiting for it. Returns the best tip.
+    /// Validates a block and adds it to the tree, along with any orphan blocks that descend from it. Returns the tip of
+    /// the best chain.
     fn connect(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) -> BlockId {
         let mut others = self.peers.clone();
         others.remove(from);
@@ -58,7 +61,7 @@ impl Nakamoto {
             }
             self.tree.insert(block.clone());
             cx.persist(Record::Block(block.clone()));
-            // A selfish miner does not forward the blocks of others.
+            // A selfish miner does not forward blocks that other miners have mined.
             if self.config.strategy != MiningStrategy::Selfish {
                 cx.multicast(others.clone(), Message::Block(block));
             }
@@ -69,7 +72,8 @@ impl Nakamoto {
         tip
     }
 
-    /// Restores a block from disk. Blocks are read in their order of arrival, so ties still go to the first one seen.
+    /// Restores a block from disk. Blocks are restored in the order in which they originally arrived, so if two chains
+    /// have equal work, the node still prefers the chain that it saw first.
     pub(super) fn restore_block(&mut self, block: Rc<Block>) {
         // Validate the block again, because the node may have restarted with different validation rules.
         if !self.accepts(&block) {

@@ -16,9 +16,10 @@
 //! abandoned, and its payments return to the mempool. A payee therefore waits until enough blocks confirm a payment
 //! (`confirmations`) before it ships the goods.
 //!
-//! An attacker (role `thief`) makes a payment, and mines a secret chain that pays the same coin back to the attacker.
-//! It publishes that chain once it has the goods and more work than the public chain. A selfish miner withholds blocks,
-//! so that other miners waste their work.
+//! A double-spending attacker (role `thief`) makes a payment, and then mines a secret chain in which it pays the same
+//! coin to itself. It publishes the secret chain once it has received the goods and that chain has more work than the
+//! public chain. Another kind of attacker, the selfish miner, withholds its blocks so that other miners waste their
+//! work.
 //!
 //! # Assumptions
 //!
@@ -28,13 +29,14 @@
 //!
 //! # Differences from the paper
 //!
-//! * All coins exist from the start, and each is spent only once: a payee does not pass it on. There is no block
-//!   reward; a miner's share of the blocks stands in for its revenue.
-//! * Mining times are drawn at random instead of searching for a hash. A block's ID is still the hash of its content.
-//! * The difficulty is computed from the exact time that the last `retarget` blocks took. Bitcoin uses a window of
-//!   2,016 blocks, and omits one of them.
-//! * An attacker needs strictly more work than the public chain, because nodes keep the chain that they saw first. It
-//!   gives up when it is `gives_up` blocks behind.
+//! * All coins exist from the start. Each coin is spent only once, so a payee never spends the coins that it receives.
+//!   There is no block reward. Instead, a miner's revenue is measured as its share of the blocks.
+//! * Miners do not actually search for a hash. The time needed to mine a block is chosen at random instead. A block's
+//!   ID is still the hash of its content.
+//! * The difficulty is computed from the exact time taken to mine the last `retarget` blocks. Bitcoin uses a window of
+//!   2,016 blocks, but only measures the time taken by 2,015 of them.
+//! * An attacker's chain needs strictly more work than the public chain, because in a tie, nodes keep the chain that
+//!   they saw first. The attacker gives up when it falls `gives_up` blocks behind.
 //!
 //! # Read first
 //!
@@ -100,7 +102,8 @@ pub struct Nakamoto {
     orphans: BTreeMap<BlockId, Rc<Block>>,
     /// The blocks that this node has rejected.
     refused: BTreeSet<BlockId>,
-    /// The payments that are not yet on this node's chain. Only the first payment of each coin is kept.
+    /// The payments that are not yet on this node's chain. If several payments spend the same coin, only the first is
+    /// kept.
     mempool: BTreeMap<Coin, Payment>,
     wallet: Wallet,
     secret: Option<PrivateChain>,

@@ -9,8 +9,8 @@ use super::wire::{Message, Record, Timer};
 use super::{MiningStrategy, Nakamoto};
 
 impl Nakamoto {
-    /// Sets a random timer for finding the next block. Mining is memoryless, so a miner loses nothing by restarting on
-    /// a different parent.
+    /// Sets a timer with a random delay, which represents the time needed to mine the next block. Mining is memoryless,
+    /// so a miner loses no progress when it starts over on a different parent block.
     pub(super) fn mine(&self, cx: &mut Context<Self>) {
         if self.config.hash_power.is_never() {
             return;

@@ -9,29 +9,31 @@
 //!
 //! # How it works
 //!
-//! A *proposer* begins a *ballot*, and asks the *acceptors* to promise that they will accept
-//! nothing in a lower one. Each promise contains the proposal that the acceptor accepted last. When
-//! a majority has promised, the proposer asks all acceptors to accept a value: the one accepted in
-//! the highest ballot among the promises, or its own if there is none (`proposer`). An acceptor
-//! accepts, unless it has promised a higher ballot meanwhile (`acceptor`). A value that a majority
-//! has accepted in one ballot is *chosen*: any later majority shares an acceptor with that one, so
-//! every later proposer learns of the value, and proposes it again. Acceptors announce their
-//! acceptances to the *learners*, which count them (`learner`).
+//! A *proposer* starts a *ballot* by asking the *acceptors* to promise not to accept any proposal from a lower ballot.
+//! Each promise includes the last proposal that the acceptor accepted. Once a majority has promised, the proposer asks
+//! all acceptors to accept a value (module `proposer`). It must use the value from the highest-ballot proposal in the
+//! promises, and may only use its own value if they contain no proposal. An acceptor accepts the value unless it has
+//! since promised a higher ballot (module `acceptor`).
+//!
+//! A value is *chosen* once a majority has accepted it in the same ballot. Any two majorities share an acceptor, so
+//! every later proposer learns of the chosen value and proposes it again. Acceptors report each acceptance to the
+//! *learners*, which count the acceptances (module `learner`).
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart; they are not Byzantine. Messages are lost, delayed, duplicated and
-//! reordered. Timing matters for progress only.
+//! Nodes may crash and restart, but are not Byzantine. Messages may be lost, delayed, duplicated and reordered. Timing
+//! affects only progress, never safety.
 //!
 //! # Differences from the paper
 //!
-//! * An acceptor that refuses a request replies with the ballot that it has promised, so that a
-//!   proposer far behind need not try every ballot in between.
-//! * There is no distinguished proposer: a proposer that is refused begins again after a random
-//!   pause.
+//! * When an acceptor refuses a request, it replies with the ballot that it has promised. A proposer whose ballot is
+//!   much lower can then skip ahead instead of trying every ballot in between.
+//! * No single proposer is elected as leader. Instead, a proposer whose ballot is refused tries again after a random
+//!   delay.
 //! * An acceptor also reports its acceptance to the proposer, even if the proposer is not a learner.
-//! * A learner that does not know the chosen value asks the proposers. If a proposer does not know it either, it starts
-//!   a ballot without a value of its own (§2.3 leaves the details open).
+//! * A learner that does not know the chosen value asks the proposers for it. If a proposer does not know the value
+//!   either, it starts a ballot just to discover it, without proposing a value of its own. The paper (§2.3) does not
+//!   specify these details.
 //! * A node handles messages to itself immediately.
 //!
 //! # Read first
@@ -87,7 +89,7 @@ pub struct Paxos {
 
     /// The last round that the proposer used. It is persisted before the ballot is sent.
     last_round_used: u32,
-    /// The highest ballot reported in a refusal.
+    /// The highest ballot that an acceptor has reported when refusing a request from this proposer.
     preempted_by: Option<Ballot>,
     /// The proposer's current ballot.
     attempt: Option<BallotAttempt>,
@@ -223,7 +225,7 @@ impl Protocol for Paxos {
 
 /// Helpers shared by all roles.
 impl Paxos {
-    /// Sends to one node, which may be this one.
+    /// Sends a message to `to`. If `to` is this node, the message is handled immediately.
     fn send(&mut self, cx: &mut Context<Self>, to: NodeId, message: Message) {
         if to == self.me {
             self.on_message(cx, to, message);
@@ -232,7 +234,7 @@ impl Paxos {
         }
     }
 
-    /// Sends to several nodes, which may include this one.
+    /// Sends a message to every node in `to`. If this node is among them, it handles its own copy immediately.
     fn multicast(&mut self, cx: &mut Context<Self>, mut to: NodeSet, message: Message) {
         let includes_self = to.remove(self.me);
         if !to.is_empty() {

@@ -34,8 +34,8 @@ impl<M: Machine> Pbft<M> {
         if status.stable > self.state.executed() {
             return cx.send(from, Message::Fetch);
         }
-        // Retransmit only if the sender's status has not changed. While it is making progress, the messages that it
-        // lacks may simply be in flight.
+        // Only retransmit if the sender reports the same status as last time. If the sender is still making progress,
+        // the messages that it is missing may simply be in flight.
         if is_stuck {
             self.retransmit(cx, from, status);
         }
@@ -65,7 +65,8 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Handles a commit certificate, which is valid regardless of its sender and view.
+    /// Handles a commit certificate. A certificate proves that a batch was committed, no matter which replica sent it
+    /// or which view it comes from.
     pub(super) fn on_committed(
         &mut self,
         cx: &mut Context<Self>,

@@ -137,7 +137,7 @@ impl Invariant<Percolator> for FirstCommitterWins {
     }
 }
 
-/// `unlocked`: at some point, no key is locked.
+/// `unlocked`: eventually, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<Timestamp>,

@@ -1,4 +1,5 @@
-//! The coordinator, which divides queries into tasks and selects one output per task.
+//! The coordinator, which divides queries into tasks. A task may be executed more than once, so the coordinator also
+//! selects which attempt's output to use.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
@@ -28,7 +29,7 @@ struct QueryState {
     rows: u32,
     run: ExecutionId,
     tasks: Vec<TaskState>,
-    /// The number of tasks without an output.
+    /// The number of tasks for which no output has been selected yet.
     open: usize,
     total: Option<QueryResult>,
 }
@@ -57,7 +58,8 @@ impl Coordinator {
         if let Some(query) =
             self.queries.get(&id.client).filter(|query| query.id.number >= id.number)
         {
-            // A retry, or a delayed duplicate of an earlier request.
+            // This is a retry or a delayed duplicate, so do not start a new query. If it is for the client's latest
+            // query and the result is known, send the result again.
             if let Some(total) = query.total.filter(|_| query.id == id) {
                 cx.reply(id, total);
             }
@@ -81,7 +83,8 @@ impl Coordinator {
         }
     }
 
-    /// Returns the query that `run` is executing, unless it has finished or been restarted.
+    /// Returns the query whose current execution has the ID `run`. Returns `None` if that query has finished or has
+    /// been restarted with a new ID.
     fn open(&mut self, run: ExecutionId) -> Option<&mut QueryState> {
         self.queries.get_mut(&run.client).filter(|query| query.run == run && query.total.is_none())
     }
@@ -139,7 +142,8 @@ impl Coordinator {
         }
     }
 
-    /// Asks the exchange to sum the selected outputs, and sets a retry timer.
+    /// Asks the exchange node, which stores the tasks' outputs, to add up the selected outputs. Also sets a timer to
+    /// retry the request.
     pub(super) fn collect(&mut self, cx: &mut Cx, run: ExecutionId) {
         let patience = self.config.patience;
         let Some(query) = self.open(run) else { return };

@@ -11,7 +11,8 @@ use super::{Config, QuorumStore};
 pub struct WriteQuorumDurability {
     quorum: usize,
     disks: Vec<DiskModel>,
-    /// The request number, key and version of each client's latest write that has been assigned a version.
+    /// For each client, the most recent write to which a version has been assigned, stored as (request number, key,
+    /// version).
     chosen: SortedMap<ClientId, (u32, Key, Version)>,
 }
 
@@ -39,7 +40,8 @@ impl Invariant<QuorumStore> for WriteQuorumDurability {
         if let Some(state) = step.state
             && disk.incarnation != Some(step.incarnation)
         {
-            // The node has just started, so its copies are exactly what it recovered from disk.
+            // The node has just started, so the values in its memory are exactly what it recovered from disk. Rebuild
+            // the disk model from them.
             let durable = state.copies().iter().map(|(&key, stored)| (key, stored.version));
             let (incarnation, buffered) = (Some(step.incarnation), Vec::new());
             *disk = DiskModel { incarnation, durable: durable.collect(), buffered };
@@ -91,8 +93,8 @@ impl Invariant<QuorumStore> for WriteQuorumDurability {
 pub struct NoStaleReads {
     /// The newest version of each key that a client received.
     answered: BTreeMap<Key, Version>,
-    /// For each client, the number of its latest request, and the newest version that any client had received when the
-    /// coordinator started that request.
+    /// Maps each client to the number of its latest request and the oldest version that this request may return. That
+    /// version is the newest that any client had received when the coordinator started the request.
     asked: SortedMap<ClientId, (u32, Option<Version>)>,
 }
 

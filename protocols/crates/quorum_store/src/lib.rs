@@ -14,17 +14,18 @@
 //! that assigned it. The node that receives a request acts as the *coordinator*. It queries all nodes, waits for a read
 //! quorum, and picks the newest version:
 //!
-//! * A write gets a higher version, and is acknowledged when a write quorum has it on disk.
-//! * A read returns that version, but only after a write quorum has stored it. Otherwise the next read could reach
-//!   different nodes and return an older version.
+//! * For a write, the coordinator assigns a version higher than the newest version that it found. It acknowledges the
+//!   write once a write quorum has stored it on disk.
+//! * For a read, the coordinator returns the value with the newest version, but only after a write quorum has stored
+//!   it. Otherwise the next read could reach different nodes and return an older version.
 //!
 //! Every read quorum overlaps every write quorum, so a read always finds the newest acknowledged version. A replica
 //! never replaces a version with an older one, so delayed and duplicated messages are harmless.
 //!
-//! A coordinator stores a write's version on disk before sending it. After a crash, it therefore never reuses the
-//! version for another value, and it recognises retries of the write. Other nodes have no record of the request, so the
-//! client [retries at the same node](sim_protocol_parts::client::StickyClient). Nodes resend lost messages only when
-//! the client retries.
+//! A coordinator stores a write's version on disk before sending the write to the replicas. This ensures that, even
+//! after a crash, it recognises retries of the write and never reuses the version for another value. Other nodes have
+//! no record of the request, so the client [retries at the same node](sim_protocol_parts::client::StickyClient). Nodes
+//! resend lost messages only when the client retries.
 //!
 //! Each node periodically sends all of its copies to a peer (*anti-entropy*), so that nodes that were unreachable
 //! receive the writes that they missed.
@@ -38,13 +39,13 @@
 //!
 //! * As in Dynamo, requests are coordinated by nodes rather than clients. Unlike in the paper, crashed nodes can
 //!   restart.
-//! * A read skips the second phase if a write quorum already has its result.
+//! * A read skips the write-back phase if a write quorum already stores the version that it is about to return.
 //! * A deleted key keeps its version forever, as a tombstone.
 //! * Dynamo keeps concurrent values as siblings for the client to merge, and uses fallback nodes when replicas are
 //!   unreachable (hinted handoff). Here the higher version always wins, there is no handoff, and the consistency level
 //!   applies to the whole store rather than to each request.
-//! * Compare-and-set is not supported. It would solve consensus, which is impossible under this store's assumptions
-//!   (Herlihy 1991).
+//! * Compare-and-set is not supported. It could be used to solve consensus, and consensus is impossible under this
+//!   store's assumptions (Herlihy 1991).
 //!
 //! # Read first
 //!

@@ -8,8 +8,8 @@ use super::wire::Message;
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Handles `AppendEntries`. If the log contains `previous`, it is made to match the leader's up to the last new
-    /// entry.
+    /// Handles an `AppendEntries` message. If this node's log contains the entry `previous`, updates the log so that it
+    /// matches the leader's log up to the last entry in the message.
     pub(super) fn on_append_entries(
         &mut self,
         cx: &mut Context<Self>,
@@ -44,11 +44,13 @@ impl<M: Machine> Raft<M> {
         self.commit_up_to(cx, self.known_to_be_committed(commit, matched));
     }
 
-    /// Accepts `leader` as the leader of `term` if possible. Returns whether its message should be processed.
+    /// Tries to become a follower of `leader` in `term`. Returns `true` if the caller should go on to process the
+    /// leader's message.
     #[inline]
     pub(super) fn follow(&mut self, cx: &mut Context<Self>, leader: NodeId, term: Term) -> bool {
         if term < self.term {
-            // A deposed leader learns the later term from this reply (§5.1).
+            // Reject the message and include the current term, so that the sender learns that it is no longer the
+            // leader (§5.1).
             let conflict = EntryId::default();
             cx.send(leader, Message::Rejected { term: self.term, conflict });
             return false;
@@ -62,7 +64,8 @@ impl<M: Machine> Raft<M> {
         true
     }
 
-    /// Appends those of `entries` that the log lacks, first truncating the log at any conflict.
+    /// Appends any of `entries` that are not already in the log. If an existing entry conflicts with a new entry, the
+    /// log is first truncated at that point.
     pub(super) fn merge(
         &mut self,
         cx: &mut Context<Self>,
@@ -87,8 +90,9 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Returns a hint for where the leader should retry: the first entry with the same term as the one at `index`, or
-    /// term 0 and the next free index if the log is too short.
+    /// Returns a hint that tells the leader where to retry after a mismatch at `index`. If the log has an entry at
+    /// `index`, the hint is the first entry of that entry's term. If the log is too short, the hint has term 0 and the
+    /// next free index.
     fn conflict_at(&self, index: Index) -> EntryId {
         match self.log.entry(index) {
             Some(own) => EntryId { term: own.term, index: self.log.first_of(own.term) },

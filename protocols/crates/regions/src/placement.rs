@@ -7,16 +7,17 @@ use super::{Config, ShardId};
 /// Maps nodes and shards to regions. Rows are assigned to regions round-robin.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct RegionMap {
-    /// The region of each node. A node without one still stores replicas, but is never an initial leaseholder and does
-    /// not count towards any region.
+    /// The region of each node. A node that has no region still stores replicas. However, it is never chosen as an
+    /// initial leaseholder, and its replicas do not count towards any region.
     of: Rc<[Option<u32>]>,
     regions: u32,
-    /// The number of regions, counted from the first, whose rows are pinned.
+    /// The number of pinned regions. A row whose home region is in `0..pinned` may only be stored in that region.
     pinned: u32,
 }
 
 impl RegionMap {
-    /// Reads the nodes' regions from the cluster, or assigns them round-robin if it specifies none.
+    /// Builds the map from the regions specified in `cluster`. If no regions are specified, assigns the nodes to
+    /// regions round-robin.
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let nodes = (0..cluster.size()).map(NodeId);
         let named: Vec<Option<u16>> = nodes.map(|node| cluster.region(node)).collect();
@@ -67,15 +68,17 @@ impl RegionMap {
         nodes.find(|(_, of)| **of == Some(region)).expect("a region has nodes").0
     }
 
-    /// Returns the smallest number of nodes that can commit a write: a majority of the cluster, or of a pinned region.
+    /// Returns the smallest number of nodes that can commit a write. This is a majority of the smallest pinned region,
+    /// or a majority of the whole cluster if no region is pinned.
     pub(super) fn quorum(&self) -> usize {
         let pinned = (0..self.regions.min(self.pinned)).map(Some);
         let sizes = pinned.map(|region| self.of.iter().filter(|of| **of == region).count());
         sizes.chain([self.of.len()]).min().map_or(0, |size| size / 2 + 1)
     }
 
-    /// Returns the length of the log prefix that is stored in at least two regions, given each node's log length. A
-    /// cluster with a single region has no such requirement, so the result is then `u64::MAX`.
+    /// Given each node's log length, returns the length of the longest log prefix that is stored in at least two
+    /// regions. Returns `u64::MAX` if the cluster has only one region, because replication to a second region is not
+    /// required in that case.
     pub(super) fn length_in_two_regions(
         &self,
         lengths: impl IntoIterator<Item = (NodeId, u64)>,
@@ -83,7 +86,7 @@ impl RegionMap {
         if self.regions == 1 {
             return u64::MAX;
         }
-        // Track the longest log, and the longest one outside its region.
+        // Find the region that has the longest log, and the length of the longest log in any other region.
         let (mut leading_region, mut longest, mut elsewhere) = (0, 0, 0);
         for (node, length) in lengths {
             let Some(region) = self.of[node.index()] else { continue };

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::wire::{Epoch, LogEnd, Record};
 
-/// A broker's log. Record epochs never decrease along it.
+/// A broker's log. The records are in non-decreasing order of epoch.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{records:?}")]
 pub struct Log {
@@ -22,15 +22,15 @@ impl Log {
         self.end_at(self.records.len() as u64)
     }
 
-    /// Returns the end of the prefix that consists of the first `offset` records.
+    /// Returns the end position that the log would have if it contained only its first `offset` records.
     #[must_use]
     pub fn end_at(&self, offset: u64) -> LogEnd {
         let last = offset.checked_sub(1).and_then(|last| self.get(last));
         LogEnd { offset, epoch: last.map_or(Epoch(0), |record| record.epoch) }
     }
 
-    /// Returns the end of the records from `epoch` and earlier. The result has an earlier epoch if the log has no
-    /// record from `epoch` itself.
+    /// Returns the position just after the last record whose epoch is at most `epoch`. If the log has no record from
+    /// `epoch` itself, the returned position has an earlier epoch.
     #[must_use]
     pub fn end_of(&self, epoch: Epoch) -> LogEnd {
         self.end_at(self.records.partition_point(|record| record.epoch <= epoch) as u64)
@@ -49,7 +49,7 @@ impl Log {
         self.records.get(row..).unwrap_or_default()
     }
 
-    /// The offset of the record that a request appended.
+    /// Returns the offset of the record that was appended for request `id`, if any.
     #[must_use]
     pub fn find(&self, id: RequestId) -> Option<u64> {
         self.offsets.get(&id).copied()
@@ -69,8 +69,8 @@ impl Log {
         self.records.push(record);
     }
 
-    /// Removes all records at or after `offset`. If `forgets` is set, their requests are no longer recognised as
-    /// retries.
+    /// Removes all records at or after `offset`. If `forgets` is set, their request IDs are removed too, so a retry of
+    /// any of those requests is treated as a new request.
     pub(super) fn truncate(&mut self, offset: u64, forgets: bool) {
         let row = usize::try_from(offset).unwrap_or(usize::MAX).min(self.records.len());
         for record in self.records.drain(row..).filter(|_| forgets) {

@@ -18,7 +18,8 @@ impl Broker {
 
 /// Rules for serving clients.
 impl Broker {
-    /// Returns the existing offset of a retried request, so that its record is not appended twice (KIP-98).
+    /// If the request is a retry and its record is already in the log, returns the offset of that record. This prevents
+    /// the record from being appended twice (KIP-98).
     #[track_caller]
     pub(super) fn known(&self, cx: &mut Context<ReplicatedLog>, id: RequestId) -> Option<u64> {
         let known = self.log.find(id);
@@ -28,7 +29,8 @@ impl Broker {
         known.filter(|_| !self.has_flaw(Flaw::AppendsAgain))
     }
 
-    /// Consumers may read only committed records, because the next leader may lack the others.
+    /// Returns the offset up to which consumers may read. They may only read committed records, because uncommitted
+    /// records may be missing from the next leader's log.
     pub(super) fn readable(&self) -> u64 {
         if !self.has_flaw(Flaw::ReadsUncommitted) {
             self.high_watermark
@@ -45,8 +47,8 @@ impl Broker {
         offset.saturating_sub(u64::from(self.has_flaw(Flaw::ReadsTheOneBefore)))
     }
 
-    /// A broker forgets the request IDs of truncated records. Otherwise, a retrying producer would get the offset of a
-    /// record that no longer exists.
+    /// Returns whether the broker discards the request IDs of records that it truncates. If it kept them, a producer
+    /// that retries would be given the offset of a record that no longer exists.
     pub(super) fn forgets_removed(&self) -> bool {
         !self.has_flaw(Flaw::RemembersTheRemoved)
     }
@@ -54,8 +56,9 @@ impl Broker {
 
 /// Rules for followers.
 impl Broker {
-    /// A new follower keeps its log until the leader reports a divergence. Its own high watermark lags, so records
-    /// above it may already be committed (KIP-101).
+    /// Called when the broker becomes a follower. The broker must keep its whole log until the leader reports that
+    /// their logs diverge. Truncating to the local high watermark is unsafe, because that value lags behind the
+    /// leader's and records above it may already be committed (KIP-101).
     #[track_caller]
     pub(super) fn begin_to_follow(&mut self, cx: &mut Context<ReplicatedLog>) {
         if self.has_flaw(Flaw::TruncatesToHighWatermark) {
@@ -63,13 +66,14 @@ impl Broker {
         }
     }
 
-    /// Fetched records must start exactly at the end of the log. Anything else would create duplicates or a gap.
+    /// Returns whether the fetched records start exactly at the end of the local log. Appending records that start
+    /// anywhere else would create duplicates or a gap.
     pub(super) fn starts_at_log_end(&self, after: u64) -> bool {
         after == self.log.end().offset || self.has_flaw(Flaw::AppendsLateRecords)
     }
 
-    /// Fetched records are flushed before the next fetch acknowledges them, because this follower may crash and then
-    /// become leader.
+    /// Flushes the fetched records to disk before the next fetch request acknowledges them. Otherwise this follower
+    /// could lose acknowledged records in a crash and then become leader.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<ReplicatedLog>) {
         if !self.has_flaw(Flaw::FetchesUnflushed) {
@@ -80,26 +84,29 @@ impl Broker {
 
 /// Rules for leaders.
 impl Broker {
-    /// A follower's log is a prefix of this one if its last epoch exists here and extends at least as far. Comparing
-    /// only offsets would let the follower keep records from an epoch that this log lacks (KIP-279).
+    /// Returns whether a follower's log is a prefix of the leader's log. This is the case if the leader's log contains
+    /// the follower's last epoch, and that epoch extends at least as far on the leader. Comparing only offsets would
+    /// let the follower keep records from an epoch that the leader does not have (KIP-279).
     pub(super) fn agrees(&self, shared: LogEnd, theirs: LogEnd) -> bool {
         let has_epoch = shared.epoch == theirs.epoch || self.has_flaw(Flaw::ComparesOffsetsAlone);
         has_epoch && theirs.offset <= shared.offset
     }
 
-    /// A fetch from a diverged follower is not an acknowledgement, because the follower is about to truncate its log
-    /// (KAFKA-13141).
+    /// Returns whether a fetch request counts as an acknowledgement. It does not count if the follower's log has
+    /// diverged, because that follower is about to truncate its log (KAFKA-13141).
     pub(super) fn counts(&self, agrees: bool) -> bool {
         agrees || self.has_flaw(Flaw::CountsDiverged)
     }
 
-    /// A record counts as replicated only when every in-sync follower has it, because any of them may become leader.
+    /// Returns the offset up to which the log is replicated. A record only counts as replicated once every in-sync
+    /// follower has it, because any of them may become leader.
     pub(super) fn replicated(&self, ends: impl Iterator<Item = u64>) -> Option<u64> {
         if !self.has_flaw(Flaw::OneFollowerSuffices) { ends.min() } else { ends.max() }
     }
 
     /// Returns the replicas that must store a record before it is committed. While an `AlterIsr` request is pending,
-    /// the controller could elect a leader from either the old or the new set, so both are required (KIP-497).
+    /// this is the union of the old and new in-sync sets, because the controller could elect a leader from either set
+    /// (KIP-497).
     pub(super) fn required_replicas(&self, leadership: &LeaderState) -> NodeSet {
         let mut replicas = self.state.isr.clone();
         let Some(requested) = &leadership.requested_isr else { return replicas };
@@ -111,23 +118,24 @@ impl Broker {
         }
     }
 
-    /// To join the in-sync replicas, a follower needs every record that the leader had when it was elected. Some of
-    /// those may be committed although they are above the high watermark (KAFKA-7128).
+    /// Returns whether a follower has caught up enough to join the in-sync replicas. Besides reaching the high
+    /// watermark, it must have every record that the leader had when it was elected. Some of those records may be
+    /// committed even though they are above the high watermark (KAFKA-7128).
     pub(super) fn has_caught_up(&self, leadership: &LeaderState, follower_end: u64) -> bool {
         let has_all = follower_end >= leadership.start || self.has_flaw(Flaw::JoinsAtHighWatermark);
         has_all && follower_end >= self.high_watermark
     }
 
-    /// A lagging follower is removed from the in-sync replicas. It may be permanently down, which would block all
-    /// commits.
+    /// Returns whether the leader removes lagging followers from the in-sync replicas. If it did not, a follower that
+    /// is permanently down would block all commits.
     pub(super) fn removes_lagging_followers(&self) -> bool {
         !self.has_flaw(Flaw::WaitsForTheSlow)
     }
 }
 
 impl Controller {
-    /// The controller persists its state before announcing it. Otherwise, it could assign the same epoch to another
-    /// leader after a crash.
+    /// Persists the controller's state before that state is announced. Otherwise, the controller could crash and then
+    /// assign the same epoch to a different leader.
     #[track_caller]
     pub(super) fn store(&self, cx: &mut Context<ReplicatedLog>) {
         let state = DiskRecord::LeaderAndIsr(self.state.clone());

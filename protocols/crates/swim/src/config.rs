@@ -9,9 +9,9 @@ use super::Flaw;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// How often a member pings another.
+    /// How often a member pings one of its peers.
     pub period: Duration,
-    /// How long to wait for an acknowledgement before requesting indirect pings. Those must also fit within the period.
+    /// How long to wait for an acknowledgement before requesting indirect pings, which must finish in the same period.
     pub timeout: Duration,
     /// The number of peers that are asked to ping an unresponsive member: `k` in the paper.
     pub helpers: u32,

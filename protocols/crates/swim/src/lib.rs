@@ -2,10 +2,11 @@
 //!
 //! # Guarantees
 //!
-//! Every crashed member is eventually declared dead by all others (*completeness*). No failure detector can also be
-//! always accurate when messages are lost or delayed, so a running member may be declared dead temporarily. It is first
-//! given time to refute the suspicion, and can still refute the declaration afterwards (*eventual accuracy*). Neither
-//! the message load per member nor the detection time depends on the size of the group.
+//! Every crashed member is eventually declared dead by all other members (*completeness*). When messages can be lost or
+//! delayed, no failure detector can be both complete and always accurate, so a running member may be declared dead
+//! temporarily. Such a member is first given time to prove that it is alive, and can still do so after it has been
+//! declared dead (*eventual accuracy*). Neither the message load per member nor the detection time depends on the size
+//! of the group.
 //!
 //! # How it works
 //!
@@ -13,13 +14,13 @@
 //! to ping that peer too, because the direct link may be at fault. If there is still no acknowledgement by the end of
 //! the period, it *suspects* the peer. A member that does not refute a suspicion in time is declared dead.
 //!
-//! Membership updates (*news*) are piggybacked on pings and acknowledgements, a few at a time. The least frequently
-//! sent updates go first, and each is sent O(log n) times.
+//! Membership updates (*news*) are piggybacked on pings and acknowledgements, a few at a time. The updates that have
+//! been sent the fewest times have priority, and each update is sent O(log n) times.
 //!
-//! Every update about a member refers to one of its *incarnations*. Only the member itself starts a new incarnation,
-//! when it learns that it is suspected or declared dead. The update with the later incarnation wins; within one
-//! incarnation, *dead* overrides *suspect*, which overrides *alive*. All members therefore converge on the same view,
-//! regardless of the order in which updates arrive.
+//! Every update about a member carries an *incarnation* number. Only the member itself increases this number, which it
+//! does when it learns that it is suspected or declared dead. When two updates conflict, the update with the higher
+//! incarnation wins. If the incarnations are equal, *dead* overrides *suspect*, which overrides *alive*. All members
+//! therefore converge on the same view, regardless of the order in which updates arrive.
 //!
 //! # Assumptions
 //!
@@ -29,10 +30,11 @@
 //!
 //! # Differences from the paper
 //!
-//! * In the paper, being declared dead is final, and a restarted member needs a new ID. Here a later incarnation
-//!   overrides it, as in production implementations.
-//! * A member cycles through its peers with a random start and stride, because a shuffled list would need memory for
-//!   every pair of members. Either way, a crash is detected within `2n − 1` periods (§4.3).
+//! * In the paper, a member that is declared dead stays dead, and needs a new ID when it restarts. Here, as in
+//!   production implementations, the member can rejoin with a higher incarnation number.
+//! * The paper has each member probe its peers in the order of a shuffled list, which needs memory for every pair of
+//!   members. Here, a member cycles through its peers using a random starting point and stride. Both methods detect a
+//!   crash within `2n − 1` periods (§4.3).
 //! * A message to a member that is suspected or declared dead always includes that status, so that the member can
 //!   refute it (Dadgar et al. 2018).
 //!

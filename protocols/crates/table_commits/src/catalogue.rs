@@ -34,11 +34,12 @@ impl Catalogue {
 
     fn swap(&mut self, cx: &mut Cx, from: NodeId, attempt: AttemptId, mut snapshot: Snapshot) {
         match self.committed.output(attempt.id) {
-            // A duplicate of a commit that succeeded.
+            // This is a duplicate of a commit request that already succeeded, so send the confirmation again.
             Some(committed) if *committed == attempt => {
                 return cx.send(from, Message::Committed(attempt));
             }
-            // The client has since committed a newer request, so this attempt's outcome is no longer known.
+            // Ignore the request. The client has since committed a newer request, so the outcome of this attempt is no
+            // longer stored.
             None if self.committed.is_past(attempt.id) => return,
             _ => {}
         }

@@ -22,14 +22,16 @@ pub(super) struct Replica {
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct LeaderState {
-    /// The commit index up to which outcomes have been sent.
+    /// The leader has sent out the outcomes of all committed log entries up to this index.
     seen: Index,
     /// Each client's latest request that still awaits a reply.
     awaited: SortedMap<ClientId, RequestId>,
-    /// The transactions whose outcome another shard is waiting for, with the node to notify. Keyed by first account.
+    /// The transactions for which another shard is waiting to hear the outcome, each paired with the node to notify.
+    /// The map is keyed by the first of the transaction's two accounts.
     awaiting_decision: SortedMap<Key, (PreparedTransaction, NodeId)>,
-    /// For each account, the lock sequence number of the last transaction that was forwarded to the other account's
-    /// shard. This prevents sending a transaction twice.
+    /// For each account, identifies the last transaction that was forwarded to the shard holding that transaction's
+    /// second account. The value is the sequence number of the transaction's lock. It is used to avoid sending a
+    /// transaction twice.
     sent: SortedMap<Key, u64>,
 }
 
@@ -48,7 +50,8 @@ impl Replica {
         let raft = sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: Delay::Uniform { from, to },
-            // Keeps a partitioned region from deposing the leader when it reconnects.
+            // Enable pre-vote, so that a node in a region that was cut off does not force the leader to step down when
+            // it reconnects.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
             ..sim_raft::Config::default()
@@ -124,7 +127,7 @@ impl Replica {
         self.answer(cx);
     }
 
-    /// Handles the outcome decided by the second account's shard.
+    /// Handles the outcome of a transaction, as decided by the shard that holds the transaction's second account.
     pub(super) fn on_decided(
         &mut self,
         cx: &mut Context<BankNode>,
@@ -136,7 +139,8 @@ impl Replica {
         }
     }
 
-    /// The prepared transactions that this leader has not sent to their second shards yet.
+    /// Returns the prepared transactions that still need to be sent to the shard holding their second account, and
+    /// marks them as sent.
     pub(super) fn take_unsent(&mut self) -> Vec<PreparedTransaction> {
         let Some(leadership) = &mut self.leadership else { return Vec::new() };
         let prepared = self.raft.machine().prepared().copied();
@@ -148,7 +152,8 @@ impl Replica {
             .collect()
     }
 
-    /// Marks all prepared transactions for resending, in case a message was lost or its receiver was deposed.
+    /// Marks all prepared transactions to be sent again, in case a message was lost or the node that received it is no
+    /// longer its shard's leader.
     pub(super) fn resend(&mut self) {
         if let Some(leadership) = &mut self.leadership {
             leadership.sent.clear();
@@ -162,7 +167,7 @@ impl Replica {
         });
     }
 
-    /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
+    /// Calls `run` on this replica's Raft instance, and then processes any log entries that were applied as a result.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<BankNode>,

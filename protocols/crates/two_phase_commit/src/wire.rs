@@ -14,7 +14,8 @@ pub enum Outcome {
     Aborted,
 }
 
-/// A request for a transaction across the given participants. `Debug` prints it in script syntax.
+/// A request to run a transaction across the given participants. Its `Debug` output uses the same syntax as a
+/// scenario's client script.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("transaction {}", _0.iter().format(","))]
 pub struct Request(pub NodeSet);
@@ -25,12 +26,12 @@ pub enum Message {
     /// The coordinator asks a participant to vote on a transaction.
     #[debug("Prepare({_0})")]
     Prepare(RequestId),
-    /// A participant's vote. A repeated yes vote is a query for the decision.
+    /// A participant's vote. A participant that voted yes resends its vote to ask the coordinator for the decision.
     #[debug("Vote({id}, {})", if *yes { "yes" } else { "no" })]
     Vote {
         /// The ID of the transaction being voted on.
         id: RequestId,
-        /// Whether the participant can commit it.
+        /// Whether the participant is able to commit the transaction.
         yes: bool,
     },
     /// The coordinator announces the outcome of a transaction.
@@ -41,7 +42,7 @@ pub enum Message {
         /// Whether the transaction commits or aborts.
         outcome: Outcome,
     },
-    /// A participant has committed, and will not ask about the transaction any more.
+    /// A participant confirms that it has committed the transaction, and will not ask for the decision again.
     #[debug("Acknowledge({_0})")]
     Acknowledge(RequestId),
 }

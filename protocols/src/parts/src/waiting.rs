@@ -2,7 +2,8 @@
 
 use crate::prelude::*;
 
-/// Tracks which nodes are blocked and what each is waiting for. If none is blocked, it records since when.
+/// Tracks which nodes are blocked and what each is waiting for. While no node is blocked, it also records how long that
+/// has been the case.
 #[derive(Clone, Hash, Debug)]
 pub struct BlockedNodeTracker<W> {
     nodes: SortedMap<NodeId, W>,
@@ -30,8 +31,8 @@ impl<W> BlockedNodeTracker<W> {
         self.see(time, node, None);
     }
 
-    /// Returns the time since which no node has been waiting. Returns `None` if a node is waiting or none has been
-    /// observed yet.
+    /// Returns the start of the current period in which no node has been waiting. Returns `None` if a node is waiting
+    /// now, or if no node has been observed yet.
     pub const fn nobody_since(&self) -> Option<Time> {
         self.since
     }

@@ -1,9 +1,11 @@
 //! Infers the initial values of registers.
 //!
-//! Few tests record initial values, and most databases do not start empty. A value must be the initial one if it is
-//! read before any write of it has been invoked. Failed writes count, because their values may have been read anyway.
-//! Failed compare-and-sets do not, because they usually failed their comparison. If several values are possible, each
-//! is tried.
+//! Few tests record the initial values of their registers, and most databases do not start empty. If a read returns a
+//! value before any write of that value has been invoked, it must be the initial value. If several initial values are
+//! possible, each is tried in turn.
+//!
+//! For this purpose, a failed write still counts as a write, because its value may have been read anyway. A failed
+//! compare-and-set does not count, because it usually means that the comparison failed and nothing was written.
 
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
@@ -34,7 +36,8 @@ struct EarlyRead {
 }
 
 impl InitialValues {
-    /// Uses the value that the user specified, or else infers values from the reads.
+    /// Determines the initial values of the registers. Uses `specified` if the user provided it, and otherwise infers
+    /// the values from the reads in the history.
     pub(crate) fn of(recorded: &RecordedHistory, model: Model, specified: Option<Symbol>) -> Self {
         let initial = Self { specified, ..Self::default() };
         let is_open = match recorded.format {
@@ -57,8 +60,9 @@ impl InitialValues {
         if recorded.has_times { initial.infer_from_reads(recorded) } else { initial }
     }
 
-    /// Returns the non-empty initial values that the verdict assumes. Where no value was inferred here, the transaction
-    /// checker assumes one that was read but never written.
+    /// Returns the non-empty initial values that are assumed when the history is checked. If this module inferred no
+    /// value for a register, the transaction checker takes a value that was read but never written to be the initial
+    /// value.
     pub(crate) fn guesses(&self, recorded: &RecordedHistory) -> BTreeMap<Symbol, Symbol> {
         let mut written: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
         for_each_access(recorded, |_, access| {
@@ -124,7 +128,8 @@ impl InitialValues {
         for EarlyRead { register, value, returned } in &early {
             if written.get(&(*register, *value)).is_none_or(|invoked| returned < invoked) {
                 let known = self.known.entry(*register).or_insert(*value);
-                // Two different values cannot both be initial. If one of them is `nil`, prefer it.
+                // A register can only have one initial value. If the reads suggest two different values and one of them
+                // is `nil`, choose `nil`.
                 if *value == Symbol::NIL {
                     *known = *value;
                 }
@@ -139,11 +144,12 @@ impl InitialValues {
     }
 }
 
-/// Whether every register may have started as 0: some read returned 0, and no operation found a register empty.
+/// Returns whether it is plausible that every register started at 0. This is the case if some read returned 0 and no
+/// operation found a register empty.
 ///
-/// There is one exception. Jepsen's test of independent registers, which Maelstrom's `lin-kv` uses, starts from `nil`
-/// and writes small numbers. If such a history writes 0, then an initial 0 may be left over from an earlier run, so
-/// this returns `false`.
+/// The exception is Jepsen's independent-registers test, which Maelstrom's `lin-kv` workload uses. Its registers start
+/// as `nil`, and it writes small numbers. This function returns `false` if such a history contains a write of 0,
+/// because an apparent initial 0 could then be data left over from an earlier test run.
 pub(crate) fn may_be_zero(recorded: &RecordedHistory) -> bool {
     let (mut has_zero, mut has_nil) = (false, recorded.has_missing_keys);
     let mut may_be_left = false;

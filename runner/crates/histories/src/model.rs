@@ -54,7 +54,8 @@ impl Model {
         Self::Specified(ErasedSpecification::by::<S>())
     }
 
-    /// Returns whether this is a workload or user-defined model that supports every function that the history calls.
+    /// Returns whether this model supports every function that is called in `history`. Only workloads and user-defined
+    /// models are tested; the built-in data types always return `false`.
     #[must_use]
     pub fn describes(self, history: &RecordedHistory) -> bool {
         matches!(self, Self::Specified(specified) if specified.describes(history))
@@ -81,13 +82,15 @@ impl Model {
             .map(|info| Self::Specified(ErasedSpecification::of(info)))
     }
 
-    /// Describes a workload's guarantee. Returns `None` for a data type, whose consistency model can be chosen.
+    /// Returns a description of what a workload guarantees. Returns `None` if this model is a data type, because the
+    /// guarantee then depends on the consistency model that the user selects.
     #[must_use]
     pub fn promise(self) -> Option<&'static str> {
         self.workload_info().map(|info| info.promise)
     }
 
-    /// Whether the guarantee concerns only the final state, rather than every operation.
+    /// Returns whether this is a workload that only makes guarantees about the final state, rather than about every
+    /// operation.
     #[must_use]
     pub fn is_eventual(self) -> bool {
         self.workload_info().is_some_and(|info| info.is_eventual)
@@ -108,8 +111,8 @@ impl Model {
         Some(Self::Specified(ErasedSpecification::of(workload.workload_info())))
     }
 
-    /// Returns the variant of this model that can be checked for linearizability, such as `set` for `grow-only-set`, if
-    /// there is one. A model that is not a workload is returned unchanged.
+    /// Returns the counterpart of this workload that can be checked for linearizability, or `None` if there is none.
+    /// For example, the counterpart of `grow-only-set` is `set`. A model that is not a workload is returned unchanged.
     #[must_use]
     pub fn in_order(self) -> Option<Self> {
         let Some(info) = self.workload_info() else { return Some(self) };
@@ -139,7 +142,8 @@ impl Model {
         }
     }
 
-    /// Guesses the model from a function name. `read` is ambiguous, and maps to registers.
+    /// Guesses the model from the name of a function in the history. Several models have a `read` function; for that
+    /// name, this returns the register model.
     pub(crate) fn with_function(function: &str) -> Option<Self> {
         Some(match function {
             "read" | "write" | "cas" | "delete" => Self::CasRegister,
@@ -167,7 +171,7 @@ impl Model {
                 CallBody::One { function, .. } => history.symbols.show(function),
             };
             let model = match (function.as_str(), Self::with_function(&function)) {
-                // Both registers and sets have `read`, so keep looking.
+                // Both registers and sets have a `read` function, so look at further calls to tell them apart.
                 ("read", registers) => {
                     found = found.or(registers);
                     continue;

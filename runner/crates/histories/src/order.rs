@@ -1,5 +1,5 @@
-//! Determines the order of all invocations and returns. This can differ from the order in the file, which may be a
-//! concatenation of several clients' logs.
+//! Determines the order in which all invocations and returns happened. This can differ from their order in the history
+//! file, because the file may be a concatenation of several clients' logs.
 
 use super::Call;
 
@@ -31,7 +31,8 @@ impl EventOrder {
         self.events as u64
     }
 
-    /// If the whole history is on one line, replaces line numbers with event indexes and returns `true`.
+    /// Replaces the line numbers in `calls` with event indexes if the whole history is on a single line, where line
+    /// numbers would be useless. Returns whether they were replaced.
     pub(super) fn name_events(&self, calls: &mut [Call]) -> bool {
         let mut lines = calls.iter().flat_map(|call| call.lines).filter(|line| *line > 0);
         let first = lines.next();
@@ -49,9 +50,10 @@ impl EventOrder {
 
     /// Converts the calls' positions from file order to the order in which the events happened.
     ///
-    /// If every event has a unique index, the indexes decide. Otherwise concatenated logs are recognised by their
-    /// timestamps, which only decrease where a new log starts. If timestamps decrease more often than that, they come
-    /// from skewed clocks, and file order is more reliable.
+    /// If every event has a unique index, the events are sorted by index. Otherwise, they are sorted by timestamp if
+    /// the file looks like a concatenation of logs, meaning that the timestamp only decreases where a new log starts.
+    /// More frequent decreases indicate skewed clocks. In that case the file order is kept, because it is more
+    /// reliable.
     pub(super) fn sort(&self, calls: &mut [Call], processes: usize) {
         let is_whole = |values: &Vec<u64>| !values.is_empty() && values.len() == self.events;
         if is_whole(&self.indexes) {
@@ -70,8 +72,8 @@ impl EventOrder {
     }
 }
 
-/// Sorts all events by `key` and renumbers them. Invocations come first on ties, so tied operations count as
-/// concurrent.
+/// Sorts all events by `key` and renumbers them. When keys are equal, invocations are sorted before returns, so that
+/// the operations involved are treated as concurrent.
 pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     let mut events: Vec<(u64, bool, u64, usize)> = Vec::with_capacity(2 * calls.len());
     for (index, call) in calls.iter().enumerate() {

@@ -1,9 +1,10 @@
 //! A vDSO that provides `clock_gettime`. Without it, clock reads would be more than half of a Python or Go program's
 //! system calls.
 //!
-//! Before a thread runs, we write the time to a page in the guest. Each read adds 20 ns. Once that would reach the time
-//! of the thread's next system call, the function makes a real call instead. The clock therefore always increases, and
-//! busy-waiting on it advances the simulation.
+//! Before a thread runs, the simulator writes the current time to a page of the guest's memory. Each clock read then
+//! advances the reported time by 20 ns. When the reported time would reach the simulated time of the thread's next
+//! system call, `clock_gettime` falls back to making a system call. As a result, the clock always increases, and a
+//! program that busy-waits on the clock still advances the simulation.
 
 use syscalls::Sysno;
 
@@ -14,8 +15,8 @@ use crate::guest::Guest;
 use crate::scheduler::CALL_TIME;
 use crate::termination::{SyscallError, SyscallResult, Termination};
 
-/// The data page after the vDSO. It holds three words: `CLOCK_REALTIME`, `CLOCK_MONOTONIC`, and the time added by
-/// reads.
+/// The address of the data page that follows the vDSO. The page holds three words: `CLOCK_REALTIME`, `CLOCK_MONOTONIC`,
+/// and an offset that increases each time the guest reads the clock.
 const DATA: u64 = VDSO + PAGE;
 
 /// The offsets of the parts of the ELF file.
@@ -53,7 +54,7 @@ const CLOCK_GETTIME: &[u8] = &[
     0xc3,                                     //       ret
 ];
 
-/// Builds a minimal shared object that exports the function; see elf(5) and vdso(7).
+/// Builds a minimal shared object that exports `__vdso_clock_gettime`. See elf(5) and vdso(7).
 fn shared_object() -> StructBuilder {
     const NAME: &[u8] = b"\0__vdso_clock_gettime\0LINUX_2.6\0";
     let (version_name, version_hash, version_index) = (22, 0x03ae_75f6, 2);

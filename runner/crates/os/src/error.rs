@@ -14,7 +14,7 @@ pub enum Error {
     Limit(ResourceLimit),
 }
 
-/// A POSIX error. Each front end maps these to its own error numbers.
+/// A POSIX error. Each system call interface built on this crate maps these variants to its own error numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(missing_docs, reason = "POSIX defines them")]
 pub enum Errno {

@@ -1,5 +1,5 @@
-//! Open files whose I/O is implemented outside the [`Machine`], such as network sockets. The machine only tracks
-//! whether they are readable or writable, which is enough to give them descriptors and to poll them.
+//! Support for files whose I/O is implemented outside the [`Machine`], such as network sockets. The machine only tracks
+//! whether each file is readable or writable. That is enough to give the file a descriptor and to support polling.
 
 use crate::machine::{BOTH, KernelObject};
 use crate::{FileHandle, FileKind, Machine, Readiness};
@@ -20,8 +20,10 @@ impl Machine {
         self.add(KernelObject::External(file), BOTH)
     }
 
-    /// Sets the readiness of an external file. Edge-triggered pollers are notified of each flag that is newly set or is
-    /// also in `renewed`, such as [`Readiness::READ`] when more data arrives. Does nothing if the file is closed.
+    /// Sets the readiness flags of an external file. Does nothing if the file is closed.
+    ///
+    /// Edge-triggered pollers are notified of each flag that becomes set. To notify them of a flag that was already
+    /// set, also include it in `renewed`. For example, pass [`Readiness::READ`] when more data arrives.
     pub fn set_readiness(&mut self, handle: FileHandle, ready: Readiness, renewed: Readiness) {
         let Some(KernelObject::External(file)) =
             self.descriptions.get_mut(&handle).map(|it| &mut it.object)

@@ -1,4 +1,4 @@
-//! Open files of every kind, and the operations that they share.
+//! Defines every kind of open file, and the operations that are common to all of them.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::{
     ResourceLimit, Result, START_DATE, SyncTicket,
 };
 
-/// A reference to an open file description, which duplicated descriptors share.
+/// A reference to an open file description. Duplicated file descriptors refer to the same description.
 ///
 /// A handle is valid until its last reference is [released](Machine::release). Methods panic if given an invalid
 /// handle.
@@ -90,28 +90,28 @@ pub(crate) struct EventFd {
 
 pub(crate) type PipeId = u64;
 
-/// The pipe behind standard input. The simulation keeps both of its ends open.
+/// The ID of the pipe that is used for standard input. The simulation keeps both ends of this pipe open.
 const INPUT: PipeId = 0;
 
-/// One node's operating system, which lasts until the node crashes.
+/// The operating system state of one node. It is discarded when the node crashes.
 pub struct Machine {
     fs: FileSystem,
     console: Console,
     random: ChaCha8Rng,
     pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(InodeId, RecordLock)>,
-    /// Closed external files and sockets that the front end has not collected yet.
+    /// The external files and sockets that have been closed but not yet returned by `next_closed`.
     pub(crate) closed: Vec<FileHandle>,
     pub(crate) pipes: BTreeMap<PipeId, Pipe>,
     /// The last number given to a handle or a pipe. Numbers are never reused.
     last_id: u64,
     last_ticket: u64,
-    /// The results of finished syncs that the front end has not collected yet.
+    /// The results of completed syncs that have not yet been retrieved with `finish_sync`.
     finished_syncs: BTreeMap<SyncTicket, bool>,
     pub(crate) changes: u64,
 }
 
-/// The interface to the simulation.
+/// Methods that the simulator calls to drive the machine.
 impl Machine {
     /// Creates a machine with the given file system and random number generator.
     #[must_use]
@@ -210,7 +210,8 @@ impl Machine {
         [self.add(KernelObject::Reader(pipe), READ), self.add(KernelObject::Writer(pipe), WRITE)]
     }
 
-    /// Turns an external file into one of a pair of connected stream sockets, and returns the other.
+    /// Creates a pair of connected stream sockets. The existing external file `socket` becomes one end, and the other
+    /// end is returned.
     pub fn pair_up(&mut self, socket: FileHandle) -> FileHandle {
         let (incoming, outgoing) = (self.add_pipe(), self.add_pipe());
         self.description_mut(socket).object = KernelObject::Socket { incoming, outgoing };
@@ -402,8 +403,9 @@ impl Machine {
         self.fs.truncate(ino, length)
     }
 
-    /// Returns a directory's entries starting at index `from`. A snapshot is taken at index 0, so removing entries
-    /// during iteration does not skip others.
+    /// Returns a directory's entries, starting at index `from`. A call with `from` set to 0 takes a snapshot of the
+    /// directory, and later calls read from that snapshot. This ensures that no entry is skipped if entries are removed
+    /// during iteration.
     pub fn list(&mut self, handle: FileHandle, from: u64) -> Result<&[DirEntry]> {
         let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
         let KernelObject::File { ino, listing, .. } = &mut description.object else {
@@ -468,7 +470,8 @@ impl Machine {
         }
     }
 
-    /// Applies an operation to a pipe. A failed operation changes nothing, so it does not wake blocked calls.
+    /// Applies `operation` to a pipe, and wakes blocked calls if it succeeds. A failed operation leaves the pipe
+    /// unchanged, so there is no need to wake them.
     fn change_pipe<T>(
         &mut self,
         pipe: PipeId,
@@ -498,7 +501,7 @@ impl Machine {
         &mut self.fs
     }
 
-    /// Charges an amount against a per-second limit.
+    /// Adds `amount` to the usage that is counted towards the given per-second resource limit.
     pub const fn charge(
         &mut self,
         limit: ResourceLimit,

@@ -1,7 +1,8 @@
 //! Implements the WASI preview 1 system calls for one process, on top of the simulated [`Machine`].
 //!
-//! Each function takes the program's memory and arguments, so it is independent of the runtime. A call that blocks on
-//! input, a timer or the disk ends the step, and [`WasiState::retry_blocked_call`] completes it in a later step.
+//! Each function receives the program's memory and the call's arguments as parameters, so it does not depend on a
+//! particular WebAssembly runtime. If a call blocks on input, a timer or the disk, the current simulation step ends.
+//! [`WasiState::retry_blocked_call`] then completes the call in a later step.
 //!
 //! The interface: <https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md>.
 
@@ -24,10 +25,10 @@ use crate::limits::{CallCounts, WasmLimit};
 use crate::log::LogExcerpt;
 pub(crate) use crate::running::Termination;
 
-/// The name under which programs import the functions.
+/// The name of the WebAssembly module from which programs import the WASI functions.
 pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 
-/// Why a call does not succeed.
+/// The reason why a system call did not return successfully.
 #[derive(Debug)]
 pub(crate) enum StopReason {
     /// The call returns this error.
@@ -64,10 +65,11 @@ impl From<sim_os::Error> for StopReason {
 /// A blocked system call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum BlockedCall {
-    /// A read of standard input: the address of the `iovec` array, its length, and the address for the byte count.
+    /// A read from standard input. The three values are the address of the `iovec` array, the length of that array, and
+    /// the address at which to store the number of bytes read.
     Input([u64; 3]),
-    /// A non-blocking read in a busy loop. It returns `EAGAIN` at this time or when input arrives, and the program then
-    /// retries.
+    /// A non-blocking read that the program is repeating in a busy loop. The call is suspended until the given time or
+    /// until input arrives. It then returns `EAGAIN`, and the program retries.
     Retry(Time),
     /// A `poll_oneoff` call that is waiting for input or a timeout.
     Poll(PendingPoll),
@@ -86,7 +88,8 @@ impl BlockedCall {
     }
 }
 
-/// How far each clock read advances the time, so that a loop that busy-waits on the clock terminates.
+/// The number of nanoseconds by which the clock advances each time it is read. This ensures that a loop that busy-waits
+/// on the clock terminates.
 const CLOCK_READ_NS: u64 = 100;
 
 /// The state of WASI for one process.
@@ -137,7 +140,8 @@ impl WasiState {
 
     /// Sets the clocks at the beginning of a step.
     pub(crate) fn set_clocks(&mut self, monotonic: Time, wall: Time) {
-        // Clock reads may have advanced the time beyond the simulation's, and it must not go backwards.
+        // Never move the monotonic clock backwards. Each read advances it slightly, so it may already be ahead of the
+        // simulation's time.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
         self.usage = CallCounts::default();
@@ -150,7 +154,7 @@ impl WasiState {
         (self.empty_polls, self.input.empty_reads) = (0, 0);
     }
 
-    /// Returns the program's effects since the last call.
+    /// Removes and returns the effects that the program has produced since this method was last called.
     pub(crate) fn take_effects(&mut self) -> Vec<Effect> {
         let effects = self.machine.take_effects();
         for effect in &effects {
@@ -183,7 +187,8 @@ impl WasiState {
         memory: &mut Memory<'_>,
     ) -> Result<Option<Errno>, Termination> {
         let Some(blocked_call) = self.blocked_call.take() else { return Ok(None) };
-        // Wake-ups caused by incoming messages do not count towards the program's limit.
+        // The number of times that a program may wake up is limited. Do not count a wake-up if it was caused by an
+        // incoming message.
         let is_charged = !self.has_input() || !blocked_call.is_for_input();
         let answer = match &blocked_call {
             BlockedCall::Input(buffers) => self.try_read_input(memory, *buffers),
@@ -237,7 +242,8 @@ impl WasiState {
         }
     }
 
-    /// Yields are limited because Go's `os/signal` yields in an infinite loop and never polls its input.
+    /// Implements `sched_yield`. The number of calls is limited, because Go's `os/signal` package can yield in an
+    /// infinite loop, so that the program never polls for input.
     fn sched_yield(&mut self) -> CallResult {
         self.usage.add(WasmLimit::Yields)?;
         Ok(OK)
@@ -248,7 +254,8 @@ impl WasiState {
         self.wall += CLOCK_READ_NS;
         match clock {
             0 => Some(START_DATE + self.wall),
-            // CPU time is not simulated, so those clocks return the monotonic time.
+            // These IDs are the monotonic clock and the two CPU-time clocks. CPU time is not simulated, so all three
+            // return the monotonic time.
             1..=3 => Some(self.monotonic),
             _ => None,
         }
@@ -266,7 +273,8 @@ pub(crate) fn returns(name: &str) -> bool {
     name != "proc_exit"
 }
 
-/// All functions, with the types of their arguments: `i` for 32 bits, `I` for 64.
+/// The name, signature and implementation of every WASI function. A signature has one letter per argument: `i` for a
+/// 32-bit integer and `I` for a 64-bit integer.
 pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
     ("args_get", "ii", |system, memory, at| list(&system.arguments, memory, at)),
     ("args_sizes_get", "ii", |system, memory, at| sizes(&system.arguments, memory, at)),

@@ -1,14 +1,16 @@
-//! The checklist behind every verdict, which tracks each requested check and its result.
+//! A checklist that tracks each requested check and its result. Every verdict is computed from such a checklist.
 //!
 //! A [`Checklist`] is created from the requested checks, and each item counts as unchecked until a result is recorded.
-//! A [`PassingVerdict`] can only be obtained if every item held or has an [`ExemptionReason`], which the pass then
-//! reports. A command that forgets to check a property is therefore inconclusive, and cannot pass by accident.
+//! A [`PassingVerdict`] can only be obtained if every item either held or has an [`ExemptionReason`]. Any exemptions
+//! are reported with the verdict. If a command fails to check a property, the verdict is therefore inconclusive rather
+//! than an accidental pass.
 
 use sim_text::words::{grouped, listed};
 
 use crate::property_results::ExpectationKind;
 
-/// A requested check. It includes the kind of expectation, because a coverage point and a property can share a name.
+/// Identifies a requested check by its kind and name. The name alone is not enough, because a coverage point and a
+/// property can have the same name.
 pub type ChecklistItem = (ExpectationKind, &'static str);
 
 /// The result of a checklist item.
@@ -22,20 +24,21 @@ pub enum CheckStatus {
     Unmet(String),
     /// The item could not be checked. Contains the reason.
     NotChecked(String),
-    /// The item was not checked, but that does not prevent a pass.
+    /// The item was not checked, but the overall verdict can still be a pass.
     Exempt(ExemptionReason),
 }
 
-/// The reasons why an unchecked item may be exempt.
+/// The reasons why an item may be left unchecked without making the verdict inconclusive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExemptionReason {
-    /// The property checks client requests, but the scenario sends none, and only included it through `always: all`.
+    /// The property is about client requests, but the scenario does not send any. The property was only selected
+    /// implicitly, by `always: all`.
     NoRequests,
     /// The item depends on time or probability, which an exhaustive search does not model.
     OutsideSearch,
     /// The coverage point is only required in sweeps of at least this many seeds.
     FewerSeedsThan(u64),
-    /// The script never finished, because an expected violation ended every run first.
+    /// The scenario's script never finished, because every run ended early with an expected violation.
     CutShort,
 }
 
@@ -43,9 +46,11 @@ pub enum ExemptionReason {
 #[derive(Clone, Debug)]
 pub struct Checklist {
     items: Vec<(ChecklistItem, Option<CheckStatus>)>,
-    /// Reasons why the runs are too weak to count as a pass, for example because no fault was injected.
+    /// Reasons why the runs do not provide enough evidence for a passing verdict, for example that no fault was
+    /// injected.
     doubts: Vec<String>,
-    /// Limitations that do not prevent a pass but must be reported with it.
+    /// Limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
+    /// verdict.
     gaps: Vec<String>,
 }
 
@@ -62,7 +67,8 @@ pub enum ChecklistVerdict {
     Inconclusive(Vec<String>),
 }
 
-/// Proof that every requested check is accounted for. Only [`Checklist::conclusion`] can create one.
+/// A value that proves that every requested check either held or was exempt. It can only be created by
+/// [`Checklist::conclusion`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PassingVerdict {
     exceptions: Vec<String>,
@@ -113,8 +119,8 @@ impl Checklist {
         self.items.iter().filter(|(_, status)| status.is_none()).map(|(item, _)| *item).collect()
     }
 
-    /// Records a result. Unrequested items are added to the list, because some violations, such as panics, count in any
-    /// scenario.
+    /// Records the result of an item. If the item was not requested, it is added to the checklist, because some
+    /// violations, such as panics, are failures in every scenario.
     pub fn record(&mut self, item: ChecklistItem, status: CheckStatus) {
         match self.items.iter_mut().find(|(known, _)| *known == item) {
             Some((_, known)) => *known = Some(status),
@@ -127,12 +133,13 @@ impl Checklist {
         self.doubts.extend(reasons);
     }
 
-    /// Records limitations that do not prevent a pass, but must be reported with it.
+    /// Records limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
+    /// verdict.
     pub fn qualify(&mut self, gaps: impl IntoIterator<Item = String>) {
         self.gaps.extend(gaps);
     }
 
-    /// The first safety or liveness property that was not checked, with the reason.
+    /// Returns the name of the first safety or liveness property that was not checked, and the reason why.
     #[must_use]
     pub fn unchecked_property(&self) -> Option<(&'static str, String)> {
         let is_property =

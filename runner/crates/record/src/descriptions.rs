@@ -60,7 +60,7 @@ pub(crate) fn cause(environment: &NamedEnvironment, input: &Input<'_>) -> TraceL
     }
 }
 
-/// Describes an effect of a handler.
+/// Describes an action that a handler performed, such as writing to disk or setting a timer.
 pub(crate) fn effect(environment: &NamedEnvironment, effect: &Effect<'_>) -> TraceLine {
     let disk = |text: String| TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain);
     let timer = |text: String| TraceLine::new("timer", text, LineKind::Timer, LineStyle::Dim);
@@ -116,8 +116,8 @@ pub(crate) fn effect(environment: &NamedEnvironment, effect: &Effect<'_>) -> Tra
     }
 }
 
-/// Describes the actions that an honest node would have taken but a Byzantine node omits. Its forged actions are
-/// recorded separately.
+/// Describes the actions that a Byzantine node skipped but an honest node would have taken. The actions that the
+/// Byzantine node forged are recorded separately.
 pub(crate) fn deviation(
     environment: &NamedEnvironment,
     honest: &[Effect<'_>],
@@ -227,7 +227,7 @@ pub(crate) fn triggered_fault(environment: &NamedEnvironment, fault: &Fault) -> 
     format!("{} at {}", fault_begins(environment, &fault.kind), fault.at)
 }
 
-/// Describes a Byzantine node's behaviour and its victims.
+/// Describes how a Byzantine node misbehaves and which nodes it targets.
 fn behaviour(environment: &NamedEnvironment, lie: &Attack) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", environment.set(nodes)),
@@ -278,7 +278,8 @@ pub(crate) fn lost(environment: &NamedEnvironment, writes: &[String]) -> String 
     format!("loses {}", shown.chain(more).collect::<Vec<_>>().join("; "))
 }
 
-/// Describes the last few records, and the total count if there are more.
+/// Describes the last few records. If earlier records are omitted, the description also gives the total number of
+/// records.
 fn last_few(environment: &NamedEnvironment, records: &dyn Records) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);

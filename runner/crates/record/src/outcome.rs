@@ -1,4 +1,4 @@
-//! The type-erased outcome of running one seed.
+//! The outcome of a single run, in a form that does not depend on the protocol's types.
 
 use serde::{Deserialize, Serialize};
 use sim_core::check::Violation;
@@ -9,7 +9,7 @@ use crate::coverage::Coverage;
 use crate::measure::MeasuredValue;
 use crate::signature::FailureGroupKey;
 
-/// The verdict, counters and measurements from running one seed.
+/// The verdict, counters and measurements of a single run.
 #[derive(Clone, Debug)]
 pub struct Outcome {
     /// The seed that determined the run's random choices.
@@ -20,7 +20,8 @@ pub struct Outcome {
     pub verdict: Verdict,
     /// The name of the node at which a violation was detected, if it was detected at a node.
     pub culprit: Option<String>,
-    /// The features by which this failure is grouped with similar ones. Only computed on request.
+    /// The key that is used to group this failure with similar failures. It is only computed if the caller asked for
+    /// it.
     pub signature: Option<FailureGroupKey>,
     /// The coverage of the run, if it was requested.
     pub coverage: Option<Coverage>,
@@ -34,7 +35,7 @@ pub struct Outcome {
     pub readings: Vec<MeasuredValue>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
-    /// The properties that were fully checked and held.
+    /// The properties that were checked completely and found to hold.
     pub judged: Vec<&'static str>,
 }
 

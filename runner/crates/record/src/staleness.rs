@@ -6,7 +6,7 @@ use sim_core::engine::Simulator;
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
 use sim_core::{Duration, Time};
 
-/// The completion time of a write that was never acknowledged.
+/// A sentinel that is used as the completion time of a write that was never acknowledged.
 const NEVER: HistoryTimestamp = HistoryTimestamp { time: Time::MAX, order: u64::MAX };
 /// The completion time of the implicit initial write, which leaves every object empty.
 const BEFORE_ALL: HistoryTimestamp = HistoryTimestamp { time: Time::ZERO, order: 0 };
@@ -30,8 +30,8 @@ struct ReadOperation {
     invoked: HistoryTimestamp,
 }
 
-/// Returns the staleness of each answered read: how long before the read its value had been overwritten, or zero if the
-/// value was current.
+/// Returns the staleness of each read that received a reply. Staleness is the time from when the returned value was
+/// overwritten to when the read was invoked, or zero if the value was still current.
 pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
     let mut registers: BTreeMap<Value, RegisterHistory> = BTreeMap::new();
     let mut place = 0;
@@ -66,8 +66,10 @@ pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
 }
 
 impl RegisterHistory {
-    /// A value counts as overwritten when a strictly later write completes, meaning one that was invoked after the
-    /// value's own write completed. Reads of a linearizable object are therefore never stale.
+    /// Returns the staleness of the reads of this object.
+    ///
+    /// A value counts as overwritten as soon as a later write completes. A write is only considered later if it was
+    /// invoked after the write of that value had completed, so reads of a linearizable object are never stale.
     fn staleness(&self) -> Vec<Duration> {
         // `first_ends[i]` is the earliest completion time among `writes[i..]`.
         let mut first_ends = vec![NEVER; self.writes.len() + 1];

@@ -76,7 +76,8 @@ impl TextTrace<'_> {
         verdict::write(self, outcome, &printer, out)
     }
 
-    /// The first extra client, if a fixed-rate workload had to add clients because the configured ones were all busy.
+    /// Returns the ID of the first client that was added during the run, if any. A fixed-rate workload adds clients
+    /// when all of the configured clients are busy.
     fn first_added_client(&self) -> Option<ClientId> {
         let known = self.environment.world.clients.count.max(self.scripted.end);
         (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))

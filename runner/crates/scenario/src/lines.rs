@@ -4,8 +4,9 @@ use sim_yaml::Node;
 
 use super::yaml;
 
-/// Returns the 1-based line on which a property or coverage point appears under `expect`. Falls back to a top-level key
-/// with that name (such as `script`), and then to `expect` itself.
+/// Returns the 1-based number of the line on which the property or coverage point `name` appears under `expect`. If it
+/// is not there, returns the line of a top-level key with that name (such as `script`) or, failing that, the line of
+/// `expect` itself.
 pub fn line_of(text: &str, name: &str) -> usize {
     let Ok(tree) = yaml::parse(text) else { return 1 };
     let expect = tree.entry("expect");

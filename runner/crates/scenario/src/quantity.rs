@@ -12,7 +12,7 @@ use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 /// The kind of a measured quantity, which determines its unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum QuantityKind {
-    /// A coverage point: the fraction of runs that reach it, and when they do.
+    /// A coverage point. It is measured by the fraction of runs that reach it and the time at which they reach it.
     Point,
     /// A ratio between two counts.
     Share,
@@ -38,7 +38,8 @@ impl QuantityKind {
     }
 }
 
-/// The expected range of a quantity, which is a fraction, a number or a mean duration in seconds.
+/// The range in which a measured quantity is expected to lie. Depending on the kind of quantity, the bounds are
+/// fractions, plain numbers or mean durations in seconds.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ExpectedRange {
     /// The name of the quantity.

@@ -8,8 +8,8 @@ use sim_yaml::Node;
 use crate::ScenarioSettings;
 use crate::tactics::RunRandomiser;
 
-/// The maximum number of unused request types to list by name. The protocol for external programs defines dozens, most
-/// of which are irrelevant to any one workload.
+/// The maximum number of unused request types to list by name. A limit is needed because the protocol that runs
+/// external programs defines dozens of request types, and most are irrelevant to any given workload.
 const MAX_LISTED: usize = 15;
 
 /// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.

@@ -49,7 +49,7 @@ pub struct ExplainOptions<'a> {
     pub jobs: usize,
     /// The wall-clock time limit.
     pub time: Duration,
-    /// Set to stop the search early.
+    /// A flag that the caller can set to stop the analysis early.
     pub stop: &'a AtomicBool,
     /// The progress indicator.
     pub progress: &'a Spinner,
@@ -66,20 +66,20 @@ pub struct Explanation {
     pub message: String,
     /// When the violation was detected.
     pub seen_ns: u64,
-    /// When the violation happened. For a property that is only checked at the end of a run, this is the earliest time
-    /// at which the run could end and still violate it.
+    /// The time at which the violation happened. For a property that is only checked at the end of a run, this is the
+    /// earliest time at which stopping the run would make the check fail.
     pub broken_ns: u64,
     /// The steps most relevant to the violation, in chronological order.
     pub evidence: Vec<EvidenceStep>,
-    /// The first step that behaves differently with the bug switched off, if such a version is available for
-    /// comparison.
+    /// The first step at which the run differs from a run with the bug switched off. This is only available if the bug
+    /// can be switched off.
     pub first_difference: Option<EventSummary>,
-    /// The causal chains: one for each node or operation that the violation names, and one for the node at which it was
-    /// detected.
+    /// The chains of events that led to the violation. There is a chain for each node or operation mentioned in the
+    /// violation, and another for the node on which the violation was detected.
     pub chains: Vec<CausalChain>,
     /// The faults that were active when the violation happened.
     pub faults: Vec<EventSummary>,
-    /// The closest run that differs in one decision and passes, or at least fails later.
+    /// The most similar run in which changing a single decision prevents the violation, or at least delays it.
     pub sibling: Option<Counterfactual>,
     /// How likely the violation was at different points in the run.
     pub futures: Option<FailureRateCurve>,
@@ -96,7 +96,8 @@ pub struct CausalChain {
     pub links: Vec<EventSummary>,
 }
 
-/// The same run with one decision changed, which prevents or at least delays the violation.
+/// A variant of the failing run in which one decision is changed so that the violation is prevented, or at least
+/// delayed.
 #[derive(Clone, Debug, Serialize)]
 pub struct Counterfactual {
     /// The changed decision, as the keys and values of an entry for the scenario's `schedule`.
@@ -123,8 +124,9 @@ pub struct Divergence {
     pub there: Option<EventSummary>,
 }
 
-/// The failure rate over time. Each point replays the run up to some time, continues it with fresh random choices, and
-/// counts the continuations that still fail.
+/// Shows how the probability of failure changes over the course of a run. Each point is measured by replaying the run
+/// up to a given time, continuing it repeatedly with fresh random choices, and counting how many of these reruns still
+/// fail.
 #[derive(Clone, Debug, Serialize)]
 pub struct FailureRateCurve {
     /// The number of reruns with fresh random choices that were made for each point.
@@ -133,7 +135,7 @@ pub struct FailureRateCurve {
     pub until_ns: u64,
     /// The measured points, in chronological order.
     pub points: Vec<FailureRateSample>,
-    /// The interval in which the failure rate rises most, if it rises significantly.
+    /// The interval with the largest increase in the failure rate, or `None` if there is no significant increase.
     pub lost: Option<SteepestRiseInterval>,
 }
 
@@ -147,13 +149,13 @@ impl FailureRateCurve {
 /// The number of reruns that still fail when all random choices after a given time are made afresh.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct FailureRateSample {
-    /// The time from which the random choices differ.
+    /// The time at which the reruns start to use fresh random choices.
     pub at_ns: u64,
     /// The number of runs that still fail.
     pub failing: u64,
 }
 
-/// The interval between two adjacent points in which the failure rate rises most.
+/// The interval between the two adjacent points of the failure rate curve that show the largest increase.
 #[derive(Clone, Debug, Serialize)]
 pub struct SteepestRiseInterval {
     /// The index in [`FailureRateCurve::points`] of the point at which the interval ends.
@@ -164,7 +166,7 @@ pub struct SteepestRiseInterval {
     pub decisions: Vec<Vec<(&'static str, String)>>,
 }
 
-/// The failing run, and the data that its explanation needs.
+/// The failing run, together with the data needed to explain it.
 struct FailingRun<'a> {
     workers: VariationRunner<'a>,
     run: &'a RunTrace,
@@ -185,8 +187,8 @@ impl FailingRun<'_> {
     }
 }
 
-/// Explains a run. After each stage, `publish` is called with the explanation so far and, once they have been recorded,
-/// the events of the run. The last call receives the final explanation.
+/// Analyses why a run failed. After each stage of the analysis, `publish` is called with the explanation so far. It
+/// also receives the run's trace as soon as that has been recorded. The last call receives the final explanation.
 pub fn explain(
     options: &ExplainOptions<'_>,
     mut publish: impl FnMut(&Explanation, Option<&RunTrace>),
@@ -241,7 +243,8 @@ pub fn explain(
     explanation.faults = faults(&run, violated_at);
     let decisions = scenario.decisions(seed, &RunVariation::default());
     let case = FailingRun { workers, run: &run, past, decisions, violated_at };
-    // Record a few passing seeds first, because the search for a preventing change may use up the remaining time.
+    // Record a few passing runs with other seeds first, because searching for a change that prevents the violation may
+    // use up the remaining time.
     if has_states {
         passing.add_other_seeds(&case.workers);
     }

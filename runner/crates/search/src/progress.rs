@@ -1,5 +1,6 @@
-//! Reports progress on standard error: as a bar on a terminal, and otherwise as a line every ten seconds. The thread
-//! that collects results does the drawing, at most ten times a second, so runs are not slowed down.
+//! Reports progress on standard error. On a terminal this draws a progress bar; otherwise it prints a line every ten
+//! seconds. To avoid slowing down the runs, the bar is drawn by the thread that collects their results, at most ten
+//! times a second.
 
 use std::io::{self, IsTerminal, Write};
 
@@ -79,7 +80,8 @@ pub struct SweepProgress {
 }
 
 impl SweepProgress {
-    /// Creates the progress display for a sweep of `seeds` seeds. `what` labels the work, such as `run` or `run again`.
+    /// Creates the progress display for a sweep. `seeds` is the total number of seeds, and `what` is the label that
+    /// follows the count, such as `run` or `run again`.
     pub fn new(what: impl Into<String>, seeds: u64, is_quiet: bool, budget: TimeBudget) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(seeds), is_quiet), what: what.into(), budget }
     }
@@ -140,7 +142,8 @@ pub struct TaskProgress {
 }
 
 impl TaskProgress {
-    /// Creates the progress display for `all` tasks. `what` is the noun for one task, such as `search`.
+    /// Creates the progress display. `all` is the total number of tasks, and `what` is a singular noun that describes a
+    /// task, such as `search`.
     pub fn new(what: &'static str, all: u64, is_quiet: bool) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(all), is_quiet), what, all, done: 0 }
     }
@@ -187,7 +190,7 @@ fn is_drawable() -> bool {
     io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
-/// A progress line for work of unknown length.
+/// Creates a spinner for work whose length is not known in advance.
 fn spinner() -> ProgressBar {
     let style = ProgressStyle::with_template("{spinner} {prefix}  {msg}");
     let target = ProgressDrawTarget::stderr_with_hz(10);
@@ -195,7 +198,8 @@ fn spinner() -> ProgressBar {
         .with_style(style.expect("the template is well formed"))
 }
 
-/// Shows the progress of a search of unknown length, on a terminal only.
+/// Shows the progress of a search whose length is not known in advance. Nothing is shown unless standard error is a
+/// terminal.
 pub struct Spinner {
     bar: Option<ProgressBar>,
 }
@@ -222,7 +226,7 @@ impl Spinner {
         }
     }
 
-    /// Shows only the elapsed time, for work whose runs are not counted.
+    /// Shows only the elapsed time. Use this when there is no run count to show.
     pub fn waited(&self, elapsed: Duration) {
         if let Some(bar) = &self.bar {
             bar.set_message(spent(elapsed));
@@ -245,7 +249,7 @@ fn bar(seeds: u64) -> ProgressBar {
     ProgressBar::with_draw_target(Some(seeds), target).with_style(style)
 }
 
-/// The number of seeds that ran: `120 of 500 seeds`.
+/// Formats the number of seeds that have been run so far, such as `120 of 500 seeds`.
 pub fn so_far(summary: &Summary) -> String {
     if summary.is_endless() {
         return many(summary.ran, "seed");
@@ -259,7 +263,7 @@ fn failed(summary: &Summary) -> String {
     format!("{} failed", grouped(failed.map(|(_, failures)| failures.count).sum()))
 }
 
-/// The estimated remaining time.
+/// Estimates the remaining time, assuming that work continues at the same average rate.
 fn left(elapsed: Duration, done: u64, all: u64) -> Duration {
     let nanos = u128::from(elapsed.as_nanos()) * u128::from(all - done) / u128::from(done.max(1));
     Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))

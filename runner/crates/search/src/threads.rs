@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-/// Runs the tasks `0..count` on at most `jobs` threads, and returns their results in order, up to the first one that
-/// satisfies `is_enough`.
+/// Runs the tasks numbered `0..count` on at most `jobs` threads, and returns their results in order. The returned list
+/// stops at the first result that satisfies `is_enough`.
 ///
 /// `worker` is called once per thread to create the function that runs a task. If that function returns `None`, its
 /// thread stops. The result of a task that did not run is `None`.

@@ -2,13 +2,14 @@
 
 use std::path::{Component, Path, PathBuf};
 
-/// The absolute path, without `.` and `..`.
+/// Makes `path` absolute and resolves any `.` and `..` components.
 pub fn absolute(path: &Path) -> PathBuf {
     normal(&std::path::absolute(path).unwrap_or_else(|_| path.into()))
 }
 
-/// Formats a path relative to the working directory, so that it reveals nothing about this machine and does not depend
-/// on how the user spelt it. An absolute path outside that directory is reduced to its file name.
+/// Formats a path relative to the working directory. The result contains nothing specific to this machine, and does not
+/// depend on how the user wrote the path. For an absolute path outside the working directory, only the file name is
+/// returned.
 pub fn anywhere(path: &Path) -> String {
     std::env::current_dir().map_or_else(|_| shown(path), |here| anywhere_from(&here, path))
 }
@@ -56,8 +57,8 @@ fn normal(path: &Path) -> PathBuf {
     for part in path.components() {
         match part {
             Component::CurDir => {}
-            // `..` removes the folder before it. At the root it has no effect; at the start of a relative path it
-            // stays.
+            // A `..` component cancels the preceding component. It is ignored directly after the root, and is kept at
+            // the start of a relative path.
             Component::ParentDir if normal.file_name().is_some_and(|name| name != "..") => {
                 normal.pop();
             }

@@ -1,4 +1,4 @@
-//! A YAML document as a tree of values with their positions.
+//! Represents a YAML document as a tree in which each value records its position in the source text.
 
 use std::ops::Range;
 
@@ -44,7 +44,7 @@ impl Node {
         entries.iter_mut().find(|(known, _)| known.text() == Some(key)).map(|(_, value)| value)
     }
 
-    /// Sets, replaces or removes the value under a key of this map.
+    /// Sets the value for `key` in this map, or removes the key if `value` is `None`.
     pub fn set(&mut self, key: &str, value: Option<Self>) {
         let Value::Map(entries) = &mut self.value else { return };
         let place = entries.iter().position(|(known, _)| known.text() == Some(key));
@@ -56,7 +56,7 @@ impl Node {
         }
     }
 
-    /// The entries of a list; empty for any other value.
+    /// Returns the items of this list, or an empty slice if this node is not a list.
     pub fn items(&self) -> &[Self] {
         match &self.value {
             Value::List(items) => items,
@@ -64,7 +64,7 @@ impl Node {
         }
     }
 
-    /// The keys and values of a map; empty for any other value.
+    /// Returns the key-value pairs of this map, or an empty slice if this node is not a map.
     pub fn entries(&self) -> &[(Self, Self)] {
         match &self.value {
             Value::Map(entries) => entries,

@@ -132,8 +132,8 @@ impl TcpSocket {
         Ok(Self::default())
     }
 
-    /// Closes a real socket, and returns a simulated one instead. HTTP clients create real sockets in order to set
-    /// options.
+    /// Closes the given real socket and returns a new simulated socket in its place. This supports HTTP clients, which
+    /// create a real socket to set options on it and then convert it with this function.
     #[must_use]
     pub fn from_std_stream(stream: std::net::TcpStream) -> Self {
         drop(stream);

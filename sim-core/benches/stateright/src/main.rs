@@ -1,6 +1,6 @@
-//! Models the Paxos scenario `scenarios/paxos/every_ballot.yaml` with stateright's actors, and searches it breadth
-//! first. There are three acceptors, and two proposers with one ballot each. Messages may arrive in any order, or
-//! never.
+//! Models the Paxos scenario `scenarios/paxos/every_ballot.yaml` with stateright's actors, and explores its state space
+//! breadth first. There are three acceptors and two proposers, and each proposer starts one ballot. Messages may be
+//! reordered or lost.
 //!
 //! The program prints the number of states and the states per second. `sim-core/benches/explore.sh` compares these
 //! figures with those of `sim explore`.
@@ -137,8 +137,8 @@ impl Actor for PaxosActor {
     }
 }
 
-/// The nodes that have ever accepted each proposal. The invariants in `sim explore` track the same history, which keeps
-/// the comparison fair.
+/// For each proposal, the nodes that have ever accepted it. The invariants in `sim explore` store this history too, so
+/// including it here keeps the benchmark fair.
 type Accepted = BTreeMap<Proposal, BTreeSet<usize>>;
 
 fn record_acceptance(_: &(), history: &Accepted, sent: Envelope<&Message>) -> Option<Accepted> {

@@ -53,11 +53,12 @@ pub enum Anomaly {
     StaleRead,
     /// Two transactions change the same version of an object, so that one change is lost.
     LostUpdate,
-    /// A transaction sees only part of another transaction, or of its causal past (G-single).
+    /// A transaction sees a write by another transaction, but misses another of that transaction's writes or a write
+    /// that causally precedes it (G-single).
     ReadSkew,
     /// Two transactions write to different objects, and each misses the other's write.
     WriteSkew,
-    /// Two transactions see two others in different orders.
+    /// Two transactions disagree about the order of two other transactions.
     LongFork,
     /// A cycle with several anti-dependencies, no two of them adjacent (G-nonadjacent).
     NonAdjacentMisses,
@@ -116,12 +117,14 @@ impl Finding {
         Self { anomaly, cycle: Vec::new(), among: among.to_vec(), object: Some(object), value }
     }
 
-    /// Reports transactions that have no valid order, although their dependencies are acyclic.
+    /// Creates a finding for transactions that cannot be put in a valid order, even though their dependencies are
+    /// acyclic.
     pub(super) const fn of_no_order(among: Vec<u32>) -> Self {
         Self { anomaly: Anomaly::NoOrder, cycle: Vec::new(), among, object: None, value: None }
     }
 
-    /// Reports a cycle, including the transactions whose reads establish the order of its writes.
+    /// Creates a finding for a dependency cycle. The finding also lists the transactions whose reads establish the
+    /// order of the writes in the cycle.
     fn of_cycle(mut cycle: Vec<Dependency>) -> Self {
         let first = (0..cycle.len()).min_by_key(|&index| cycle[index].from).unwrap_or(0);
         cycle.rotate_left(first);
@@ -134,8 +137,8 @@ impl Finding {
     }
 }
 
-/// Finds pairs of transactions that read the same version of a register and then both wrote to it. Whichever came
-/// first, each missed the other's write.
+/// Finds pairs of transactions that read the same version of a register and then both wrote to it. Neither transaction
+/// saw the other's write, so an update is lost no matter which ran first.
 pub(super) fn lost_updates(versions: &VersionHistory) -> impl Iterator<Item = Finding> {
     versions.objects.iter().filter(|object| !object.is_list).flat_map(|object| {
         let has_written = |reader: u32| object.writers.binary_search(&reader).is_ok();
@@ -160,15 +163,15 @@ pub(super) fn lost_updates(versions: &VersionHistory) -> impl Iterator<Item = Fi
     })
 }
 
-/// Returns a shortest cycle of the most severe kind, together with the transactions whose reads justify its edges. The
-/// graph must have a cycle.
+/// Returns a shortest cycle of the most severe kind that occurs in the graph. The finding also lists the transactions
+/// whose reads are the evidence for the cycle's edges. The graph must have a cycle.
 pub(super) fn find(edges: &DependencyGraph, versions: &VersionHistory) -> Finding {
     let (found, cycle) = most_severe(edges, versions);
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
-/// Returns a shortest cycle of any kind, together with the transactions whose reads justify its edges. Returns `None`
-/// if the graph is acyclic.
+/// Returns a shortest cycle of any kind, or `None` if the graph is acyclic. The finding also lists the transactions
+/// whose reads are the evidence for the cycle's edges.
 pub(super) fn of_any_kind(edges: &DependencyGraph, versions: &VersionHistory) -> Option<Finding> {
     let cycle = shortest(edges, &edges.graph(|_| true))?;
     let found = Finding::of_cycle(dependencies(edges, versions, &cycle));
@@ -215,8 +218,9 @@ pub(super) fn all(edges: &DependencyGraph, versions: &VersionHistory) -> Vec<Fin
 /// The maximum number of cycles to report for each kind.
 pub(super) const MAX_CYCLES: usize = 100;
 
-/// The edge filter for each kind of cycle, most severe first: write-write only, then also write-read, then everything
-/// except anti-dependencies, then all edges.
+/// Filters that select the edges allowed in each kind of cycle, ordered from most to least severe. The first allows
+/// only write-write dependencies, the second adds write-read dependencies, the third allows everything except
+/// anti-dependencies, and the last allows all edges.
 const KINDS: [fn(Option<DependencyKind>) -> bool; 4] = [
     |kind| matches!(kind, None | Some(DependencyKind::Overwrote)),
     |kind| matches!(kind, None | Some(DependencyKind::Overwrote | DependencyKind::Read)),
@@ -236,7 +240,8 @@ fn reached(all: &DependencyGraph, graph: &AdjacencyLists, begin: Vertex) -> Vec<
     reached
 }
 
-/// Returns the edges of the shortest cycle that a bounded search finds, or `None` if the graph is acyclic.
+/// Searches for a short cycle with a limited amount of work. Returns the edges of the shortest cycle found, or `None`
+/// if the graph is acyclic.
 fn shortest(all: &DependencyGraph, graph: &AdjacencyLists) -> Option<Vec<u32>> {
     let mut is_open = vec![true; all.count as usize];
     for vertex in graph.order(all) {
@@ -248,7 +253,8 @@ fn shortest(all: &DependencyGraph, graph: &AdjacencyLists) -> Option<Vec<u32>> {
     }
     let mut best: Option<Vec<u32>> = None;
     let mut steps = 0;
-    // For each vertex: the last search that reached it, the edge that it used, and the distance.
+    // For each vertex, record which search last reached it, through which edge, and at what distance from the start of
+    // that search.
     let mut reached_by = vec![(0, NONE, 0_u32); all.count as usize];
     let mut queue: Vec<Vertex> = Vec::new();
     for (walk, &begin) in (1_u32..).zip(&open) {
@@ -295,7 +301,8 @@ fn trace_back(all: &DependencyGraph, reached_by: &[(u32, u32, u32)], begin: Vert
     }
 }
 
-/// The number of edges to visit while looking for a shorter cycle. This takes a fraction of a second.
+/// The maximum number of edges to visit while looking for a shorter cycle. Visiting this many takes a fraction of a
+/// second.
 const MAX_EDGE_VISITS: u64 = 20_000_000;
 
 /// Converts a cycle of edges into dependencies between transactions, skipping the auxiliary (relay) vertices.

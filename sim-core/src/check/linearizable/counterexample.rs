@@ -8,7 +8,7 @@ use crate::check::rows::{COLUMNS, Columns, Row, fit};
 use crate::observe::history::{HistoryTimestamp, Operation, Outcome};
 use crate::values::id::RequestId;
 
-/// Why a history is not linearizable. Prints as a few lines of at most 80 columns.
+/// An explanation of why a history is not linearizable. It is displayed as a few lines of at most 80 columns.
 ///
 /// ```
 /// # use sim_core::check::linearizable::{Checker, Verdict};
@@ -26,31 +26,32 @@ use crate::values::id::RequestId;
 pub struct Counterexample {
     /// The key whose operations cannot be ordered.
     pub key: String,
-    /// A small set of conflicting operations, in order of invocation. They cannot be linearized even if the constraints
-    /// on all other operations on the key are *relaxed* as follows:
-    /// - The window may start in any state that earlier operations can produce from the initial state. Those that
-    ///   returned before the window may be applied any number of times and in any order, and those that were still
-    ///   pending at most once.
+    /// A small set of conflicting operations, called the window, in order of invocation. These operations cannot be
+    /// linearized even if the constraints on all other operations on the key are *relaxed* as follows:
+    /// - The window may start in any state that earlier operations can produce from the initial state. Operations that
+    ///   returned before the window may be applied any number of times and in any order. Operations that were still
+    ///   pending may be applied at most once.
     /// - All remaining operations outside the window may take effect at any time after their invocation, with any
     ///   result, or not at all.
     /// - Operations in the window that returned after [`stuck`](Self::stuck) need not have taken effect yet. If they
     ///   have, they must produce their recorded result.
     ///
-    /// The window is minimal unless shrinking ran out of budget: relaxing any one of its operations as well makes it
-    /// linearizable.
+    /// Unless shrinking ran out of budget, the window is minimal: it would become linearizable if the constraints on
+    /// any one of its own operations were also relaxed.
     ///
     /// If a minimal window would be too large to read, no completed operation is relaxed, and the window contains only
     /// [`stuck`](Self::stuck) and possibly some pending operations. This happens if the state depends on the whole
     /// history, as it does for a counter.
     pub window: Vec<Entry>,
-    /// The operation that could not be linearized: it would have returned a different result in every order of the
-    /// operations invoked before it returned. It is part of the window.
+    /// The operation that could not be linearized. No ordering of the operations that were invoked before it returned
+    /// produces its recorded result. This operation is also listed in `window`.
     pub stuck: Entry,
-    /// The last few operations of a valid partial order that ends just before [`stuck`](Self::stuck).
+    /// The last few operations of a valid partial linearization that ends just before [`stuck`](Self::stuck).
     pub reached: Vec<LinearizedOperation>,
-    /// The total number of operations in the partial order that ends with `reached`.
+    /// The total number of operations in the partial linearization, of which `reached` holds only the last few.
     pub length: usize,
-    /// A few of the states in which valid partial orders end. The first is the state after `reached`.
+    /// A sample of the states that the model can be in after a valid partial linearization. The first entry is the
+    /// state after the operations in `reached`.
     pub states: Vec<ConflictingState>,
 }
 
@@ -105,7 +106,7 @@ pub struct LinearizedOperation {
 /// The former name of [`LinearizedOperation`], kept for backward compatibility.
 pub use self::LinearizedOperation as Placed;
 
-/// A state in which an operation would have returned a different result.
+/// A state of the model in which an operation would not have returned its recorded result.
 ///
 /// ```
 /// # use sim_core::check::linearizable::{Checker, Verdict};

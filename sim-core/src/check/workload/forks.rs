@@ -1,11 +1,11 @@
-//! Long forks: two reads that see two writes in different orders.
+//! Detects long forks, in which two reads disagree about the order of two writes.
 
 use std::collections::BTreeMap;
 
 use super::{Anomaly, Finding, Report};
 
-/// Checks reads of groups of write-once registers, like Jepsen's `long-fork`. Snapshot isolation forbids long forks,
-/// but parallel snapshot isolation allows them.
+/// Looks for long forks in a history in which each read covers a group of write-once registers, as in Jepsen's
+/// `long-fork` workload. Snapshot isolation forbids long forks, but parallel snapshot isolation allows them.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, LongForkChecker};
@@ -44,7 +44,8 @@ impl LongForkChecker {
         for reads in groups.values_mut() {
             let of = |index: u32| &self.reads[index as usize];
             let count = |index: u32| of(index).iter().filter(|(_, value)| value.is_some()).count();
-            // If the writes are totally ordered, each read is a superset of every read that saw fewer writes.
+            // Sort the reads by how many writes they saw. If the writes are totally ordered, each read must then
+            // include every write that the previous read saw.
             reads.sort_by_key(|index| count(*index));
             for pair in reads.windows(2) {
                 let both = || of(pair[0]).iter().zip(of(pair[1]));

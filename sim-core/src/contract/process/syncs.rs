@@ -15,7 +15,7 @@ use crate::contract::protocol::{SyncOutcome, Tag};
 /// ```
 /// use sim_core::process::{DiskFailed, Node, Program};
 ///
-/// /// Whether a record became durable.
+/// /// Returns whether the record became durable.
 /// async fn save<A: Program<Record = u64>>(node: &Node<A>, record: u64) -> bool {
 ///     node.write(record);
 ///     match node.sync().await {

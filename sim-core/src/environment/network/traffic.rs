@@ -29,15 +29,15 @@ use crate::values::units::Bandwidth;
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TrafficLimits {
-    /// The bandwidth of each link in each direction. A message is queued until the earlier ones have been transmitted.
-    /// Its [size](crate::hash::size) is the total size of its fields.
+    /// The bandwidth of each link in each direction. A message is queued until all earlier messages on the link have
+    /// been transmitted. The [size](crate::hash::size) of a message is the total size of its fields.
     pub bandwidth: Option<Bandwidth>,
     /// Whether the messages of a link arrive in the order in which they were sent.
     pub ordered: bool,
     /// If set, losses come in bursts of this duration, during which a link drops every message.
     pub bursts: Option<Duration>,
-    /// If set, each connection is reset once per period of this length, at a random instant. Its messages in flight are
-    /// lost.
+    /// If set, time is divided into periods of this length, and each connection is reset at a random instant in every
+    /// period. A reset drops all messages in flight on the connection.
     pub resets: Option<Duration>,
     /// How long a node takes to process a message or request before it can start the next one.
     pub processing: Delay,
@@ -75,7 +75,8 @@ struct LinkQueue {
     last: Time,
 }
 
-/// These select independent random streams for the decisions about one link.
+/// Tags that are mixed into a link's random seed, so that loss bursts and connection resets use independent random
+/// numbers.
 const BURST: u64 = 5;
 const RESET: u64 = 6;
 
@@ -84,7 +85,7 @@ impl TrafficQueues {
         Self { limits, links: BTreeMap::new(), free: Vec::new() }
     }
 
-    /// Whether the size of a message matters.
+    /// Returns whether bandwidth is limited, in which case a message's size affects its delivery time.
     pub(super) const fn limits_bandwidth(&self) -> bool {
         self.limits.bandwidth.is_some()
     }
@@ -94,15 +95,17 @@ impl TrafficQueues {
         self.limits.processing != Delay::NONE
     }
 
-    /// Decides whether a message is lost. For bursty loss, time is divided into windows and a link is down for a whole
-    /// window at a time. This is the channel model of Gilbert (1960), with fixed-length windows.
+    /// Decides whether a message is lost. If losses come in bursts, time is divided into windows, and the link drops
+    /// either all or none of the messages in each window. This is the channel model of Gilbert (1960), but with
+    /// fixed-length windows.
     pub(super) fn loses(&self, key: Key, message: Key, now: Time, loss: Chance) -> bool {
         let Some(burst) = self.limits.bursts else { return happens(message, super::LOSS, loss) };
         let window = now.as_nanos() / burst.as_nanos();
         happens(key.about(window), BURST, loss)
     }
 
-    /// Adjusts the delivery of a message for bandwidth, ordering and connection resets.
+    /// Adjusts when and whether a message is delivered, to account for limited bandwidth, in-order delivery and
+    /// connection resets.
     pub(super) fn carry(
         &mut self,
         link: Link,
@@ -242,7 +245,8 @@ mod tests {
         assert_eq!(hits(3_000).count(), 10_000);
     }
 
-    /// By the Pollaczek–Khinchine formula, an M/D/1 queue at 50% load has a mean wait of half the service time.
+    /// Compares the measured waiting time with queueing theory. By the Pollaczek–Khinchine formula, the mean wait in an
+    /// M/D/1 queue at 50% load is half the service time.
     #[test]
     fn messages_wait_as_in_a_queue() {
         let mut queues = TrafficQueues::new(TrafficLimits {

@@ -1,4 +1,4 @@
-//! Generates crashes, pauses and clock stops.
+//! Generates random node outages: crashes, pauses and stopped clocks.
 
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
@@ -42,7 +42,8 @@ pub struct OutageSettings {
     pub at_most: NodeLimit,
     /// The probability that a crash happens in the middle of a step.
     pub mid_step: Chance,
-    /// The ways to select nodes, chosen uniformly. If empty, each outage affects one random node.
+    /// The strategies for selecting the affected nodes. Each outage uses a strategy chosen uniformly at random from
+    /// this list. If the list is empty, each outage affects a single random node.
     pub aims: Vec<OutageTarget>,
     /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
     pub for_ever: Chance,
@@ -64,7 +65,7 @@ pub use self::OutageSettings as Outages;
 pub enum OutageTarget {
     /// A single random node.
     Any,
-    /// Fewer than half of the nodes, at once.
+    /// A minority of the nodes, all at the same time.
     Minority,
     /// All nodes, at once.
     All,
@@ -105,7 +106,7 @@ pub enum NodeLimit {
 pub use self::NodeLimit as AtMost;
 
 impl NodeLimit {
-    /// All bounds, with their names in scenarios.
+    /// All variants, paired with the names used for them in scenario files.
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
 
@@ -139,8 +140,9 @@ impl Swarm {
         self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
     }
 
-    /// Cuts the incoming links of some paused nodes until after they resume. Such a node acts on stale state, and
-    /// mistakes replies that were queued before the cut for fresh ones.
+    /// Picks some of the paused nodes and cuts their incoming links until after they have resumed. When such a node
+    /// resumes, it acts on stale state. It also processes replies that were queued before the links were cut as if they
+    /// had just arrived.
     pub(super) fn draw_isolated_resumes(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
@@ -188,7 +190,8 @@ impl Swarm {
                 let NodeOutage { seat, at, until } = outage;
                 let kind = kind(seat, draw);
                 if until > self.chaos {
-                    // Skip outages that would outlast the fault phase, such as the later ones in a rolling restart.
+                    // Skip an outage if it would end after the fault injection phase. This can happen to the last few
+                    // nodes of a rolling restart.
                     continue;
                 }
                 let out = back.iter().filter(|&&back| back > at).count();
@@ -210,7 +213,7 @@ impl Swarm {
 }
 
 impl OutageSettings {
-    /// Chooses the nodes that an outage affects, and the interval for each.
+    /// Chooses the nodes that an outage affects, and when the outage starts and ends on each node.
     fn targets(
         &self,
         nodes: u32,

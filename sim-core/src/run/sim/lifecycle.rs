@@ -13,14 +13,15 @@ use crate::values::id::MachineId;
 /// What happens to the page cache when a process ends.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum PageCache {
-    /// The machine has crashed.
+    /// The page cache is lost, because the whole machine crashed.
     Lost,
-    /// Only the process was killed.
+    /// The page cache survives, because only the process was killed.
     Kept,
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Starts a new process, which recovers from the disk that the previous one left.
+    /// Starts a new process on a machine. The process recovers its state from whatever the previous process left on
+    /// disk.
     pub(super) fn start(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         if node.status.is_alive() || node.status == Status::Left {
@@ -84,7 +85,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Decides which of a node's unsynced writes survive. Returns descriptions of the lost ones if the run is traced.
+    /// Decides which of a node's unsynced writes survive, and discards the rest. If tracing is enabled, returns a
+    /// description of each discarded write.
     pub(super) fn discard_unsynced(&mut self, seat: MachineId, cache: PageCache) -> Vec<String> {
         let node = &mut self.nodes[seat.index()];
         let about =

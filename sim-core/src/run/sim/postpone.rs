@@ -1,5 +1,5 @@
-//! Postpones the delivery of messages and requests, either for an adversarial scheduler or because the receiver is
-//! still processing earlier ones.
+//! Postpones the delivery of messages and requests. This happens when an adversarial scheduler chooses to delay a
+//! message, or when the receiver is still busy with earlier input.
 
 use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
@@ -12,7 +12,8 @@ use crate::run::scheduler::{DelayPredicate, DueMessage};
 use crate::values::id::{ClientId, Endpoint, MachineId, RequestId};
 use crate::values::time::{Duration, Time};
 
-/// Looks up the scheduler that the network settings select, and its delay.
+/// Looks up the adversarial scheduler named in the network settings. Returns its predicate for selecting messages, and
+/// how long it delays them.
 pub(super) fn scheduler_of<P: Protocol>(
     world: &World,
     known: &[(&'static str, DelayPredicate<P>)],
@@ -24,7 +25,7 @@ pub(super) fn scheduler_of<P: Protocol>(
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Handles the first arrival of a message that may be postponed.
+    /// Decides whether a message that has just arrived should be delivered now or postponed, and acts accordingly.
     #[inline(never)]
     pub(super) fn postpone_or_deliver(
         &mut self,
@@ -40,7 +41,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(FingerprintTag::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
-        // Queued as an ordinary message, so that it is postponed only once.
+        // Queue it as an ordinary `Event::Message`, so that it cannot be postponed a second time.
         self.queue.push_rare(until, Event::Message { from, to, hash, message });
     }
 

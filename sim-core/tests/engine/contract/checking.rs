@@ -1,4 +1,5 @@
-//! Tests recovery from a panic, and when invariants observe a step (rules 12 and 13 in the crate docs).
+//! Tests how the engine recovers from a panic, and at what point it passes a step to the invariants (rules 12 and 13 in
+//! the crate docs).
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,7 +10,7 @@ use sim_core::{Context, MachineId, NodeId, Simulation, Time};
 
 use crate::common::*;
 
-/// One step as an invariant saw it.
+/// The details of a step that was passed to an invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct ObservedStep {
     time: Time,
@@ -19,7 +20,7 @@ struct ObservedStep {
     effects: Vec<String>,
 }
 
-/// The steps of a run, as an invariant observes them.
+/// Runs a simulation and returns every step that was passed to the invariants.
 fn observed_steps(seed: u64, world: &World, handler: Handler) -> Vec<ObservedStep> {
     let seen = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&seen);
@@ -39,7 +40,8 @@ fn observed_steps(seed: u64, world: &World, handler: Handler) -> Vec<ObservedSte
     seen.take()
 }
 
-/// n0 votes once: first in memory, then on disk, and only then in a message to n1.
+/// A handler in which node n0 casts a single vote. It records the vote in memory, then persists it, and only then sends
+/// it to n1.
 fn votes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Start) && me.me == NodeId(0) && me.found.is_empty() {
         me.memory.push(7);
@@ -75,7 +77,8 @@ fn rule_13_a_step_that_a_crash_cut_is_checked_without_state_and_by_what_took_pla
     assert_eq!(first.incarnation, 0);
 }
 
-/// Persists a random vote. Each incarnation has its own random stream, so the vote differs after a crash.
+/// A handler that chooses a random vote and persists it. A restarted process gets a new stream of random numbers, so if
+/// it votes again after a crash, it chooses a different value.
 fn draws_a_vote(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Start) && me.me == NodeId(0) && me.found.is_empty() {
         let vote = cx.choose(1 << 40);
@@ -131,7 +134,8 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_checked() {
         let cut = seen.iter().rfind(|step| step.seat == 0).unwrap();
         assert_eq!(cut.memory, None, "even if all effects took place");
         assert_eq!(cut.effects, all[..cut.effects.len()]);
-        // A crash that is placed after the flush happens once the flush has completed.
+        // If the crash point comes after the flush in the step's effects, the crash does not happen until the flush has
+        // completed.
         let when = if cut.effects.len() < 3 { at(10) } else { at(60) };
         assert_eq!(cut.time, when, "{cut:?}");
         lengths[cut.effects.len()] += 1;

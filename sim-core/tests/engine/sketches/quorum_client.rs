@@ -1,5 +1,5 @@
-//! A client that trusts no single node: it sends each request to all nodes, and accepts an answer
-//! that f + 1 of them gave (PBFT §4.1).
+//! A client that does not trust any individual node. It sends each request to all nodes, and accepts an answer once f +
+//! 1 nodes agree on it (PBFT §4.1).
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -63,7 +63,7 @@ impl Client<TestNode> for QuorumClient {
     }
 }
 
-/// n3 gives a wrong answer; the others double the number in the request.
+/// Replies with twice the number in the request, except on node n3, which deliberately gives a wrong answer.
 fn doubles(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if let Input::Request(id, asked) = input {
         cx.reply(id, if me.me == NodeId(3) { 666 } else { 2 * asked });

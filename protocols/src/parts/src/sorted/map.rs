@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use std::ops::{Bound, Index, Range, RangeBounds};
 use std::{fmt, mem, slice, vec};
 
-/// An ordered map for few entries, with the interface of `BTreeMap`.
+/// An ordered map that is optimised for a small number of entries. It has the same interface as `BTreeMap`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedMap<K, V>(Vec<(K, V)>);
 
@@ -168,7 +168,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     /// Returns the entry for `key`, for insertion or modification in place.
     #[inline]
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        // Keys such as sequence numbers mostly arrive in ascending order, and need no search.
+        // Compare with the last key first. Keys such as sequence numbers are usually inserted in ascending order, so
+        // this often avoids a search.
         let position = match self.0.last().map(|(last, _)| last.cmp(&key)) {
             None | Some(Ordering::Less) => Err(self.len()),
             Some(Ordering::Equal) => Ok(self.len() - 1),
@@ -180,7 +181,8 @@ impl<K: Ord, V> SortedMap<K, V> {
         }
     }
 
-    /// Iterates over the entries whose keys are in `range`. A reversed range is empty.
+    /// Iterates over the entries whose keys are in `range`. Yields nothing if the start of the range is greater than
+    /// its end.
     pub fn range(&self, range: impl RangeBounds<K>) -> Iter<'_, K, V> {
         Iter(self.0[self.indices(range)].iter())
     }
@@ -197,7 +199,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         Self(self.0.split_off(index))
     }
 
-    /// Moves all entries of `other` into this map, overwriting the values of equal keys.
+    /// Moves all entries of `other` into this map. If a key is in both maps, the value from `other` is kept.
     pub fn append(&mut self, other: &mut Self) {
         self.extend(other.0.drain(..));
     }

@@ -1,9 +1,13 @@
-//! Handles ties within a process, where one operation returns at the same timestamp as the next is invoked.
+//! Handles timestamp ties within a process. A tie occurs when an operation returns and the process's next operation is
+//! invoked at the same timestamp.
 //!
 //! The parsers treat all events with equal timestamps as concurrent, which loses the order of operations within a
-//! process. This module restores that order. If several processes have a tie at the same timestamp, doing so also
-//! imposes an arbitrary order between those processes. A pass is then still valid, but a violation might be caused by
-//! the arbitrary order, so it is confirmed by restoring one process at a time.
+//! process. This module restores that order.
+//!
+//! If several processes have a tie at the same timestamp, restoring their order also imposes an arbitrary order between
+//! those processes. If the history then passes, the result is still valid. A violation, however, might be caused by the
+//! arbitrary order. To confirm a violation, the history is checked again with the order restored for only one process
+//! at a time.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +19,7 @@ type CheckFn<'a> = &'a dyn Fn(&mut RecordedHistory) -> Result<CheckReport, Histo
 /// The maximum number of processes to try individually when confirming a violation.
 const MAX_PROCESSES: usize = 64;
 
-/// Runs a checker after restoring the order within each process.
+/// Restores the order of tied operations within each process, and then checks the history by calling `run`.
 pub(super) fn check(
     history: &mut RecordedHistory,
     run: CheckFn<'_>,
@@ -73,7 +77,8 @@ fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
         events.extend(call.ended.map(|ended| (ended, true, index)));
     }
     events.sort_unstable();
-    // A block is a run of invocations followed by a run of returns. Events that were tied are in the same block.
+    // Divide the events into blocks, each consisting of consecutive invocations followed by consecutive returns. Events
+    // that had the same timestamp end up in the same block.
     let mut blocks = vec![[0; 2]; calls.len()];
     let (mut block, mut was_return) = (0_usize, false);
     for &(_, is_return, index) in &events {
@@ -89,8 +94,8 @@ fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
         let process = calls[first].process;
         is_exact &= *owners.entry(blocks[first][1]).or_insert(process) == process;
     }
-    // Within a block, sort the separated events after the other invocations and before the other returns, so that they
-    // stay concurrent with the other calls.
+    // Within each block, place the events that are being reordered after all other invocations and before all other
+    // returns. This keeps their calls concurrent with the other calls in the block.
     events.sort_by_key(|&(_, is_return, index)| {
         let end = usize::from(is_return);
         match is_moved[index][end] {

@@ -2,7 +2,8 @@
 
 use crate::*;
 
-/// Checks sequential operations, written as `FUNCTION ARGUMENT > RESULT`. A trailing `!` marks a final read.
+/// Builds a history of sequential operations from `text` and checks it. Each operation is written as
+/// `FUNCTION ARGUMENT > RESULT`. A trailing `!` marks a final read.
 fn checked(text: &str) -> (&'static str, Verdict) {
     let mut file = String::new();
     for (process, operation) in (0..).zip(text.split("; ")) {

@@ -44,7 +44,7 @@ fn named_descriptor(path: &str) -> Option<u64> {
 
 /// Helpers that decode path and descriptor arguments.
 impl Guest {
-    /// Reads a path argument, and returns it with its base directory.
+    /// Reads a path argument from the guest's memory. Returns the path and the directory that it is relative to.
     pub(super) fn path(
         &mut self,
         directory: u64,
@@ -63,7 +63,8 @@ impl Guest {
         Ok((base, path))
     }
 
-    /// Points `/proc/self/exe` at the current process's executable before it is looked up.
+    /// Prepares the file system for a lookup of `path`. If the path is `/proc/self/exe`, updates that link to point to
+    /// the calling process's executable.
     pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
         if path == "/proc/self/exe" {
             self.machine
@@ -85,12 +86,14 @@ impl Guest {
         Ok(self.machine.fs().resolve(base, &path, flags == 0)?)
     }
 
-    /// The inode of a descriptor that should be a directory.
+    /// Returns the inode for a descriptor that is expected to refer to a directory. Fails with `ENOTDIR` if the
+    /// descriptor has no inode.
     pub(super) fn directory(&self, descriptor: u64) -> SyscallResult<InodeId> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::ENOTDIR), Ok)
     }
 
-    /// The inode of a descriptor that should be a file or directory.
+    /// Returns the inode of the file or directory that `descriptor` refers to. Fails with `EINVAL` for any other kind
+    /// of descriptor.
     pub(super) fn file(&self, descriptor: u64) -> SyscallResult<InodeId> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
     }
@@ -110,8 +113,8 @@ impl Guest {
     ) -> SyscallResult {
         let (base, mut path) = self.path(directory, path)?;
         if let Some(descriptor) = named_descriptor(&path) {
-            // Linux reopens a regular file with an independent position. Streams have no position, so duplicating the
-            // descriptor is enough.
+            // If the descriptor refers to a regular file, open the file again so that it gets its own file position, as
+            // on Linux. A stream has no position, so it is enough to duplicate the descriptor.
             let file = self.machine.ino(self.handle(descriptor).or(fail(libc::ENOENT))?);
             match file.and_then(|ino| self.machine.fs().path_of(ino)) {
                 Some(name) => path = name,
@@ -230,7 +233,7 @@ impl Guest {
         let mut position = self.machine.seek(handle, SeekOrigin::Current, 0)?;
         let mut records = Vec::new();
         for entry in self.machine.list(handle, position)? {
-            // A `linux_dirent64` has 19 bytes before its name, which ends with a zero.
+            // A `linux_dirent64` consists of a 19-byte header followed by a NUL-terminated name.
             let length = (19 + entry.name.len() + 1).next_multiple_of(8);
             if records.len() + length > size as u32 as usize {
                 if records.is_empty() {

@@ -1,7 +1,8 @@
 //! Files that are mapped with `MAP_SHARED`.
 //!
-//! A program changes such a file without a system call. We find the changes by comparing the memory
-//! with the contents of the inode, and turn them into ordinary writes, which a crash can lose.
+//! A program can modify a mapped file without making a system call. This module detects such changes by comparing the
+//! mapped memory with the contents of the inode. It then applies them as ordinary writes, so they can be lost in a
+//! crash.
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -14,7 +14,8 @@ pub struct Packet {
     pub(super) from: u16,
     /// The port of the receiver.
     pub(super) to: u16,
-    /// An ID chosen by the connecting side, which distinguishes connections between the same ports.
+    /// A connection ID, chosen by the side that initiates the connection. It distinguishes connections that use the
+    /// same pair of ports.
     pub(super) connection: u32,
     /// The sequence number of the first byte.
     pub(super) at: u64,

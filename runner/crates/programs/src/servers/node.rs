@@ -68,7 +68,7 @@ pub(super) fn review(review: &mut Review<'_, Config>) {
 /// A simulated node that runs a real server. Its state lasts until the node crashes.
 pub(crate) struct Server {
     plan: Arc<LaunchPlan>,
-    /// The disk contents to boot from. This is emptied when the machine boots.
+    /// The disk contents that the machine boots from. Booting consumes them and leaves this field empty.
     disk: Vec<Call>,
     host: Option<Host>,
     role: &'static str,
@@ -147,14 +147,16 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// Describes the server's exit, if it exited without a preceding disk error.
+    /// Returns a description of how the server exited. Returns `None` if it has not exited, or if it exited after a
+    /// disk error.
     pub(super) fn unexpected_exit(&self) -> Option<&str> {
         self.unexpected_exit.as_deref()
     }
 
     fn step(&mut self, cx: &mut Context<Self>, input: HostInput) {
         let host = self.host.as_mut().expect("a node starts before it gets other input");
-        // Start the wall clock after the installation, so that timestamps on the disk are not in the future.
+        // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
+        // have timestamps in the future.
         let events =
             host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
         let deadline = host.deadline();

@@ -25,7 +25,8 @@ fn scenario(faults: &str) -> String {
     format!("faults: [{faults}]\nrun: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}")
 }
 
-/// Returns whether the first process's write is still there after these faults.
+/// Runs `APPENDS` with the given faults, and returns whether the byte that it wrote is still in the file after the
+/// restart.
 fn survives(faults: &str) -> bool {
     crate::violation(&sweep(&[APPENDS.into()], &scenario(faults))).contains("exited with code 0")
 }

@@ -1,4 +1,4 @@
-//! Tests the text traces of small runs on the real engine.
+//! Tests for text traces, using small runs of the real simulation engine.
 
 mod fixture;
 mod golden;
@@ -18,7 +18,7 @@ fn with_faults() -> World {
     World { faults, ..world() }
 }
 
-/// An environment in which messages from A to B are lost, and those from A to C are duplicated.
+/// Returns an environment that drops messages from A to B and duplicates messages from A to C.
 fn lossy() -> World {
     let link = |loss, duplicate| LinkSettings {
         latency: Delay::Fixed(Duration::from_micros(1_500)),
@@ -234,7 +234,7 @@ fn filters_hide_everything_else_except_faults() {
     assert!(!output.contains("\n  5.000ms") && !output.contains(" 11.000ms"), "{output}");
 }
 
-/// The starting position of each column, according to the headings.
+/// Finds the heading line in `output` and returns the position at which each column starts.
 fn columns(output: &str) -> [usize; 3] {
     let legend = output.lines().find(|line| line.contains("details")).expect("a legend");
     ["who", "action", "details"].map(|title| legend.find(title).expect("the legend has this title"))
@@ -292,7 +292,7 @@ fn a_passing_run_is_summarised() {
     for detail in ["timer", "disk ", "-> *", "<- A", "  A primary  start"] {
         assert!(!output.contains(detail), "{detail}: {output}");
     }
-    // A failing run is only summarised on request.
+    // The trace of a failing run is only summarised if the options explicitly ask for it.
     let broken = || {
         vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(13))]
     };

@@ -1,5 +1,5 @@
-//! Lets the protocol [validate](sim_core::subject::Subject::review) its config, and reports its findings as warnings
-//! and errors on the relevant lines of the scenario.
+//! Asks the protocol to [validate](sim_core::subject::Subject::review) its config. Any problems are reported as
+//! warnings or errors on the relevant lines of the scenario file.
 
 use std::collections::BTreeSet;
 
@@ -48,8 +48,8 @@ pub(super) fn review(
             continue;
         }
         let original = terms.review(&all.configs.cluster(size).with_regions(all.regions));
-        // Nodes always have different configs during a rolling upgrade, so only report problems with the values that
-        // the upgrade itself sets.
+        // Only report problems with values that the upgrade itself sets. It is normal for nodes to have different
+        // configs during a rolling upgrade.
         for (upgrade, &config) in all.upgrades.iter().zip(all.configs.upgrades()) {
             let of = |node| if node == upgrade.node { config } else { *all.configs.of(node) };
             let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
@@ -69,7 +69,8 @@ pub(super) fn review(
     }
 }
 
-/// Turns the protocol's findings into diagnostics. Each scenario value is reported once, even if many nodes share it.
+/// Converts the problems that the protocol found in its config into diagnostics. Each value in the scenario file is
+/// reported at most once, even if it applies to many nodes.
 struct ConfigFindingReporter<'a, 'text> {
     diagnostics: &'a mut Diagnostics<'text>,
     tree: &'a Node,
@@ -79,8 +80,8 @@ struct ConfigFindingReporter<'a, 'text> {
 }
 
 impl<'a> ConfigFindingReporter<'a, '_> {
-    /// Reports one finding at the scenario value that caused it. `inherited` holds the configs that apply if a node
-    /// does not set a key itself, highest precedence first.
+    /// Reports a config problem, pointing to the value in the scenario file that caused it. `inherited` lists the
+    /// configs that a node falls back on for keys that it does not set, highest precedence first.
     fn report(
         &mut self,
         remark: &ConfigDiagnostic,
@@ -144,7 +145,7 @@ impl<'a> ConfigFindingReporter<'a, '_> {
                     self.diagnostics.error(&value.span, reason, fix.as_str());
                 }
             }
-            // Report kinds of findings that a later version of `sim-core` adds as general warnings.
+            // A later version of `sim-core` may add new kinds of findings. Report them with a generic warning.
             _ => self.diagnostics.warn(&self.tree.span, reason, "check the values under `config`"),
         }
     }
@@ -156,8 +157,8 @@ impl<'a> ConfigFindingReporter<'a, '_> {
                 _ => format!("in runs with {}, ", many(size.into(), "node")),
             };
             let what = format!("{when}`{key}: {used}` is used instead of the value given");
-            // Only suggest a replacement if it would be right for every run, which requires a fixed value and cluster
-            // size.
+            // Only suggest a replacement value if it would be correct in every run. That is only certain if neither the
+            // configured value nor the cluster size varies between runs.
             match when.is_empty() && value.text().is_some() {
                 true => self.diagnostics.warn(&value.span, what, write(used).because(reason)),
                 false => self.diagnostics.warn(&value.span, what, reason),
@@ -177,7 +178,8 @@ impl<'a> ConfigFindingReporter<'a, '_> {
         let is_changed = original.iter().filter(|old| old.node == remark.node).any(|old| {
             matches!(old.finding, Finding::SetOnce { key: k, hash: h } if k == key && h != hash)
         });
-        // Point at the whole config if it changes the setting indirectly, for example through a template variable.
+        // If the key does not appear in the upgrade's config, attach the error to the config as a whole. This happens
+        // when the setting is changed indirectly, for example through a template variable.
         let value = config.get(key).unwrap_or(config);
         if is_changed && self.is_new(value) {
             let what = format!("this upgrade changes `{key}`, which would have no effect");

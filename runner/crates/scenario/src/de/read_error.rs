@@ -1,4 +1,4 @@
-//! Serde's errors, worded for the author of a scenario.
+//! Rewords Serde's error messages so that they make sense to someone writing a scenario file.
 
 use std::fmt;
 

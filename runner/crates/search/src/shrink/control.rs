@@ -1,5 +1,5 @@
-//! The control is a correct implementation that must pass every shrunk scenario. If it fails too, the scenario demands
-//! the impossible and no longer demonstrates the bug.
+//! Selects the *control*, a correct implementation that must pass every shrunk scenario. If the control also fails,
+//! then the scenario's expectations cannot be met, and the scenario no longer demonstrates the bug.
 
 use sim_scenario::Source;
 
@@ -9,7 +9,7 @@ use super::draft::{CandidateScenario, path};
 const KEYS_OF_A_PROGRAM: [&str; 7] =
     ["program", "args", "runtime", "env", "fsync", "image", "strace"];
 
-/// A correct implementation with which the failing one is compared.
+/// A correct implementation to compare the failing implementation against.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ReferenceImplementation {
     /// No correct implementation is available, or the user has disabled the comparison.
@@ -23,7 +23,7 @@ pub enum ReferenceImplementation {
 }
 
 impl ReferenceImplementation {
-    /// Chooses the correct implementation to compare with by default, based on the scenario's config.
+    /// Chooses the default reference implementation for a scenario, based on the scenario's config.
     pub fn of_scenario(text: &str) -> Self {
         let draft = CandidateScenario::new(text, 0);
         let has = |key: &str| draft.at(&path(&["config", key])).is_some();
@@ -36,10 +36,12 @@ impl ReferenceImplementation {
         }
     }
 
-    /// Whether the correct implementation is the same code as the failing one, apart from the bug.
+    /// Returns whether the reference implementation runs the same code as the failing implementation, apart from the
+    /// bug.
     ///
-    /// Only in that case does a pass prove that the fixed code will pass too. A different implementation may be faster
-    /// than the user's, so the shrinker must then also preserve the original scenario's preconditions.
+    /// If the code is the same, a passing reference run proves that the scenario will pass once the bug is fixed. A
+    /// different implementation may pass only because it is faster than the user's code. In that case, the shrinker
+    /// must also preserve the original scenario's preconditions.
     pub fn is_same_code(&self) -> bool {
         match self {
             Self::None | Self::BuiltInSolution => false,
@@ -78,11 +80,12 @@ impl ReferenceImplementation {
 pub enum ReferenceRunResult {
     /// No correct implementation was available for comparison.
     Absent,
-    /// The built-in solution does not pass the original run, so it was not used.
+    /// The built-in solution was not used for comparison, because it does not pass the original scenario either.
     Unsuitable,
-    /// The correct implementation passed this many seeds, which may be fewer than planned if the time ran out.
+    /// The correct implementation passed on the given number of seeds. This may be fewer than planned if the time limit
+    /// was reached.
     Passed(u64),
-    /// The correct implementation's run of the scenario's seed was inconclusive, for the given reason.
+    /// Running the correct implementation with the scenario's own seed was inconclusive. Contains the reason.
     Inconclusive(String),
     /// The correct implementation did not pass with the given seed.
     Failed(u64),

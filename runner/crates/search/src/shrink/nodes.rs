@@ -1,4 +1,4 @@
-//! Removes nodes, with everything that refers to them.
+//! Shrinks a scenario by removing nodes, along with everything that refers to them.
 
 use std::collections::BTreeMap;
 
@@ -18,14 +18,15 @@ use super::times::ending_at;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RemovalMode {
     Singly,
-    /// Also try two nodes at once, because going from five nodes to four does not shrink the majority.
+    /// Also try removing two nodes at once. Removing just one may not help: a majority is three nodes in both a
+    /// five-node and a four-node cluster.
     AlsoInPairs,
 }
 
 /// Removes nodes; returns whether any could be removed.
 pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> bool {
-    // Keep all nodes if the property requires progress. A smaller cluster might lack a role, or enough spare nodes to
-    // tolerate the faults.
+    // Keep all nodes if the property requires the system to make progress. A smaller cluster might have no node for a
+    // required role, or too few nodes to tolerate the faults.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -51,8 +52,8 @@ pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> boo
         let without = |group: usize| {
             let less =
                 groups[group].iter().try_fold(best.clone(), |draft, name| drop_node(&draft, name));
-            // Some protocols assign roles by position. Reject removals that change any node's role, because its name,
-            // such as `Manager`, would then be misleading.
+            // Some protocols assign roles by position in the node list. Reject a removal if it changes the role of any
+            // remaining node, because a node name such as `Manager` would then be misleading.
             let keeps_roles = |less: &CandidateScenario| {
                 let left = first_roles(&oracle, less);
                 left.iter().all(|(name, role)| roles.get(name) == Some(role))
@@ -66,8 +67,8 @@ pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> boo
     }
 }
 
-/// Whether the script contains an administrative request, such as a membership change. Such a request may need nodes
-/// that it does not mention, for example to take over from one that leaves.
+/// Returns whether the script contains an administrative request, such as a membership change. Such a request may
+/// depend on nodes that it does not mention. For example, when a node leaves, another node must take over its work.
 fn has_special_request(search: &Shrinker<'_>) -> bool {
     let Some(scenario) = search.oracle.load(&search.best) else { return false };
     let words = scenario.expectations().words;
@@ -106,10 +107,11 @@ pub(super) fn rename_nodes(search: &mut Shrinker<'_>) -> bool {
     search.try_candidate(search.best.renamed(&names.into_iter().zip(letters).collect()))
 }
 
-/// The largest cluster from which nodes are removed. Larger ones have too many pairs to try.
+/// The maximum cluster size for which the shrinker tries to remove nodes. Larger clusters have too many pairs of nodes
+/// to try.
 const MAX_NODES: usize = 20;
 
-/// Returns a copy of the scenario without the named node, and without the entries that concern only that node.
+/// Returns a copy of the scenario with the named node removed. Entries that apply only to that node are removed too.
 fn drop_node(draft: &CandidateScenario, name: &str) -> Option<CandidateScenario> {
     let place = draft.nodes().iter().position(|known| known == name)?;
     let mut nodes = draft.list("nodes").to_vec();

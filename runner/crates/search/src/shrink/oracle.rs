@@ -1,5 +1,5 @@
-//! Tests whether a candidate scenario reproduces the failure. It must violate the same property, and a correct
-//! implementation must pass it.
+//! Tests whether a candidate scenario reproduces the failure that is being shrunk. The candidate must violate the same
+//! property as the original, and must pass when it is run with a correct implementation.
 
 use std::cell::OnceCell;
 
@@ -24,8 +24,8 @@ use super::signature::{FailureMatcher, MatchStrictness};
 pub(super) enum SeedPolicy {
     /// The candidate must fail on its own seed.
     Own,
-    /// The candidate may fail on its own seed or on an alternative one, because removing something can shift the
-    /// remaining random choices.
+    /// The candidate may fail on either its own seed or an alternative seed. Alternatives are tried because removing
+    /// part of a scenario can change the random choices in the rest of the run.
     Any {
         /// The first alternative seed.
         from: u64,
@@ -37,8 +37,8 @@ pub(super) enum SeedPolicy {
     Every(u64),
 }
 
-/// The maximum number of seeds to try when testing that a scenario passes without its faults. One is not enough,
-/// because a run can also miss a deadline by chance.
+/// The maximum number of seeds to try when testing that a scenario passes without its faults. A single seed is not
+/// enough, because even a fault-free run can miss a deadline by chance.
 const MAX_FAULT_FREE_SEEDS: u64 = 8;
 
 /// Decides whether a candidate scenario reproduces the original failure.
@@ -52,19 +52,20 @@ pub(super) struct CandidateTester<'a> {
     /// The correct implementation that must pass each candidate.
     pub(super) control: &'a ReferenceImplementation,
     pub(super) preconditions: Preconditions<'a>,
-    /// The number of seeds on which a candidate is rerun without its faults, at least one of which must pass. Zero
-    /// disables this check, for example if the original also fails without faults.
+    /// The number of seeds on which a candidate is rerun with its faults removed. At least one of these runs must pass.
+    /// Zero disables the check, which is needed if, for example, the original scenario also fails without faults.
     pub(super) fault_free_attempts: u64,
     /// Whether a candidate must pass when its faults are removed, which shows that the bug depends on them.
     pub(super) needs_faults: bool,
-    /// Whether a candidate with requests must get at least one reply. Otherwise a correct system could not pass it,
-    /// because a sweep without any reply is inconclusive.
+    /// Whether a candidate that sends requests must get at least one reply. A sweep with no replies is inconclusive, so
+    /// not even a correct system could pass a candidate that gets none.
     pub(super) needs_a_reply: bool,
     /// The run duration of the original scenario.
     pub(super) original_length: Duration,
-    /// The event limit for a candidate. A run that is much longer than the original is no improvement.
+    /// The maximum number of events in a candidate's run. A candidate that runs much longer than the original would not
+    /// be an improvement.
     pub(super) max_events: u64,
-    /// No run starts after this deadline, and a partly tested candidate is rejected.
+    /// No new run is started after this deadline. A candidate that has not been fully tested by then is rejected.
     pub(super) deadline: Deadline<'a>,
 }
 
@@ -76,10 +77,11 @@ pub(super) struct TrialResult {
     pub(super) failed: Option<Outcome>,
 }
 
-/// A version of a candidate, without the bug or without the faults, that must pass for the candidate to be accepted.
+/// A copy of a candidate scenario with either the bug or the faults removed. The candidate is only accepted if this
+/// copy passes.
 struct ComparisonScenario {
     draft: CandidateScenario,
-    /// The number of seeds to try, of which one must pass.
+    /// The number of seeds to try. The scenario must pass on at least one of them.
     tries: u64,
     /// Loaded on first use, because most candidates do not fail and need no comparison.
     scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
@@ -169,8 +171,8 @@ impl CandidateTester<'_> {
     /// Returns how many seeds must be tried before the scenario passes with its faults removed. More than one may be
     /// needed, because a run can also miss a deadline by chance.
     ///
-    /// This only applies to liveness violations and unexpected script results. Returns 0 for other failures, and if the
-    /// faults are not the cause.
+    /// This check only applies to liveness violations and to scripted requests that get an unexpected result. Returns 0
+    /// for any other kind of failure, or if the failure is not caused by the faults.
     pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
         let control = draft.without_faults();
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
@@ -220,14 +222,14 @@ impl CandidateTester<'_> {
         self.fault_free_attempts > 0 && !self.is_scripted()
     }
 
-    /// Whether the failure is an unexpected result of a scripted request. These need extra checks, because a run that
-    /// simply ends before the reply fails too.
+    /// Returns whether the failure is that a scripted request did not get its expected result. Such failures need extra
+    /// checks, because they also occur when a run simply ends before the reply arrives.
     fn is_scripted(&self) -> bool {
         self.property == builtin::SCRIPT
     }
 
-    /// Returns the versions of a candidate that must pass: one that runs the correct implementation and, if the failure
-    /// depends on faults, one without them.
+    /// Returns the variants of a candidate that must pass for it to be accepted. The first variant runs the correct
+    /// implementation. If the failure depends on faults, another variant has the faults removed.
     fn comparisons(&self, draft: &CandidateScenario) -> Vec<ComparisonScenario> {
         let comparison =
             |draft, tries| ComparisonScenario { draft, tries, scenario: OnceCell::new() };
@@ -237,7 +239,8 @@ impl CandidateTester<'_> {
         with_control.into_iter().chain(without_faults).collect()
     }
 
-    /// Runs the correct implementation on up to `seeds` seeds, starting with the scenario's own, until the deadline.
+    /// Runs the correct implementation on up to `seeds` seeds, starting with the scenario's own seed. Stops early if
+    /// the deadline is reached.
     pub(super) fn try_control(
         &self,
         draft: &CandidateScenario,
@@ -261,7 +264,8 @@ impl CandidateTester<'_> {
             if !self.passes_as_control(&control, &outcome) {
                 return ReferenceRunResult::Failed(seed);
             }
-            // The scenario's own seed must also be conclusive, because it is the only one that the saved file runs.
+            // The run with the scenario's own seed must also be conclusive, because the saved scenario file only runs
+            // that seed.
             if seed == draft.seed
                 && let Some(why) = scenario.doubts(&outcome).into_iter().next()
             {
@@ -278,7 +282,8 @@ impl CandidateTester<'_> {
         self.catalogue.prepare(&Source::new("shrunk.yaml", text)).ok()
     }
 
-    /// Whether to add an event limit to a candidate that has none of its own.
+    /// Returns whether the shrinker should add its event limit to the candidate. Candidates that set their own limits
+    /// are left unchanged.
     fn bounds(&self, draft: &CandidateScenario) -> bool {
         !draft.has("limits") && self.property != builtin::NO_RUNAWAY
     }
@@ -295,8 +300,9 @@ impl CandidateTester<'_> {
         scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() })
     }
 
-    /// Tightens the comparison of failures if a scripted request fails both with and without the faults. Otherwise the
-    /// shrinker would accept unrelated failures, such as a request to a cluster that is still starting up.
+    /// Requires failures to match the original more closely if a scripted request fails both with and without the
+    /// faults. Otherwise the shrinker would accept unrelated failures, such as a request that fails because the cluster
+    /// is still starting up.
     pub(super) fn with_stricter_matching(
         self,
         draft: &CandidateScenario,
@@ -335,8 +341,8 @@ impl CandidateTester<'_> {
         violation.property == self.property && self.signature.matches(outcome)
     }
 
-    /// Whether a comparison run, without the bug or the faults, passed. Reaching the shrinker's own event limit counts
-    /// as a pass, because a bug often cuts short a run that would otherwise be long.
+    /// Returns whether a run with the bug or the faults removed counts as a pass. Reaching the event limit that the
+    /// shrinker added also counts, because the original run may only have been short because the bug ended it early.
     fn passes_as_control(&self, control: &CandidateScenario, outcome: &Outcome) -> bool {
         match &outcome.verdict {
             Verdict::Passed => true,

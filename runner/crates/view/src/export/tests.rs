@@ -1,4 +1,4 @@
-//! Checks that exports are well formed and agree with their runs.
+//! Checks that exported traces are well formed and match the runs that they were generated from.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -24,8 +24,8 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     prepared.chronicle(seed, None)
 }
 
-/// Returns sample runs with crashes, duplicated and lost messages, stalled links and clients. Two of them have a
-/// violation.
+/// Returns sample runs that together cover clients, crashes, stalled links, and duplicated and lost messages. Two of
+/// the runs violate a property.
 fn runs() -> Vec<RunTrace> {
     vec![
         run("raft/flaws/no_read_index.yaml", 0),
@@ -103,7 +103,8 @@ fn a_clock_counts_its_own_events_and_those_that_it_depends_on() {
         };
         for id in (0..run.events.len()).map(EventId).step_by(97) {
             let past = run.past(id);
-            // Skip faults, which are independent but which ShiViz orders as events on one host.
+            // Skip fault events. They are causally independent of each other, but the ShiViz export puts them all on
+            // one host, which imposes an order on them.
             let others = (0..id.0).map(EventId).step_by(31);
             for other in others.filter(|other| run.event(*other).place.is_some()) {
                 let after = is_after(&clocks[id.0], &clocks[other.0]);

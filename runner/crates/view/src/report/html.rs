@@ -1,4 +1,4 @@
-//! The HTML report of one or more sweeps. `html/report.js` draws it.
+//! Generates the HTML report for one or more sweeps. The report is rendered in the browser by `html/report.js`.
 //!
 //! The report contains only aggregated results, so its size does not depend on the number of seeds.
 
@@ -40,7 +40,7 @@ struct ScenarioData<'a> {
     verdict: VerdictData<'a>,
     ran: &'a str,
     elapsed: String,
-    /// The report as a terminal shows it.
+    /// The text version of the report, as printed in a terminal.
     text: String,
     details: Option<&'a SweepStatistics>,
 }
@@ -56,8 +56,8 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
         [alone] => format!("{}: {}", alone.path, ending.word.name()),
         reports => format!("{} scenarios: {}", reports.len(), ending.word.name()),
     };
-    // Include a plain-text fallback, because some CI systems serve artifacts with scripts disabled. If scripts run,
-    // they replace it.
+    // Include a plain-text version of the report, because some CI systems serve artifacts with JavaScript disabled.
+    // When JavaScript is enabled, the full report replaces this text.
     let each = suite.reports.iter().map(|report| suite::of_one(report, suite));
     let plain = each.collect::<String>() + &suite::of_all(suite);
     let body = format!("<pre id=\"plain\">{}</pre>\n", escaped(&strip_str(&plain).to_string()));

@@ -1,8 +1,9 @@
 //! The JSON report used by `summary.json` and `--format json`. When changing it, also update `SCHEMA` and
 //! `docs/reference/file-formats.md`.
 //!
-//! Apart from [`ExecutionDetails`], which only goes to standard output, the report depends only on the build, scenario and
-//! seeds. It contains no wall-clock times, thread counts or absolute paths. Numbers that can exceed 2^53 are strings.
+//! The report depends only on the build, scenario and seeds, so it contains no wall-clock times, thread counts or
+//! absolute paths. The exception is [`ExecutionDetails`], which is only written to standard output. Numbers that can
+//! exceed 2^53 are encoded as strings.
 
 use std::collections::BTreeMap;
 
@@ -119,7 +120,8 @@ struct HitCount {
     seeds: u64,
 }
 
-/// The inputs that each role handled, the role transitions that occurred, and the items that were never exercised.
+/// The coverage of a sweep. It lists the inputs that nodes handled in each role, the role transitions that occurred,
+/// and anything that was never exercised.
 #[derive(Serialize)]
 struct CoverageReport {
     handled: BTreeMap<&'static str, BTreeMap<String, HitCount>>,
@@ -127,7 +129,7 @@ struct CoverageReport {
     never: BTreeMap<&'static str, Vec<&'static str>>,
 }
 
-/// How often one input made nodes change from one role to another.
+/// Counts how often a particular input caused a node to change from one role to another.
 #[derive(Serialize)]
 struct RoleTransition {
     from: &'static str,

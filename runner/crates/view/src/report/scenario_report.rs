@@ -1,4 +1,5 @@
-//! The result of one scenario, either a sweep or a matrix, pre-rendered for every report format.
+//! The result of running one scenario, already rendered in every report format. The scenario may be a single sweep or a
+//! matrix of sweeps.
 
 use sim_core::Duration;
 
@@ -23,7 +24,7 @@ pub struct ScenarioReport {
     pub ran: String,
     /// The elapsed wall-clock time.
     pub elapsed: Duration,
-    /// The full terminal report, used when the scenario runs alone.
+    /// The full terminal report, which is printed when this is the only scenario being run.
     pub summary: String,
     /// A short terminal report with only the violations and the verdict.
     pub brief: String,
@@ -36,8 +37,8 @@ pub struct ScenarioReport {
 }
 
 impl ScenarioReport {
-    /// Renders the result of a sweep. `written` is the scenario's source before overrides, and `seeds` describes the
-    /// seeds that ran.
+    /// Renders the result of a sweep. `written` is the text of the scenario before any overrides were applied, and
+    /// `seeds` describes the seeds that were run.
     pub fn of_sweep(
         report: SweepReport<'_>,
         session: &ExecutionDetails<'_>,
@@ -78,8 +79,8 @@ pub struct UnmetExpectation {
     pub text: String,
 }
 
-/// The expectations that a sweep did not meet. `written` must be the source before overrides, which can shift line
-/// numbers.
+/// Returns the expectations that a sweep did not meet. `written` must be the original text of the scenario, because
+/// applying overrides can change its line numbers.
 pub fn broken(
     report: &SweepReport<'_>,
     session: &ExecutionDetails<'_>,

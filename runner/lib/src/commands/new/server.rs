@@ -1,4 +1,4 @@
-//! `sim new --server`: writes the scenarios and the client for a real server.
+//! Implements `sim new --server`, which generates the scenario files and client code for testing a real server.
 
 use std::collections::BTreeSet;
 use std::io::Write as _;

@@ -1,4 +1,5 @@
-//! A key-value store on a single SlateDB writer. Its object store is kept outside the node, and so survives crashes.
+//! A key-value store backed by a single SlateDB writer. The underlying object store is kept outside the node, so it
+//! survives crashes.
 
 use std::cell::RefCell;
 use std::sync::Arc;

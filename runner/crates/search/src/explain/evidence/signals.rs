@@ -10,40 +10,47 @@ use sim_core::world::Endpoint;
 use super::{EvidenceRow, EvidenceSelector, PassingRuns, shapes, step_start};
 use sim_record::run_trace::{Effect, EventId, EventKind};
 
-/// The weight for a step that is the first with its [shape](super::shapes) (its kinds of input and effects). Buggy code
-/// tends to do something new, unlike routine steps such as heartbeats.
+/// The weight for a step whose [shape](super::shapes) has not occurred earlier in the run. A step's shape consists of
+/// the kind of its input and the kinds of its effects. A step that triggers a bug tends to do something new, unlike
+/// routine steps such as heartbeats.
 const FIRST_OF_ITS_SHAPE: f64 = 2.5;
-/// The weight for a step that resembles exactly one earlier step. Many bugs need a repetition, such as a retry or a
-/// second vote.
+/// The weight for a step that is similar to exactly one earlier step. Many bugs only appear when something happens for
+/// the second time, such as a retry or a second vote.
 const SECOND_OF_ITS_SHAPE: f64 = 1.5;
-/// The weight for a step that resembles no step in the passing runs of other seeds.
+/// The weight for a step that is unlike any step in the runs that passed with other seeds.
 const SHAPE_NEVER_PASSES: f64 = 2.0;
 /// The weight for a step that changes the state of its node.
 const CHANGES_STATE: f64 = 2.0;
 /// The weight for a step in which the node ignores its input.
 const IGNORES_INPUT: f64 = 1.0;
-/// The weight for a step that changes state but takes no action, in a run that fails to make progress. This is typical
-/// of a node that waits for too many replies.
+/// The weight for a step that changes the node's state but has no other effect. It only applies if the run failed to
+/// make progress, where such a step often means that the node is waiting for more replies than it should.
 const KEEPS_WAITING: f64 = 2.0;
-/// The weight for a step that reaches a coverage point, which marks a branch that the protocol's author found notable.
+/// The weight for a step that reaches a coverage point. Coverage points mark the branches that the protocol's author
+/// considers interesting.
 const REACHES_POINT: f64 = 1.5;
 /// The weight for a step that executes a source line that the most similar passing run never executes.
 const EXECUTES_SUSPECT_LINE: f64 = 1.5;
-/// The weight for a step that mentions rare words from the violation message. Only the best match gets the full weight.
+/// The weight for a step whose description shares uncommon words with the violation message. Only the step that matches
+/// best gets the full weight.
 const MENTIONS_VIOLATION: f64 = 1.5;
-/// The weight for a step that writes one of two conflicting records for a version or request in the violation message.
+/// The weight for a step that writes a disk record that conflicts with another record. Both records must refer to a
+/// version or request that is mentioned in the violation message.
 const WRITES_CONFLICT: f64 = 1.0;
-/// The weight for a step that happens shortly before the violation, or during an offending request.
+/// The weight for a step that happens shortly before the violation, or while a request involved in the violation is in
+/// progress.
 const IS_CLOSE: f64 = 1.5;
 /// The weight for a step in the causal history of the violation.
 const IS_CAUSE: f64 = 1.0;
-/// The weight for a step on the chain of messages that leads directly to the violation. It decays with each link.
+/// The weight for a step in the chain of messages that leads directly to the violation. The weight decreases with the
+/// step's distance from the violation.
 const IS_DIRECT_CAUSE: f64 = 1.0;
 /// The weight for a step that sends a reply to a client.
 const REPLIES: f64 = 0.5;
 /// The penalty for a node's initial start, which happens in every run.
 const IS_FIRST_START: f64 = -1.0;
-/// The penalty for a client's step, since the violation message already lists what clients sent and received.
+/// The penalty for a step that runs on a client. Such a step adds little information, because the violation message
+/// already lists what clients sent and received.
 const IS_AT_CLIENT: f64 = -1.5;
 
 /// A step of the run, with its score.
@@ -108,8 +115,9 @@ impl EvidenceSelector<'_> {
         steps.into_iter().map(score).collect()
     }
 
-    /// Finds the disk writes in which one node stored two different records for an identifier in the violation message,
-    /// such as two values for one version, or two outcomes for one request.
+    /// Finds conflicting disk writes. Two writes conflict if the same node stored different records for an identifier
+    /// that appears in the violation message. Examples are two values for the same version, or two outcomes for the
+    /// same request.
     fn conflicts(&self) -> BTreeSet<(EventId, Option<usize>)> {
         let mut written: BTreeMap<_, BTreeMap<&str, &EvidenceRow>> = BTreeMap::new();
         let is_write =

@@ -108,8 +108,8 @@ fn result_cell(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> 
                 DOUBTFUL,
             )
         }
-        // Every run was stopped early by another property's violation. An invariant did hold up to that point, but that
-        // is too weak to report as a pass.
+        // Every run ended early because a different property was violated. If this property is an invariant, it held
+        // until then, but that is not enough evidence to report it as passed.
         (_, ExpectationStatus::NotJudged)
             if summary.broken_runs() == summary.ran && summary.ran > 0 =>
         {

@@ -1,4 +1,4 @@
-//! Calls that end the process.
+//! Intercepts the functions that terminate the process.
 
 use std::ffi::c_int;
 
@@ -14,14 +14,14 @@ pub(super) fn link() {
     }
 }
 
-/// exit(3)
+/// Replaces exit(3), so that the call is reported before the process exits.
 #[unsafe(no_mangle)]
 extern "C" fn exit(code: c_int) -> ! {
     report(FatalCall::Exit(code));
     original!(exit(code: c_int) -> !)
 }
 
-/// abort(3)
+/// Replaces abort(3), so that the call is reported before the process aborts.
 #[unsafe(no_mangle)]
 extern "C" fn abort() -> ! {
     report(FatalCall::Abort);
@@ -34,9 +34,10 @@ fn report(call: FatalCall) {
 
 /// Replaces `std::process::exit`.
 ///
-/// Intercepting libc's `exit` would be too late: that call must not unwind, and the standard library has already marked
-/// this thread as exiting, so the next thread to exit would block forever. The Rust symbol cannot be overridden either,
-/// so we patch its first instruction into a jump to a function with the same signature.
+/// It is not enough to intercept libc's `exit`, because that function must not unwind. Also, by the time it is called,
+/// the standard library has marked the current thread as exiting, so the next thread that tried to exit would block
+/// forever. The symbol for `std::process::exit` cannot be overridden, so this module overwrites the function's first
+/// instruction with a jump to a replacement that has the same signature.
 #[cfg(all(target_arch = "x86_64", panic = "unwind"))]
 mod standard {
     use std::io::Write as _;
@@ -44,11 +45,12 @@ mod standard {
     use libc::{PROT_EXEC, PROT_READ, PROT_WRITE};
 
     const PAGE: usize = 4096;
-    /// The opcode of `jmp`, followed by a 32-bit distance from the end of the instruction.
+    /// The opcode of the `jmp` instruction. Its operand is a 32-bit offset, relative to the end of the instruction.
     const JUMP: u8 = 0xe9;
     const JUMP_LENGTH: usize = 5;
 
-    /// If this fails, or link-time optimisation has inlined the function, a call is reported as fatal instead.
+    /// Patches `std::process::exit` so that it jumps to `replacement`. If patching fails, or if link-time optimisation
+    /// has inlined the function, calls to it reach libc's `exit` and are reported as fatal.
     pub(super) fn redirect() {
         let functions: [fn(i32) -> !; 2] = [std::process::exit, replacement];
         let [from, to] = std::hint::black_box(functions).map(|function| function as usize);
@@ -64,8 +66,8 @@ mod standard {
             }
         };
         if protect(PROT_READ | PROT_EXEC | PROT_WRITE) {
-            // SAFETY: the function makes two calls, so it is longer than the jump. A thread that is executing it is
-            // already ending the process.
+            // SAFETY: `std::process::exit` contains two calls, so its code is longer than the jump that overwrites it.
+            // If another thread is executing that code right now, it is already terminating the process.
             unsafe { (from as *mut [u8; JUMP_LENGTH]).write_volatile([JUMP, a, b, c, d]) };
             protect(PROT_READ | PROT_EXEC);
         }

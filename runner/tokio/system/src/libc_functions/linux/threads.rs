@@ -1,4 +1,4 @@
-//! Threads, processes, and calls that block.
+//! Replacements for the libc functions that create threads or processes, or that block.
 
 use std::ffi::{c_int, c_long, c_uint, c_void};
 use std::time::Duration;
@@ -11,11 +11,11 @@ use crate::libc_functions::original::original;
 use crate::libc_functions::random::fill;
 use crate::{Clock, Escape, FatalCall, unobserved, with_system};
 
-/// An argument that is only passed on.
+/// A pointer argument that is forwarded to the real function without being inspected.
 type OpaquePointer = *mut c_void;
 
-/// How long a wait without a timeout may take before it counts as a deadlock. Shorter waits can be for a lock that a
-/// parallel run holds.
+/// How long a wait without a timeout may last before it is treated as a deadlock. Shorter waits are allowed, because
+/// the thread may be waiting for a lock held by another simulation running in parallel.
 const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 replace! {
@@ -44,7 +44,8 @@ fn starts(function: &'static str, program: CStrArg) -> Option<c_int> {
     refusal(function, Escape::Process(Some(program.path())))
 }
 
-/// syscall(2), which `getrandom` 0.2 uses for random bytes, and which locks and channels use for `futex`.
+/// Replaces syscall(2). `getrandom` 0.2 calls this function to get random bytes, and locks and channels call it for
+/// `futex` operations.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn syscall(
     number: c_long,
@@ -60,21 +61,21 @@ pub(super) unsafe extern "C" fn syscall(
             number: c_long, a: c_long, b: c_long, c: c_long, d: c_long, e: c_long, f: c_long
         ) -> c_long)
     };
-    // SAFETY: the arguments of this call are those of getrandom(2).
+    // SAFETY: the system call is getrandom(2), so `a` and `b` are the address and length of the caller's buffer.
     if number == libc::SYS_getrandom && unsafe { fill(a as *mut c_void, b as usize) } {
         return b;
     }
     let waits =
         matches!(b as c_int & libc::FUTEX_CMD_MASK, libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET);
     if number == libc::SYS_futex && waits && is_simulating() {
-        // SAFETY: futex(2) requires a timeout here, or null.
+        // SAFETY: futex(2) requires this argument to be either null or a valid pointer to a timeout.
         let timeout = unsafe { (d as *const timespec).as_ref() };
         return wait(b as c_int, timeout, |timeout| call(ptr::from_ref(timeout) as c_long));
     }
     call(d)
 }
 
-/// Waits for a futex, but never forever.
+/// Waits on a futex. A timeout is always applied, so the call cannot block forever.
 fn wait(
     operation: c_int,
     timeout: Option<&timespec>,
