@@ -12,8 +12,8 @@ pub(crate) fn node(number: u64) -> Option<NodeId> {
     number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node ID fits in a u32")))
 }
 
-/// Implements `Replica` for a [`Node`](sim_raft::Node), which enables the liveness properties. The orphan rule forbids
-/// a blanket implementation, because both traits come from other crates.
+/// Implements `Replica` for a [`Node`](sim_raft::Node) so that the liveness properties can be checked. This is a macro
+/// because both traits come from other crates, so the orphan rule forbids a blanket implementation.
 macro_rules! impl_replica {
     ($node:ty) => {
         impl sim_protocol_parts::replica::Replica for $node {

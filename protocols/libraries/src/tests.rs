@@ -1,5 +1,5 @@
-//! Tests that each library passes the shipped scenarios with the recorded fingerprints, and that each way of misusing
-//! it is detected.
+//! Tests that each library passes the bundled scenarios and that the runs match their recorded fingerprints. Also tests
+//! that every deliberate misuse of a library is detected.
 
 use std::panic::catch_unwind;
 

@@ -1,8 +1,8 @@
 //! A key-value store replicated with TiKV's `raft` library.
 //!
-//! The library is a state machine that reports work in a [`Ready`](raft::Ready). The adapter does that work in the order
-//! that the library asks for: it sends a leader's messages, applies committed entries, writes entries and hard state,
-//! waits for the disk, and only then sends votes and acknowledgements.
+//! The library is a state machine that returns its pending work in a [`Ready`](raft::Ready). The adapter performs that
+//! work in the order that the library requires. It sends a leader's messages, applies committed entries, writes entries
+//! and hard state, and waits for the disk. Only then does it send votes and acknowledgements.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -39,8 +39,8 @@ pub(crate) struct RaftNode {
     store: KvStore,
 }
 
-/// The adapter's settings. They have the same names as in the built-in `raft` protocol, so that its scenarios can be
-/// reused.
+/// The adapter's settings. They have the same names as in the built-in `raft` protocol, so that scenarios written for
+/// `raft` can be reused.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -182,8 +182,8 @@ impl RaftNode {
             }
             _ => {}
         }
-        // The library randomises election timeouts with operating system entropy. Replace each new timeout with a
-        // seeded one, to keep runs deterministic.
+        // The library randomises election timeouts using entropy from the operating system. To keep runs deterministic,
+        // replace each new timeout with a value derived from the run's seed.
         if raft.election_elapsed == 0 {
             let ticks = self.config.election_ticks();
             let more = cx.choose((ticks.end - ticks.start) as u64);
@@ -248,7 +248,7 @@ impl RaftNode {
 }
 
 impl Config {
-    /// The range from which election timeouts are drawn.
+    /// Returns the range of possible election timeouts, in ticks.
     fn election_ticks(&self) -> Range<usize> {
         let ticks = |length| ticks(length) as usize;
         let shortest = ticks(self.election_timeout.shortest()).max(ticks(self.heartbeat) + 1);
@@ -325,7 +325,7 @@ impl fmt::Debug for RaftNode {
     }
 }
 
-/// Lets the built-in Raft's invariants check this library.
+/// Exposes the library's state so that it can be checked by the same invariants as the built-in Raft implementation.
 impl Node for RaftNode {
     type Command = Command;
 

@@ -1,5 +1,5 @@
-//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly
-//! once.
+//! A payment protocol between two banks. The sender accepts payments from clients, and the receiver credits each
+//! payment exactly once.
 //!
 //! The sender stores each payment on disk and resends it until the receiver confirms it. The
 //! receiver credits the first copy and confirms every copy.

@@ -1,5 +1,5 @@
-//! The parts that handlers, async nodes and services share: the message, the settings, the counts, and the subject that
-//! lets a scenario name a workload.
+//! Code shared by the handler-based, async and service versions of the workloads. It defines the message type, the
+//! settings, the statistics, and the `Subject` that makes a workload available to scenarios.
 
 use std::cell::Cell;
 use std::marker::PhantomData;
@@ -9,7 +9,7 @@ use sim_core::client::NoClient;
 use sim_core::subject::{Flaw, Point, Property, Subject};
 use sim_core::{Protocol, Time};
 
-/// The 32 bytes that every workload sends.
+/// The 32-byte message that all workloads use.
 #[derive(Clone, Copy, Hash, Debug)]
 pub(crate) struct Message {
     pub(crate) kind: u64,
@@ -28,18 +28,18 @@ impl Message {
     }
 }
 
-/// The settings in a scenario.
+/// The settings that a scenario can specify under `config:`.
 #[derive(Clone, Default, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
-    /// The number of messages, if the workload ends by itself.
+    /// The number of messages to send, for workloads that stop after a fixed number.
     pub(crate) messages: u64,
 }
 
-/// Counts that only the nodes know.
+/// Statistics that the nodes collect themselves, because the simulator does not track them.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct NodeCounts {
-    /// Timers that were reset while they were pending.
+    /// The number of times that a timer was reset before it fired.
     pub(crate) resets: u64,
     /// When the last message arrived.
     pub(crate) last: Time,
@@ -50,13 +50,13 @@ thread_local! {
 }
 
 impl NodeCounts {
-    /// The counts of all nodes that were dropped since the last call.
+    /// Returns the combined statistics of all nodes that have been dropped since the last call, and resets the totals.
     pub(crate) fn take() -> Self {
         SEEN.take()
     }
 }
 
-/// The counts of one node, which are added to those of the others when it is dropped.
+/// One node's statistics. They are added to the thread-local totals when this value is dropped.
 #[derive(Default, Debug)]
 pub(crate) struct Tally(pub(crate) NodeCounts);
 
@@ -67,13 +67,13 @@ impl Drop for Tally {
     }
 }
 
-/// A protocol with its name in scenarios.
+/// A protocol that scenarios can refer to by name.
 pub(crate) trait NamedProtocol: Protocol<Config = Config> {
     const NAME: &'static str;
     const MESSAGES: &'static [&'static str] = &["Ping", "Append", "Reply"];
 }
 
-/// A workload as a subject, without clients.
+/// Implements `Subject` for the workload `P`, so that scenarios can run it. The workload has no clients.
 pub(crate) struct WorkloadSubject<P>(PhantomData<P>);
 
 impl<P: NamedProtocol> Subject for WorkloadSubject<P> {

@@ -1,6 +1,7 @@
 //! Checks that only the simulator depends on the real tokio.
 //!
-//! Once the real tokio is in `Cargo.lock`, Cargo prefers it to the patch for any crate that is new or has a new version.
+//! This check is needed because, once the real tokio is in `Cargo.lock`, Cargo prefers it to the patched version
+//! whenever a dependency is added or updated.
 
 use std::process::ExitCode;
 

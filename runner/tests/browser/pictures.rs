@@ -1,4 +1,5 @@
-//! The manual's screenshots in `.github/pages`. `.ci/run pictures` regenerates them.
+//! Generates the screenshots for the manual, which are stored in `.github/pages`. Run `.ci/run pictures` to update
+//! them.
 
 use std::fs;
 use std::path::Path;
@@ -9,7 +10,7 @@ use super::chromium::Chromium;
 /// Describes how to take one screenshot.
 struct ScreenshotSpec {
     name: &'static str,
-    /// The arguments with which `sim` generates the page.
+    /// The arguments to pass to `sim` to generate the page.
     page: &'static [&'static str],
     /// The height of the window.
     height: u32,

@@ -1,4 +1,4 @@
-//! Tests the server of `sim play`: access control, and saving a run.
+//! Tests that the `sim play` web server enforces access control and can save a run.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpStream;

@@ -20,10 +20,11 @@ use sim_runner::sweep::{SweepSettings, sweep};
 
 use crate::root;
 
-/// A shrunk scenario must fail on every seed. It has almost no randomness, so ten seeds are enough to check that.
+/// The seeds to test. A shrunk scenario must fail on every seed, but it has so little randomness that ten seeds are
+/// enough.
 const SEEDS: Range<u64> = 0..10;
 
-/// The path of a flaw's shrunk scenario.
+/// Returns the path of the minimal scenario that demonstrates `flaw`.
 fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
     format!("scenarios/{}/flaws/{}.yaml", entry.name(), flaw.name)
 }
@@ -34,7 +35,7 @@ fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn Prepared>, String
     Catalogue::standard().prepare(&source).map_err(|errors| errors.to_string())
 }
 
-/// Whether the message of a violation names a node of this scenario, a key, a client or an operation.
+/// Returns whether a violation message mentions a specific node of the scenario, or a key, client or operation.
 fn names_its_subject(message: &str, scenario: &str) -> bool {
     fn words(text: &str) -> impl Iterator<Item = &str> {
         text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
@@ -55,8 +56,8 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
     words(message).any(is_name)
 }
 
-/// Checks that a flaw's scenario violates the declared property on every seed, that the message names a node, key or
-/// operation, and that the scenario passes without the flaw.
+/// Checks that a flaw's scenario violates the declared property on every seed, and passes when the flaw is disabled.
+/// Also checks that the violation message mentions a node, key or operation.
 fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
@@ -95,7 +96,8 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the scenario that a flaw's file was shrunk from, or the flaw's declared scenario if there is no file yet.
+/// Returns the original scenario from which a flaw's minimal scenario was generated. If there is no minimal scenario
+/// yet, returns the scenario named in the flaw's declaration.
 fn shrunk_from(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
     let text = fs::read_to_string(root().join(file(entry, flaw))).unwrap_or_default();
     let mut words = text.split_whitespace().skip_while(|word| *word != "Shrunk");
@@ -131,8 +133,8 @@ fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     assert!(status.expect("sim runs").success(), "{path}");
 }
 
-/// Regenerates the scenarios that `BLESS` selects, and returns its value: `1` for all outdated scenarios, or the name
-/// of a flaw.
+/// Regenerates the scenarios selected by the `BLESS` environment variable, and returns the variable's value. `1`
+/// selects all outdated scenarios, and a flaw name selects that flaw's scenario.
 fn blessed() -> Option<String> {
     #[expect(clippy::disallowed_methods, reason = "BLESS regenerates golden files")]
     let wanted = std::env::var("BLESS").ok();

@@ -106,7 +106,7 @@ pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
 /// Returns `NotFound` if the path does not exist.
 pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     metadata(path.as_ref()).await?;
-    // Without symbolic links, the path can be simplified without looking at the files.
+    // The simulated disk has no symbolic links, so `.` and `..` can be resolved without accessing the file system.
     let mut whole = PathBuf::from("/");
     for component in path.as_ref().components() {
         match component {

@@ -30,7 +30,8 @@ const FAR_FUTURE: Duration = Duration::from_secs(86_400 * 365 * 30);
 pub struct Instant(std::time::Instant);
 
 impl Instant {
-    /// Returns the current time. Outside a node, returns the start of the run.
+    /// Returns the current time on the node's clock. If called outside a simulated node, returns the instant at which
+    /// the run started.
     #[must_use]
     pub fn now() -> Self {
         let since = try_with(|kernel| kernel.now().as_nanos()).unwrap_or(0);
@@ -268,7 +269,7 @@ impl<F: Future> Future for Timeout<F> {
     }
 }
 
-/// The behaviour of an [`Interval`] whose tick was missed.
+/// Determines what an [`Interval`] does when it misses a tick.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum MissedTickBehavior {
     /// Ticks as fast as possible until the interval has caught up.
@@ -280,7 +281,7 @@ pub enum MissedTickBehavior {
     Skip,
 }
 
-/// As in tokio, a tick only counts as missed if it is more than this late.
+/// How late a tick can be before it counts as missed. This is the same threshold that tokio uses.
 const MISSED_TICK_THRESHOLD: Duration = Duration::from_millis(5);
 
 /// A periodic timer; see [`interval`].

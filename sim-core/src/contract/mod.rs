@@ -1,5 +1,5 @@
-//! The contract between the engine and a protocol: its handlers, what they can see, and the
-//! hook that overrides random decisions.
+//! The interface between the engine and a protocol. It defines the handlers that a protocol implements, the context
+//! passed to them, and a hook for overriding random decisions.
 
 pub mod choice;
 pub mod client;

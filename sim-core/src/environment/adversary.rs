@@ -1,10 +1,10 @@
-//! Byzantine nodes: how an adversary replaces the effects of a correct process, and the attacks
-//! that work on every protocol.
+//! Simulates Byzantine nodes by letting an adversary rewrite the effects of a correct process. Also provides attacks
+//! that work on any protocol.
 //!
-//! A Byzantine node runs the correct process, which gives it plausible messages to send, and rewrites the effects of
-//! each step. It has its own random stream, so corrupting a node does not affect any other random decision (rule 6 in
-//! the crate docs). Properties only make guarantees about correct nodes, so they ignore a node once it has become
-//! Byzantine.
+//! A Byzantine node runs the normal protocol code to produce plausible messages, and an adversary then rewrites the
+//! effects of each step. The adversary has its own random stream, so corrupting a node does not affect any other random
+//! decision (rule 6 in the crate docs). Properties only apply to correct nodes, so checkers ignore a node once it has
+//! become Byzantine.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -64,15 +64,15 @@ pub trait Adversary<P: Protocol> {
     }
 }
 
-/// Forges a replacement for an outgoing message, or returns `None` to send the original. The function may sign values,
-/// but only as its own node.
+/// A function that forges a replacement for an outgoing message, or returns `None` to send the original. It may sign
+/// values, but only with the Byzantine node's own identity.
 pub type ForgeFn<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
 
 /// The former name of [`ForgeFn`], kept for backward compatibility.
 pub use self::ForgeFn as Forge;
 
-/// The behaviour of a Byzantine node, and its targets.
+/// Describes how a Byzantine node misbehaves and which nodes it targets.
 ///
 /// ```
 /// use sim_core::adversary::{ByzantineBehaviour, Attack};
@@ -80,7 +80,7 @@ pub use self::ForgeFn as Forge;
 /// use sim_core::{NodeId, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// // `n0`, which got the request, forwards it to `n1` and not to `n2`.
+/// // `n0` receives the request and forwards it to `n1`, but not to `n2`.
 /// let lie = Attack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
 /// let kind = FaultKind::Corrupt { seats: vec![MachineId(0)], lie };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
@@ -117,8 +117,8 @@ pub enum ByzantineBehaviour {
     Late(Duration),
     /// The node resends old messages along with new ones.
     Replay,
-    /// The node sends conflicting messages to different peers. It uses the protocol's [`ForgeFn`] function if there is
-    /// one, and its own old messages otherwise.
+    /// The node sends conflicting messages to different peers. It creates them with the protocol's [`ForgeFn`] if there
+    /// is one, and otherwise reuses messages that it sent earlier.
     Equivocate,
     /// The node sends other nodes' messages as its own.
     Parrot,
@@ -126,7 +126,7 @@ pub enum ByzantineBehaviour {
     Twins,
     /// The node crashes and restarts with an empty disk. The disk is wiped again on every restart during the fault.
     Amnesia,
-    /// The node forges messages, using the protocol's forgery with this name.
+    /// The node forges messages. The string names one of the forgery functions that the protocol provides.
     Forge(&'static str),
 }
 
@@ -135,7 +135,7 @@ impl ByzantineBehaviour {
     pub const PLAIN: [Self; 6] =
         [Self::Mute, Self::Replay, Self::Equivocate, Self::Parrot, Self::Twins, Self::Amnesia];
 
-    /// The name in scenarios and traces.
+    /// Returns the name used for this behaviour in scenarios and traces.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -165,7 +165,7 @@ impl ByzantineBehaviour {
         }
     }
 
-    /// Whether the behaviour is no worse than a lossy or slow link.
+    /// Returns whether this behaviour only drops or delays messages, as a lossy or slow link could.
     #[must_use]
     pub const fn is_omission(self) -> bool {
         matches!(self, Self::Mute | Self::Late(_))
@@ -192,7 +192,7 @@ pub(crate) struct GenericAdversary<P: Protocol> {
     forge: Option<ForgeFn<P>>,
     /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
-    /// The correct effects of the step that is being rewritten.
+    /// The effects that the correct process produced in the current step, before they were rewritten.
     honest: Vec<Effect<P>>,
 }
 
@@ -203,7 +203,7 @@ const MEMORY: usize = 32;
 const HALF: Chance = Chance::from_percent(50);
 
 impl Attack {
-    /// Splits the receivers of a message into those to attack and the rest.
+    /// Splits the receivers of a message into two sets: the targets of the attack and all other receivers.
     fn divide(
         &self,
         to: &Destination,
@@ -219,8 +219,8 @@ impl Attack {
         for node in receivers.iter() {
             let is_target = match &self.towards {
                 Some(towards) => towards.contains(node),
-                // Equivocation needs at least two versions, so only some receivers get the forged
-                // one.
+                // Target only a random subset of the receivers when equivocating, so that different receivers get
+                // different messages.
                 None => self.how != ByzantineBehaviour::Equivocate || choices.chance(HALF),
             };
             let side = if is_target { &mut targets } else { &mut others };

@@ -25,7 +25,7 @@ pub(crate) struct Disk<P: Protocol> {
     /// Writes that are not yet synced, oldest first.
     buffered: Vec<BufferedWrite<P::Record>>,
     /// The number of writes that have left the buffer, either by becoming durable or by being lost. Writes are numbered
-    /// in sequence, so the first buffered write has the next number.
+    /// consecutively, so the oldest buffered write has the number `settled + 1`.
     settled: u64,
     /// The active faults, each with its index in the fault schedule.
     faults: Vec<(u32, DiskFault)>,
@@ -42,14 +42,14 @@ impl<P: Protocol> Hash for Disk<P> {
     }
 }
 
-/// Collects descriptions of lost writes, if a trace needs them.
+/// An optional buffer that receives a description of each lost write, for use in a trace.
 pub(crate) type LostWrites<'a> = Option<&'a mut Vec<String>>;
 
 /// A sequence of unsynced writes to a log, a sector or a piece of metadata. Only a prefix of it survives a crash.
 #[derive(Clone, Copy)]
 pub(crate) struct UnsyncedWrites {
     pub(crate) writes: u64,
-    /// Whether the first lost write can be torn.
+    /// Whether the first write after the surviving prefix can be torn (partially written).
     pub(crate) may_tear: bool,
     /// Whether the disk has free space. If it does not, none of the writes survive.
     pub(crate) has_room: bool,
@@ -84,8 +84,8 @@ impl<P: Protocol> Disk<P> {
         self.faults.clear();
     }
 
-    /// Stores a node's [initial records](Protocol::initial_disk) durably. Returns the contents from which its first
-    /// process recovers, or `None` if there are no initial records.
+    /// Durably stores a node's [initial records](Protocol::initial_disk). Returns the disk contents that the node reads
+    /// when it first starts, or `None` if there are no initial records.
     pub(crate) fn install(
         &mut self,
         node: NodeId,
@@ -115,7 +115,7 @@ impl<P: Protocol> Disk<P> {
         self.settled = 0;
     }
 
-    /// Starts a fault, and returns whether it had any effect.
+    /// Activates a disk fault, and returns whether it had any effect.
     pub(crate) fn add_fault(&mut self, fault: u32, kind: DiskFault) -> bool {
         match kind {
             DiskFault::Rots { place } => self.rot(place),
@@ -131,7 +131,7 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Ends a fault, and returns whether the disk now accepts all writes.
+    /// Deactivates a disk fault. Returns `true` if none of the remaining faults can make a write fail.
     pub(crate) fn recover(&mut self, fault: u32) -> bool {
         self.faults.retain(|(known, _)| *known != fault);
         !self.may_refuse()
@@ -162,7 +162,7 @@ impl<P: Protocol> Disk<P> {
         slow.unwrap_or(usual)
     }
 
-    /// Whether a sync of the first `upto` writes fails.
+    /// Returns whether syncing the first `upto` writes would fail.
     #[inline]
     pub(crate) fn sync_fails(&self, upto: u64) -> bool {
         !self.faults.is_empty() && self.cannot_store(upto)
@@ -197,8 +197,8 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Corrupts one record, so that it fails its checksum, or the bytes of one sector. Returns whether intact data was
-    /// damaged.
+    /// Simulates bit rot. In a log, this makes one record fail its checksum. On a disk with files, it corrupts the
+    /// bytes of one sector. Returns whether previously intact data was damaged.
     fn rot(&mut self, place: Chance) -> bool {
         let Some(last) = self.size().checked_sub(1) else { return false };
         let position = last as u64 * u64::from(place.ppm()) / u64::from(Chance::ALWAYS.ppm());
@@ -226,7 +226,8 @@ impl<P: Protocol> Disk<P> {
         self.settled + self.buffered.len() as u64
     }
 
-    /// Restarts the numbering of writes, so that disks with equal contents hash equally. No sync may be in progress.
+    /// Resets the write sequence numbers, so that disks with the same contents have the same hash. Must not be called
+    /// while a sync is in progress.
     pub(crate) const fn renumber_writes(&mut self) {
         self.settled = 0;
     }
@@ -296,8 +297,8 @@ impl<P: Protocol> Disk<P> {
         let survivors: SurvivorSelector<'_> =
             &mut |lost| survivors(UnsyncedWrites { has_room, ..lost });
         if !self.is_clean() {
-            // The numbering is only reset if there were unsynced writes. Recorded runs depend on this, because a failed
-            // sync derives its random key from the number.
+            // Reset the write sequence numbers only if there were unsynced writes. Changing this would alter recorded
+            // runs, because the random outcome of a failed sync is derived from the sequence number.
             self.settled = 0;
         }
         let written = self.buffered.drain(..);
@@ -311,9 +312,9 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Handles a process being killed while its machine keeps running. File writes stay in the page cache. A log has no
-    /// visible cache, so its writes become durable instead, as if the next process had synced the log before reading
-    /// it. That sync can fail like any other.
+    /// Handles a process being killed while its machine keeps running. Unsynced file writes stay in the page cache. A
+    /// log does not expose a page cache, so its buffered writes are made durable instead, as if the restarted process
+    /// had synced the log before reading it. This implicit sync can fail like any other sync.
     pub(crate) fn kill(&mut self, survivors: SurvivorSelector<'_>, losses: LostWrites<'_>) {
         let written = self.written();
         match P::DISK.files {
@@ -338,7 +339,7 @@ impl<P: Protocol> Disk<P> {
         !self.faults.iter().any(|(_, kind)| *kind == DiskFault::Full)
     }
 
-    /// Returns the contents from which a new process recovers.
+    /// Returns the disk contents that a restarting process reads to recover its state.
     pub(crate) fn read(&self) -> RecoveredRecords<P::Record> {
         match P::DISK.files {
             None => self.log.read(),

@@ -24,7 +24,7 @@ use crate::values::time::Time;
 pub struct HistoryTimestamp {
     /// The simulated time.
     pub time: Time,
-    /// The position among all invocations and completions of the run.
+    /// The sequence number of this event among all invocations and completions in the run.
     pub order: u64,
 }
 
@@ -39,7 +39,7 @@ pub use self::HistoryTimestamp as Moment;
 /// # let mut run = Simulation::new(asking(&[7]));
 /// # run.run();
 ///
-/// /// The time that its client waited, if the operation has ended.
+/// /// How long the client waited, or `None` if the operation has not ended.
 /// fn took<O, R>(operation: &Operation<O, R>) -> Option<Duration> {
 ///     Some(operation.ended?.time.since(operation.invoked.time))
 /// }
@@ -102,8 +102,9 @@ impl<O, R> History<O, R> {
         &self.operations
     }
 
-    /// When the last fault of the run ended; `None` if a fault lasted until the end. A check of the final state
-    /// should only rely on reads that began after this time, and after the system has had time to converge.
+    /// Returns the time at which the run's last fault ended, or `None` if a fault was still active at the end of the
+    /// run. To check the final state, only use reads that began long enough after this time for the system to have
+    /// converged.
     #[must_use]
     pub const fn faults_ended(&self) -> Option<Time> {
         self.faults_ended
@@ -113,7 +114,7 @@ impl<O, R> History<O, R> {
         self.faults_ended = time;
     }
 
-    /// The pending operation of a client.
+    /// Returns the operation that `client` has in progress, if any.
     #[must_use]
     pub fn open(&self, client: ClientId) -> Option<&Operation<O, R>> {
         let position = (*self.open.get(client.index())?)?;
@@ -123,7 +124,8 @@ impl<O, R> History<O, R> {
     /// Records the invocation of an operation.
     ///
     /// # Panics
-    /// If the client still waits for its previous operation: a client is one sequential process.
+    ///
+    /// Panics if the client's previous operation has not completed. A client performs only one operation at a time.
     pub fn invoke(&mut self, id: RequestId, asked: O, time: Time) {
         let client = id.client.index();
         if self.open.len() <= client {
@@ -142,7 +144,8 @@ impl<O, R> History<O, R> {
     /// Records the outcome of a client's pending operation, and returns the operation.
     ///
     /// # Panics
-    /// If the client has no pending operation.
+    ///
+    /// Panics if the client has no pending operation.
     pub fn complete(
         &mut self,
         client: ClientId,

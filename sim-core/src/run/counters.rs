@@ -1,4 +1,5 @@
-//! Counts of what happened in a run. They show whether a sweep without violations really exercised the protocol.
+//! Statistics about a run. When a sweep finds no violations, these counts show whether it actually exercised the
+//! protocol.
 
 use crate::environment::fault::FaultCategory;
 
@@ -32,7 +33,7 @@ pub struct Counters {
     pub delivered: u64,
     /// Messages, requests and replies that the network lost.
     pub lost: u64,
-    /// Messages, requests and replies that a partition or a cut dropped.
+    /// Messages, requests and replies that were dropped because of a partition or a severed link.
     pub cut: u64,
     /// Duplicated messages.
     pub duplicated: u64,
@@ -124,7 +125,7 @@ impl Counters {
     }
 
     pub(crate) fn reached(&mut self, point: &'static str) {
-        // Points are string literals, so comparing addresses usually finds the entry.
+        // Coverage point names are string literals, so a cheap pointer comparison usually finds the entry.
         match self.reached.iter_mut().find(|(name, _)| std::ptr::eq(*name, point)) {
             Some((_, count)) => *count += 1,
             None => self.add_reached(point, 1),

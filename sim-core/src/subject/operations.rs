@@ -28,10 +28,10 @@ pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 /// assert!((OPERATIONS.parse)("add x", &|_| None).is_err());
 /// ```
 pub struct Operations<Task, Asked, Told> {
-    /// The names of the operations, for the `mix` of a scenario.
+    /// The operation names that a scenario can use in its `mix` setting.
     pub names: &'static [&'static str],
-    /// How many operations at the end of `names` are administrative. Clients do not use these unless the scenario has a
-    /// `mix`.
+    /// The number of administrative operations, which must come last in `names`. Clients only use them if the scenario
+    /// has a `mix` setting.
     pub orders: usize,
     /// Generates a random operation of the given kind, which is an index into `names`.
     pub draw: fn(usize, OperationBounds, RequestId, &mut KeyedRng) -> Task,
@@ -57,7 +57,8 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
         reading: |_, _, _| None,
     };
 
-    /// Returns the number of non-administrative operations, which clients use when the scenario has no `mix`.
+    /// Returns the number of non-administrative operations. Clients choose among these operations when the scenario has
+    /// no `mix` setting.
     #[must_use]
     pub const fn usual(&self) -> usize {
         self.names.len() - self.orders

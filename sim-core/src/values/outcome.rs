@@ -20,7 +20,8 @@ pub enum Outcome<R> {
     Ok(R),
     /// The operation definitely did not take effect, and never will.
     Refused,
-    /// The operation may take effect at any time after its invocation, or never. This is the outcome of a timeout.
+    /// The client does not know the outcome, as happens after a timeout. The operation may take effect at any time
+    /// after it was invoked, or not at all.
     Unknown,
 }
 

@@ -13,7 +13,8 @@ use sim_core::protocol::{Never, RecoveredRecords, StorageFormat, SyncOutcome, Ta
 use sim_core::world::World;
 use sim_core::{Cluster, Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
 
-/// Writes to two sectors of a file at its first start, and syncs what its config lists.
+/// A test protocol that writes two sectors of a file when it first starts, and then syncs the paths listed in its
+/// configuration.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Writer {
     syncs: &'static [&'static str],
@@ -92,7 +93,8 @@ fn all_found(syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> BTree
 
 #[test]
 fn a_crash_keeps_any_part_of_the_unsynced_writes() {
-    // Each sector's bytes sum to 14 if kept, 7 if torn and 0 if lost. The file itself may also be missing.
+    // The bytes in a sector sum to 14 if the write survived, 7 if it was torn and 0 if it was lost. The whole file may
+    // also be missing.
     let any = [None, Some(0), Some(7), Some(14), Some(21), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 4, &[]), any, "the sync is not over");
     assert_eq!(all_found(&[], 50, &[]), any, "neither the file nor the directory was synced");
@@ -104,7 +106,7 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
     let kill =
         |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(MachineId(0)) };
-    // Schedule the crash after the end of the run, so that only the kill takes place.
+    // Schedule the machine crash after the end of the run, so that the process is killed but the machine stays up.
     assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
     let any = all_found(&[], 50, &[]);
     assert_eq!(all_found(EVERYTHING, 50, &[kill(3)]), any, "the sync never ended");

@@ -1,13 +1,14 @@
-//! The oral-message algorithm, which determines what a general sent by majority vote (Lamport, Shostak and Pease 1982,
-//! §3).
+//! The oral-message algorithm, which uses a majority vote to determine which order a general sent (Lamport, Shostak and
+//! Pease 1982, §3).
 
 use sim_protocol_parts::prelude::*;
 
 use super::{COMMANDER, General, Message, Order};
 
 impl General {
-    /// Handles an order that was relayed along `path`. Only the first message for each path counts, and only in the
-    /// matching round. Any other message is forged, delayed or duplicated.
+    /// Handles an order that was relayed by the generals in `path`. Only the first message for each path is accepted,
+    /// and only in the round in which it is due. Any other message must have been forged, delayed or duplicated, and is
+    /// ignored.
     pub(super) fn on_oral(
         &mut self,
         cx: &mut Context<Self>,
@@ -32,7 +33,7 @@ impl General {
         self.record_order(from, path, order);
     }
 
-    /// Relays each order from the previous round to all generals who are not on its path.
+    /// Relays each order received in the previous round to every general that the order has not yet passed through.
     pub(super) fn relay(&self, cx: &mut Context<Self>) {
         let last = self.round as usize - 1;
         for (path, &order) in self.received.iter().filter(|(path, _)| path.len() == last) {
@@ -45,8 +46,8 @@ impl General {
         }
     }
 
-    /// Infers which order the last general on `path` sent, by taking the majority of what this lieutenant and all the
-    /// others received from him.
+    /// Infers which order was sent by the last general in `path`. The result is a majority vote over the order that
+    /// this lieutenant received from that general and the orders that the other lieutenants report having received.
     pub(super) fn majority_order(&self, path: &mut Vec<NodeId>) -> Order {
         let received = self.received.get(path).copied().unwrap_or(Order::Retreat);
         if path.len() >= self.longest_path() {

@@ -1,5 +1,5 @@
-//! The signed-message algorithm, in which an order with enough signatures reaches all loyal generals (Lamport, Shostak
-//! and Pease 1982, §4).
+//! The signed-message algorithm (Lamport, Shostak and Pease 1982, §4). Each general signs the orders that it relays,
+//! and an order with enough signatures is guaranteed to reach all loyal generals.
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;

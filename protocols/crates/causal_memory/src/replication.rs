@@ -14,8 +14,8 @@ impl CausalMemory {
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
     }
 
-    /// Handles a peer's version vector. If it differs, replies with the writes that the peer is missing and this node's
-    /// own vector.
+    /// Handles a peer's version vector. If it differs from the local vector, replies with the local vector and the
+    /// writes that the peer is missing.
     pub(super) fn on_known(
         &mut self,
         cx: &mut Context<Self>,
@@ -96,8 +96,8 @@ mod tests {
     use super::super::testing::{TestClient, node};
     use super::*;
 
-    /// Returns two causally related writes: Ann writes `x` at the first node, and Bob reads it and writes `y` at the
-    /// second.
+    /// Returns two causally related writes. One client writes `x` on the first node. Another client then reads `x` and
+    /// writes `y` on the second node.
     fn question_and_answer() -> [Rc<Write>; 2] {
         let mut nodes = [0, 1].map(|me| node(me, None));
         TestClient::default().execute(&mut nodes[0], "put x 1");

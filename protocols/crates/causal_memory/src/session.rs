@@ -1,5 +1,5 @@
-//! The client session, which tracks a client's dependencies and the values that it has read, across all nodes that it
-//! uses.
+//! Client sessions. A session tracks a client's causal dependencies and the values it has read, even when the client
+//! switches between nodes.
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::client::Session;
@@ -10,9 +10,9 @@ use super::{CausalMemory, Command, Reply, Request};
 /// A client's session state: the writes on which its next request causally depends.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct CausalPast {
-    /// The writes that the client has made or read, and their dependencies.
+    /// The writes that the client has performed or observed, and all writes that they depend on.
     known: VersionVector,
-    /// For each key, the writes whose values the client last read.
+    /// For each key, the IDs of the writes that produced the values in the client's last read.
     read: BTreeMap<Key, BTreeSet<Dot>>,
 }
 
@@ -32,8 +32,8 @@ impl Session<CausalMemory, Command> for CausalPast {
     }
 }
 
-/// The result of an operation. Equality compares only the values, because a scenario can state only values as an
-/// expected result.
+/// The result of an operation. Only `values` is compared for equality, because the expected result in a scenario cannot
+/// specify anything else.
 #[derive(Clone, CustomDebug)]
 #[debug("{values:?}")]
 pub struct OperationResult {

@@ -1,4 +1,4 @@
-//! A key's values and their causal context, as *dotted version vectors* (Preguiça et al. 2012).
+//! Stores a key's values and their causal context using *dotted version vectors* (Preguiça et al. 2012).
 
 use sim_protocol_parts::prelude::*;
 
@@ -65,7 +65,7 @@ impl VersionVector {
     }
 }
 
-/// The current values of a key. Concurrent writes leave more than one.
+/// The current values of a key. A key has several values if it was written concurrently.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
     pub(super) seen: VersionVector,
@@ -73,7 +73,8 @@ pub struct Siblings {
 }
 
 impl Siblings {
-    /// Returns the causal context. A write that is in the context but has no value here has been overwritten.
+    /// Returns the causal context, which is the set of writes seen for this key. If a write is in this set but its
+    /// value is no longer stored, it has been overwritten.
     #[must_use]
     pub const fn seen(&self) -> &VersionVector {
         &self.seen
@@ -85,7 +86,7 @@ impl Siblings {
         &self.values
     }
 
-    /// Replaces the values whose writes are in `over` with `value`, or deletes them if it is `None`. Returns the ID of
+    /// Removes the values produced by the writes in `over`, then adds `value` unless it is `None`. Returns the ID of
     /// the new write.
     pub(super) fn write(&mut self, by: NodeId, over: &VersionVector, value: Option<u64>) -> Dot {
         self.values.retain(|dot, _| !over.contains(*dot));
@@ -110,7 +111,7 @@ impl Siblings {
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
-            // Show the version vector, which is all that distinguishes two tombstones.
+            // Include the version vector, because all tombstones would otherwise look the same.
             return match self.seen == VersionVector::default() {
                 true => f.write_str("nothing"),
                 false => write!(f, "nothing after {:?}", self.seen),

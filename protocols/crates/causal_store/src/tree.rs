@@ -9,13 +9,13 @@ use super::{CausalStore, Siblings};
 /// A subtree of the Merkle tree, containing the keys whose hashes start with a given prefix.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MerkleBranch {
-    /// The length of the prefix, in two-bit digits.
+    /// The number of digits in the prefix. Each digit is two bits.
     digits: u32,
     prefix: u64,
 }
 
-/// The depth of the tree, which is the number of digits in a hash. An exchange stops descending as soon as a branch has
-/// a single key.
+/// The depth of the tree, which equals the number of two-bit digits in a hash. Nodes that compare their trees rarely go
+/// this deep, because they stop at any branch that contains a single key.
 const LEVELS: u32 = u64::BITS / 2;
 
 impl MerkleBranch {
@@ -35,7 +35,7 @@ impl MerkleBranch {
         self.positions().contains(&position(key))
     }
 
-    /// Returns the contiguous range of positions that this branch covers.
+    /// Returns the range of leaf positions in this branch. A position is a `(hash, key)` pair.
     fn positions(self) -> RangeInclusive<(u64, Key)> {
         let first = self.prefix.checked_shl(u64::BITS - 2 * self.digits).unwrap_or(0);
         let last = first | u64::MAX.checked_shr(2 * self.digits).unwrap_or(0);
@@ -48,7 +48,8 @@ fn position(key: Key) -> (u64, Key) {
     (content(&key), key)
 }
 
-/// A Merkle tree that stores only its leaves: the hash of each entry, ordered by the hash of its key.
+/// A Merkle tree that stores only its leaves. Each leaf is the hash of an entry, and the leaves are sorted by the hash
+/// of the entry's key.
 ///
 /// A branch's hash is the XOR of its leaves, so there are no inner nodes to update. The lowest two bits are replaced
 /// with the number of keys in the branch, capped at two.

@@ -11,19 +11,20 @@ use super::wire::{PaymentOutcome, Record};
 use super::{Config, PaymentNode, PaymentService};
 
 impl CircuitBreaker {
-    /// Returns whether a half-open circuit admits calls besides the probe. It must not, or they would overload the
-    /// service again.
+    /// Returns whether a half-open circuit lets other calls through while its probe call is in progress. A correct
+    /// breaker does not, because the extra calls could overload the service again.
     pub(super) fn admits_calls_while_probing(&self) -> bool {
         self.flaw == Some(Flaw::FloodsHalfOpen)
     }
 
-    /// Returns the failure count after a successful call. It resets to zero, because even a healthy service fails
-    /// occasionally.
+    /// Returns the failure count after a successful call. The count is reset to zero, so that the occasional failures
+    /// of a healthy service do not add up and open the circuit.
     pub(super) fn failures_after_success(&self, failures: u32) -> u32 {
         if self.flaw != Some(Flaw::NeverForgives) { 0 } else { failures }
     }
 
-    /// Returns whether a failed probe reopens the circuit. It must, so that another probe is sent later.
+    /// Returns whether the circuit reopens when a probe call fails. If it stayed half-open, no further probe would ever
+    /// be sent.
     pub(super) fn reopens_after_failed_probe(&self) -> bool {
         self.flaw != Some(Flaw::TriesOnce)
     }
@@ -34,8 +35,8 @@ impl CircuitBreaker {
         permit == self.permit() || self.flaw == Some(Flaw::CountsStragglers)
     }
 
-    /// Handles an invalid request, which must not count as a failure: it is the fault of the caller or its client, and
-    /// says nothing about the service's health.
+    /// Handles a request that was rejected as invalid. This must not count as a failure, because the mistake was made
+    /// by the caller or its client and does not mean that the service is unhealthy.
     #[track_caller]
     pub(super) fn on_invalid_request(&mut self, cx: &mut Context<PaymentNode>) {
         if self.flaw == Some(Flaw::CountsOwnErrors) {
@@ -52,8 +53,8 @@ impl CircuitBreaker {
         }
     }
 
-    /// Returns the back-off after `failed` failed calls. Retrying immediately would keep an overloaded service
-    /// overloaded.
+    /// Returns how long to wait before retrying, given the number of calls that have failed. Retrying immediately would
+    /// prevent an overloaded service from recovering.
     pub(super) fn retry_delay(&self, config: &Config, failed: u32) -> Delay {
         if self.flaw != Some(Flaw::NeverPauses) {
             return config.back_off(failed);
@@ -61,14 +62,16 @@ impl CircuitBreaker {
         Duration::ZERO.into()
     }
 
-    /// Reads the monotonic clock. The wall clock is unsuitable for the cool-down because it can jump.
+    /// Reads the clock that times the cool-down period. This must be the monotonic clock, because the wall clock can
+    /// jump.
     pub(super) fn clock(&self, cx: &Context<PaymentNode>) -> Time {
         if self.flaw != Some(Flaw::RestsByWallClock) { cx.now() } else { cx.wall() }
     }
 }
 
 impl PaymentService {
-    /// Makes a payment at most once, however often it is retried, and flushes it to disk before it is confirmed.
+    /// Makes a payment and flushes it to disk before it is confirmed. The payment is made at most once, no matter how
+    /// often the request is retried.
     #[track_caller]
     pub(super) fn pay(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
         let is_new = self.paid.insert(id);

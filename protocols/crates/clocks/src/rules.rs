@@ -10,8 +10,8 @@ use super::{
     VectorTimestamp,
 };
 
-/// Computes the timestamps of a node's next event from those of its latest event, those of the received message (if
-/// any), and the wall clock.
+/// Computes the timestamps of a node's next event. They depend on the timestamps of the node's previous event, the
+/// timestamps in the received message (if any), and the wall clock.
 pub(super) fn next(
     flaw: Option<Flaw>,
     me: NodeId,
@@ -27,8 +27,8 @@ pub(super) fn next(
     }
 }
 
-/// Computes an event's Lamport timestamp. It must exceed that of the node's previous event and, for a receive event,
-/// that of the corresponding send (Lamport 1978, IR1 and IR2).
+/// Computes an event's Lamport timestamp, which must be greater than the timestamp of the node's previous event. If the
+/// event receives a message, it must also be greater than the message's timestamp (Lamport 1978, IR1 and IR2).
 fn lamport(
     flaw: Option<Flaw>,
     latest: LamportTimestamp,
@@ -58,8 +58,9 @@ fn vector(
     latest.merge(&VectorTimestamp(sent.0[..known].to_vec()))
 }
 
-/// Computes an event's hybrid timestamp, whose time is the latest wall-clock reading in the event's causal history. The
-/// counter is reset whenever that reading advances, or it would grow without bound (Kulkarni et al. 2014, Figure 5).
+/// Computes an event's hybrid timestamp. The time component is the highest wall-clock reading in the event's causal
+/// history. The counter is reset whenever the time component advances, because it would otherwise grow without bound
+/// (Kulkarni et al. 2014, Figure 5).
 fn hybrid(
     flaw: Option<Flaw>,
     latest: HybridTimestamp,
@@ -79,8 +80,8 @@ fn hybrid(
     }
 }
 
-/// After a restart, the hybrid clock resumes from the last event on disk, because the wall clock may be behind that
-/// event.
+/// Returns the value of the hybrid clock after a restart. The clock resumes from the timestamp of the last event on
+/// disk, because the wall clock may show an earlier time.
 pub(super) fn restored(flaw: Option<Flaw>, last: HybridTimestamp) -> HybridTimestamp {
     if flaw != Some(Flaw::RestartsFromWallClock) { last } else { HybridTimestamp::default() }
 }
@@ -106,14 +107,14 @@ pub(super) fn persist_and_send(
     }
 }
 
-/// A node drops messages from too far in the future. Otherwise, one faulty wall clock would drag every hybrid clock
-/// forward.
+/// Returns whether a node drops messages whose timestamps are too far in the future. If it accepted them, one faulty
+/// wall clock would drag every node's hybrid clock forward.
 pub(super) fn refuses_times_far_ahead(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::AcceptsAnyTime)
 }
 
-/// Returns the reply to a retried request: the event with its original timestamps, even if the clocks have advanced
-/// since.
+/// Returns the event to send in reply to a retried request. The event keeps its original timestamps, even if the clocks
+/// have advanced in the meantime.
 pub(super) fn retry_reply(flaw: Option<Flaw>, event: &Event, clocks: &EventTimestamps) -> Event {
     let mut event = event.clone();
     if flaw == Some(Flaw::TellsTheLiveClock) {

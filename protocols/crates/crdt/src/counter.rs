@@ -4,7 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
-/// The totals of one node's increments and decrements. Neither ever decreases, so a higher value is always more recent.
+/// The totals of one node's increments and decrements. Both totals only grow, so the higher of two values is always the
+/// more recent.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct CounterEntry {
     /// The sum of the node's increments.
@@ -27,7 +28,7 @@ impl CounterEntry {
         self.up - self.down
     }
 
-    /// Returns the component-wise maximum of two tallies.
+    /// Merges two entries by taking the larger increment total and the larger decrement total.
     pub(super) fn join(self, other: Self) -> Self {
         Self { up: self.up.max(other.up), down: self.down.max(other.down) }
     }
@@ -63,7 +64,7 @@ impl Counter {
         Self { tallies: SortedMap::from([(node, tally)]), value: tally.value() }
     }
 
-    /// Replaces the tally of `node`.
+    /// Replaces the increment and decrement totals of `node`.
     pub(super) fn set(&mut self, node: NodeId, tally: CounterEntry) {
         let before = self.tallies.insert(node, tally).unwrap_or_default();
         self.value = self.value.saturating_add(tally.value() - before.value());
@@ -80,7 +81,8 @@ impl Counter {
         }
     }
 
-    /// Merges `other` by taking component-wise maxima, and returns the tallies that changed.
+    /// Merges `other` into this counter by keeping the larger value of each total. Returns a counter that contains only
+    /// the entries that changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Self {
         let mut unseen = Self::default();
         for (&node, &theirs) in &other.tallies {

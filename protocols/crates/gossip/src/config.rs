@@ -81,8 +81,8 @@ pub enum StoppingRule {
 }
 
 impl GossipStrategy {
-    /// Returns whether an exchange pushes updates and whether it pulls them, or `None` for rumour mongering, which
-    /// exchanges no digests.
+    /// Returns the directions in which updates are exchanged, as `[push, pull]`. Returns `None` for rumour mongering,
+    /// which does not exchange digests.
     pub(super) const fn directions(self) -> Option<[bool; 2]> {
         match self {
             Self::Push => Some([true, false]),
@@ -94,7 +94,8 @@ impl GossipStrategy {
 }
 
 impl StoppingRule {
-    /// Returns whether this rule works without feedback on whether a peer already knew the rumour.
+    /// Returns whether this rule is *blind*, meaning that it ignores whether the contacted peer already knew the
+    /// rumour.
     #[must_use]
     pub const fn is_blind(self) -> bool {
         matches!(self, Self::BlindCounter | Self::BlindCoin)

@@ -17,14 +17,14 @@ impl GossipNode {
 
 /// Rules for versions and tombstones.
 impl GossipNode {
-    /// Returns whether version `one` is newer than `than`. The node ID breaks ties, so that all nodes keep the same
-    /// write.
+    /// Returns whether the first version is newer than the second. Ties are broken by node ID, so that all nodes pick
+    /// the same winner among concurrent writes.
     pub(super) fn is_newer(&self, one: Version, than: Version) -> bool {
         if !self.has_flaw(Flaw::CounterOnly) { one > than } else { one.counter > than.counter }
     }
 
-    /// Returns whether a received value replaces the local one. Only a newer version may, because a delayed message can
-    /// carry old values.
+    /// Returns whether a received value should replace the local value. The received version must be newer, because a
+    /// delayed message can carry stale values.
     pub(super) fn replaces(&self, new: VersionedValue, own: Option<VersionedValue>) -> bool {
         own.is_none_or(|own| {
             self.is_newer(new.version, own.version)
@@ -32,19 +32,21 @@ impl GossipNode {
         })
     }
 
-    /// A deletion must leave a tombstone, so that nodes that missed it cannot bring the value back.
+    /// Returns whether deleting a key leaves a tombstone. Without a tombstone, a node that missed the deletion could
+    /// bring the old value back.
     pub(super) fn keeps_tombstones(&self) -> bool {
         !self.has_flaw(Flaw::NoTombstone)
     }
 
-    /// Returns whether to drop the current copy when the grace period of `deletion` ends. The key may have been written
-    /// or deleted again since, and a later tombstone is still needed for nodes that missed it.
+    /// Returns whether to remove a key's entry when the grace period of `deletion` ends. The entry is removed only if
+    /// it is still the tombstone of that deletion. If the key has since been written or deleted again, the newer entry
+    /// must be kept for nodes that have not seen it yet.
     pub(super) fn should_drop_tombstone(&self, deletion: Version, now: VersionedValue) -> bool {
         now.version == deletion || self.has_flaw(Flaw::DropsLaterTombstones) && now.value.is_none()
     }
 
-    /// Returns the version counter to use after a restart. It resumes from the highest counter on disk, so that the
-    /// node's next write is newer than its last.
+    /// Returns the version counter to use after a restart. Counting resumes from the highest value on disk, so that the
+    /// node's new writes get higher versions than its earlier writes.
     pub(super) fn restored_clock(&self) -> u64 {
         if !self.has_flaw(Flaw::CounterNotDurable) { self.clock } else { 0 }
     }
@@ -57,8 +59,8 @@ impl GossipNode {
         copy.version.by == self.me || !self.has_flaw(Flaw::ReadsItsOwnWrites)
     }
 
-    /// Returns whether a write is a retry. It must not be executed again, because other clients may have overwritten it
-    /// since.
+    /// Returns whether a write request is a retry of a write that was already executed. Executing it again could
+    /// overwrite a newer value from another client.
     #[track_caller]
     pub(super) fn is_duplicate(&self, cx: &mut Context<Self>, id: RequestId) -> bool {
         let is_duplicate = self.written.get(&id.client).is_some_and(|number| *number >= id.number);
@@ -68,7 +70,8 @@ impl GossipNode {
         is_duplicate && !self.has_flaw(Flaw::WritesAgain)
     }
 
-    /// Flushes a write before the reply. Otherwise, its version could be reused for a different write after a crash.
+    /// Flushes a write to disk before the client gets a reply. Otherwise, the node could reuse the same version for a
+    /// different write after a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if !self.has_flaw(Flaw::AnswersBeforeItStores) {
@@ -79,7 +82,8 @@ impl GossipNode {
 
 /// Rules for gossip rounds.
 impl GossipNode {
-    /// Picks up to `count` other members. They are sampled uniformly in each round, so that updates reach every node.
+    /// Picks up to `count` peers to gossip with. They are chosen uniformly at random in each round, so that updates
+    /// eventually reach every node.
     #[track_caller]
     pub(super) fn pick_peers(&self, cx: &mut Context<Self>, count: u32) -> NodeSet {
         if !self.has_flaw(Flaw::PicksItself) && !self.has_flaw(Flaw::SamePartner) {
@@ -103,7 +107,8 @@ impl GossipNode {
         }
     }
 
-    /// Handles a peer's reply, which must not affect when the next round starts.
+    /// Called when a peer replies. A correct node does nothing here, because it schedules its next round without
+    /// waiting for replies.
     #[track_caller]
     pub(super) fn on_answer(&self, cx: &mut Context<Self>) {
         if self.awaits_answers() {
@@ -111,13 +116,14 @@ impl GossipNode {
         }
     }
 
-    /// Returns whether nodes wait for a reply to every digest, which correct nodes do not.
+    /// Returns whether this node waits for a reply to each digest before it schedules the next round. This is always
+    /// `false` for a correct node.
     pub(super) fn awaits_answers(&self) -> bool {
         self.has_flaw(Flaw::AwaitsAnswers)
     }
 
-    /// Returns whether to stop spreading a rumour after `contacts` contacts have counted towards the stopping rule.
-    /// Many such contacts suggest that most nodes already know the rumour.
+    /// Returns whether to stop spreading a rumour. `contacts` is the number of exchanges with peers that the configured
+    /// stopping rule has counted so far. A high count suggests that most nodes already know the rumour.
     #[track_caller]
     pub(super) fn should_stop_spreading(&self, cx: &mut Context<Self>, contacts: u32) -> bool {
         let most = self.config.contacts.get();

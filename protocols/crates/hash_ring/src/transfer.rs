@@ -24,8 +24,8 @@ impl Server {
     /// Handles a ring announcement by switching to the new ring and starting the key transfers that it requires.
     pub(super) fn on_ring(&mut self, cx: &mut Context<HashRingNode>, change: RingChange) {
         if let Some(lost) = change.lost() {
-            // A failure notice for a ring that this node has not seen yet can be ignored, because the membership
-            // manager will resend it.
+            // Only handle a failure notice if it is for this node's current ring. Ignoring a notice for a later ring is
+            // safe, because the membership manager will resend it.
             if change.now.number == self.place.ring() && self.mark_failed(&lost) {
                 cx.persist(Record::Ring(change));
             }
@@ -37,8 +37,8 @@ impl Server {
         self.report_if_settled(cx);
     }
 
-    /// Cancels transfers to and from the permanently failed nodes in `lost`. Returns whether any of these failures is
-    /// new to this node.
+    /// Cancels transfers to and from the permanently failed nodes in `lost`. Returns `true` if any of them was not
+    /// already known to have failed.
     fn mark_failed(&mut self, lost: &NodeSet) -> bool {
         for node in lost.iter() {
             self.unacknowledged.remove(node);
@@ -46,7 +46,7 @@ impl Server {
         self.place.mark_failed(lost)
     }
 
-    /// Sends each new owner its keys, and keeps retrying until they are acknowledged.
+    /// Sends the keys that have moved to their new owners, and keeps retrying until each owner acknowledges them.
     pub(super) fn hand_over(&self, cx: &mut Context<HashRingNode>) {
         for to in self.unacknowledged.iter() {
             let is_theirs = |key: Key| self.place.owner(key) == Some(to);
@@ -77,7 +77,8 @@ impl Server {
         if !is_new && !entries.is_empty() {
             cx.reached("sent_again");
         }
-        // Apply a transfer only once, because a duplicate would overwrite what clients have written since.
+        // Apply each transfer only once. Applying a duplicate would overwrite any values that clients have written in
+        // the meantime.
         if is_new {
             self.insert_entries(entries);
             self.persist(cx, Record::Parcel { from, entries: entries.clone() });

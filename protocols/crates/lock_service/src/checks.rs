@@ -7,7 +7,7 @@ use sim_protocol_parts::replica::ObservationTable;
 use super::wire::{FencingToken, Record, Reply, Request};
 use super::{LockService, Manager, Operation};
 
-/// Returns the manager that took this step, if any, and the number of entries it has applied.
+/// If this step ran on a manager node, returns that manager and the number of log entries it has applied.
 fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
     match step.state {
         Some(LockService::Manager(manager)) => Some((manager, manager.raft().commit().0)),
@@ -69,7 +69,7 @@ impl Invariant<LockService> for OneHolderPerToken {
 /// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicFencingTokens {
-    /// The highest applied index seen, and the token counter at that index.
+    /// The highest log index that any manager has applied, and the value of the fencing token counter at that index.
     latest: (u64, FencingToken),
 }
 
@@ -115,7 +115,7 @@ impl Invariant<LockService> for NoStaleTokenWrites {
             Record::Written { key, token, id } => Some((key, token, id)),
             Record::Raft(_) => None,
         });
-        // An acknowledged write counts whether or not the store has written it to disk.
+        // Treat every acknowledged write as accepted, even if the store has not written it to disk.
         let asked = self.asked.iter().map(|(key, token, id)| (key, token, id));
         let acknowledged =
             asked.filter(|(.., id)| step.replies().any(|reply| reply == (**id, &Reply::Written)));
@@ -157,8 +157,8 @@ pub struct HoldCountChecker;
 struct HoldCount {
     token: FencingToken,
     times: u32,
-    /// The number of acquisitions with an unknown outcome since `times` was observed. Each may have increased the
-    /// count.
+    /// The number of acquire requests since `times` was last updated whose outcome is unknown. Each of these requests
+    /// may have increased the hold count.
     unknown: u32,
 }
 
@@ -196,7 +196,7 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
 
 /// `unlocked`: eventually no lock is held, because all leases have expired.
 ///
-/// It is not enough to reach this state once: it must last until the end of the run.
+/// It is not enough for all locks to be free at one point. They must stay free until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
     /// The highest applied index seen on any manager.

@@ -3,23 +3,23 @@
 //!
 //! # Guarantees
 //!
-//! A lock has one holder, and is granted to waiting clients in request order. Locks survive manager failures as long as
-//! a majority of the managers is up. A client may acquire a lock that it already holds, and must release it the same
-//! number of times. Waits can have a timeout, and requests that would deadlock are refused. A client that is inactive
-//! for a whole *lease* loses its locks.
+//! A lock has at most one holder, and is granted to waiting clients in request order. Locks survive manager failures as
+//! long as a majority of the managers are up. A client may acquire a lock that it already holds, and must then release
+//! it as many times as it acquired it. A request for a lock can have a timeout, and requests that would deadlock are
+//! refused. A client loses its locks if it is inactive for the duration of its *lease*.
 //!
-//! A client may not notice that its lease has expired, and still write the protected data. The store rejects such a
-//! write because of its stale *fencing token*, provided that a later holder has already written.
+//! A client that has not noticed the expiry of its lease may still try to write the protected data. If a later holder
+//! of the lock has already written, the store rejects that write because its *fencing token* is stale.
 //!
 //! # How it works
 //!
-//! The first node is the *store*, and the rest are *managers*. They replicate a table with each lock's holder and
-//! queue, and each client's latest request (`table`). Every change to the table is a Raft log entry, and the leader
-//! replies once it is committed (`manager`).
+//! The first node is the *store*, and the other nodes are *managers*. The managers replicate a table that contains each
+//! lock's holder and wait queue, and each client's latest request (see the `table` module). Every change to the table
+//! is a Raft log entry, and the leader replies once the entry is committed (see the `manager` module).
 //!
-//! The leader times leases and waits with its own clock, and proposes an entry when one expires. Clocks therefore
-//! affect when a lock is released, but cannot make managers disagree. A new leader does not know when each client was
-//! last active, so it restarts all leases.
+//! The leader uses its own clock to detect that a lease has expired or a waiting request has timed out, and then
+//! proposes a log entry to record this. Clocks therefore affect when a lock is released, but cannot make the managers
+//! disagree. A new leader does not know when each client was last active, so it restarts all leases.
 //!
 //! # Assumptions
 //!
@@ -28,7 +28,8 @@
 //!
 //! # Differences from the paper
 //!
-//! * Chubby replicates a small file system, and a lock is a file. Its clients cache files, and are told of changes.
+//! * Chubby replicates a small file system in which each lock is a file. Its clients cache files and are notified when
+//!   they change.
 //! * Chubby clients send keep-alives. Here, every request renews the lease.
 //! * Chubby locks have no wait queue and are not re-entrant.
 //!

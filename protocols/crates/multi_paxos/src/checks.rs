@@ -1,5 +1,5 @@
-//! The invariants of Multi-Paxos. They determine which entries are chosen from all acceptances in the run, instead of
-//! trusting the nodes.
+//! The invariants of Multi-Paxos. Rather than trusting the nodes to report which entries are chosen, the checkers work
+//! this out by tracking every proposal that is accepted during the run.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -20,8 +20,8 @@ fn accepted<'a, M: Machine>(
     })
 }
 
-/// For each slot, every proposal that was accepted during the run, with the nodes that accepted it. This includes
-/// acceptances that a node later lost.
+/// Tracks, for each slot, which proposals were accepted during the run and by which nodes. An acceptance still counts
+/// if the node later loses it.
 #[derive(Clone, Hash, Debug)]
 struct AcceptanceTracker<C> {
     majority: usize,
@@ -39,7 +39,8 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
         }
     }
 
-    /// Returns whether `step` may reveal a new acceptance. Only a disk write or a restart can do so.
+    /// Returns whether the node may have accepted a proposal that this tracker has not yet seen. That is only possible
+    /// if `step` writes to disk or restarts the node.
     #[inline]
     fn is_relevant<M: Machine>(&self, step: &Step<'_, MultiPaxos<M>>) -> bool {
         let accepts = |effect: &Effect<MultiPaxos<M>>| {
@@ -52,7 +53,7 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
             || step.effects.iter().any(accepts)
     }
 
-    /// Records the step, and returns the proposals that became chosen in it.
+    /// Records the proposals accepted in `step`, and returns any that have just reached a majority.
     fn newly_chosen<'a, M: Machine<Command = C>>(
         &mut self,
         step: &'a Step<'_, MultiPaxos<M>>,
@@ -60,8 +61,8 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
     where
         C: 'a,
     {
-        // After a restart, also count the recovered acceptances. An unflushed one may have survived the crash, and the
-        // node will then act on it.
+        // After a restart, also count the accepted proposals that the node recovered from disk. A record may survive a
+        // crash even if it was never flushed, and the node will then act on it.
         let restarted =
             self.incarnations.note(step.seat.index(), step.incarnation) != step.incarnation;
         let found = step.state.filter(|_| restarted).map_or(&[][..], |state| &state.accepted);
@@ -113,7 +114,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
 /// `one_log`: no two nodes apply different entries in the same slot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogAgreement {
-    /// The digest of the log up to each slot, from the first node that applied it.
+    /// For each slot, the digest of the log up to that slot, as reported by the first node to apply it.
     digests: Vec<u64>,
     seen: ObservationTable<(u32, Slot)>,
 }
@@ -167,8 +168,8 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command> {
 /// `counts_its_own_ballot`: a leader counts only the replies that acceptors sent in its current
 /// ballot.
 ///
-/// Counting a reply from an earlier ballot makes the logs diverge only after further faults. This invariant catches the
-/// mistake immediately.
+/// If a leader counts a reply from an earlier ballot, the logs only diverge if further faults occur. This invariant
+/// catches the mistake as soon as it is made.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoStaleBallotReplies {
     /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.

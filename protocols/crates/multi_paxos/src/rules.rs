@@ -14,22 +14,24 @@ use super::{MultiPaxos, Role};
 
 /// Rules for leader election.
 impl<M: Machine> MultiPaxos<M> {
-    /// Returns the quorum size. Any two majorities share a node, through which a new leader learns what its predecessor
-    /// may have chosen.
+    /// Returns the quorum size, which is a majority of the nodes. Any two majorities overlap, so a new leader always
+    /// learns about any entry that may have been chosen under a previous leader.
     pub(super) fn majority(&self) -> usize {
         let majority = self.nodes / 2 + 1;
         let has_half = self.flaw == Some(Flaw::HalfQuorumOfEven);
         if has_half { self.nodes.div_ceil(2) } else { majority }
     }
 
-    /// Returns the ballot to retry if this node is a candidate that timed out. No node has rejected that ballot, so a
-    /// higher one would gain nothing, and could depose a leader whose messages do not reach this node.
+    /// If this node is a candidate that timed out, returns its current ballot so that it can retry with the same
+    /// ballot. No node has rejected that ballot, so there is no reason to raise it. Raising it could also depose a
+    /// working leader whose messages do not reach this node.
     pub(super) fn ballot_to_repeat(&self) -> Option<Ballot> {
         let repeats = matches!(self.role, Role::Candidate(_));
         self.promised.filter(|_| repeats && self.flaw != Some(Flaw::OutbidsItself))
     }
 
-    /// Flushes a promise, because the candidate relies on it even if this node crashes.
+    /// Flushes a promise to disk. The candidate assumes that the promise still holds after this node crashes and
+    /// restarts.
     #[track_caller]
     pub(super) fn make_promise_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::PromiseNotDurable) {
@@ -37,8 +39,8 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// Returns the entry that a new leader proposes for a slot: the one that may have been chosen, or else a no-op, so
-    /// that later slots can be applied.
+    /// Returns the entry that a new leader proposes for a slot. If an acceptor reported an entry, it may already have
+    /// been chosen and must be proposed again. Otherwise, a no-op fills the gap so that later slots can be applied.
     pub(super) fn recovered_entry(
         &self,
         reported: Option<&Proposal<M::Command>>,
@@ -50,15 +52,15 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// A leader must step down if it does not hear from a majority. Otherwise, its heartbeats would prevent the other
-    /// nodes from electing a reachable leader.
+    /// Returns whether a leader steps down when it stops hearing from a majority. If it stayed leader, its heartbeats
+    /// would prevent the other nodes from electing a leader that they can reach.
     pub(super) fn checks_quorum(&self) -> bool {
         self.majority() > 1 && self.flaw != Some(Flaw::DeafLeaderStays)
     }
 }
 
-/// Records a proposal that an acceptor reported for `slot`. The highest ballot wins, because its leader adopted any
-/// entry chosen in a lower ballot.
+/// Records a proposal that an acceptor reported for `slot`, keeping only the proposal with the highest ballot. This is
+/// safe because the leader of that ballot must have adopted any entry that was chosen in a lower ballot.
 pub(super) fn keep_highest<C: Clone>(
     reported: &mut BTreeMap<Slot, Proposal<C>>,
     slot: Slot,
@@ -89,13 +91,13 @@ impl<M: Machine> MultiPaxos<M> {
         self.propose(cx, vec![Entry::Command { id, command }]);
     }
 
-    /// Returns whether an acceptance is for the leader's current ballot. One for an earlier ballot must not count,
-    /// because the slot may then have held a different entry.
+    /// Returns whether an acceptance is for the leader's current ballot. Acceptances from earlier ballots must be
+    /// ignored, because they may refer to a different entry in the same slot.
     pub(super) fn is_current(&self, accepted_in: Ballot) -> bool {
         self.promised == Some(accepted_in) || self.flaw == Some(Flaw::CountsOldAcceptances)
     }
 
-    /// Flushes an acceptance, because the leader relies on it even if this node crashes.
+    /// Flushes an accepted proposal to disk. The leader assumes that this node will still have it after a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::AcceptanceNotDurable) {
@@ -103,8 +105,8 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// Returns whether this node holds a slot's chosen entry. That is only certain if it accepted the entry in the
-    /// leader's ballot, since an entry from an earlier ballot may have been replaced.
+    /// Returns whether the entry that this node stores for a slot is known to be the chosen entry. This requires that
+    /// it was accepted in the leader's ballot, since an entry from an earlier ballot may have been superseded.
     pub(super) fn has_chosen(&self, accepted: Option<Ballot>, ballot: Ballot) -> bool {
         let has_chosen = accepted == Some(ballot);
         match self.flaw {

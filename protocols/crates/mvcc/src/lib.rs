@@ -3,22 +3,22 @@
 //!
 //! # Guarantees
 //!
-//! A transaction reads, writes and deletes keys interactively. It sees a consistent snapshot and its own writes. Of two
-//! concurrent transactions that write the same key, the first to commit succeeds and the other is refused (*snapshot
+//! A transaction reads, writes and deletes keys interactively. It sees a consistent snapshot and its own writes. If two
+//! concurrent transactions write the same key, the first to commit succeeds and the other is rejected (*snapshot
 //! isolation*). The snapshot includes every commit that was acknowledged before the transaction began. Write skew is
 //! possible.
 //!
 //! # How it works
 //!
-//! Each commit has a sequence number, which serves as its timestamp. The first node is the *primary*: it numbers the
-//! commits, and refuses a transaction if another has written one of its keys since it started. All other nodes are
-//! *replicas*: they install the commits in the same order, and serve reads at any timestamp that they have reached. The
-//! client buffers its writes until it commits.
+//! Each commit has a sequence number, which serves as its timestamp. The first node is the *primary*, which assigns
+//! these numbers. It rejects a transaction if a concurrent transaction has already written one of the same keys. All
+//! other nodes are *replicas*. They apply the commits in the same order, and can serve reads at any timestamp up to the
+//! last commit they applied. The client buffers its writes until it commits.
 //!
-//! Each key has a list of *versions*, and a version that no open transaction can see is garbage. The primary tracks the
-//! open transactions, and tells the replicas the oldest snapshot in use, the *horizon*. It forgets a transaction when
-//! it crashes or when `patience` elapses. Once that transaction's snapshot has been collected, its reads and its commit
-//! are refused.
+//! Each key has a list of *versions*. A version can be garbage collected once no open transaction can see it. The
+//! primary tracks the open transactions and sends the replicas the *horizon*, which is the timestamp of the oldest
+//! snapshot in use. A transaction is no longer tracked after the primary crashes or the `patience` timeout expires.
+//! Once that transaction's snapshot has been garbage collected, its reads and its commit are rejected.
 //!
 //! # Assumptions
 //!
@@ -29,7 +29,7 @@
 //! # Differences from the papers
 //!
 //! * The primary checks for conflicts at commit time, and never blocks a writer.
-//! * The log of all commits is kept for the replicas.
+//! * The commit log is never truncated, so that replicas can always catch up from it.
 //!
 //! # Read first
 //!

@@ -46,7 +46,7 @@ impl Nakamoto {
         }
     }
 
-    /// Reacts to a new tip of the public chain.
+    /// Applies the miner's strategy when the tip of the public chain changes.
     pub(super) fn on_public_tip(&mut self, cx: &mut Context<Self>) {
         match self.config.strategy {
             MiningStrategy::Honest => {}

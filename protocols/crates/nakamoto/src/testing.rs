@@ -1,4 +1,4 @@
-//! Nodes, blocks and payments for the tests.
+//! Test helpers that create nodes, blocks and payments.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
@@ -28,7 +28,7 @@ pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<P
     Block::new(header, payments)
 }
 
-/// Delivers a new child of block `on`, and returns its ID.
+/// Creates a block whose parent is `on`, delivers it to `node`, and returns the new block's ID.
 pub(super) fn grow(node: &mut Node, on: BlockId, secs: u64, payments: Vec<Payment>) -> BlockId {
     let found = block(node, on, secs, payments);
     let id = found.id();

@@ -10,11 +10,11 @@ use super::ordering::LogSlot;
 use super::statements::{CheckpointVote, SequenceNumber};
 use super::wire::{Message, Record};
 
-/// A stable checkpoint: a state that a quorum vouches for.
+/// A stable checkpoint: a snapshot of the state whose digest has been signed by a quorum of replicas.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("checkpoint {}", self.sequence())]
 pub struct StableCheckpoint<M: Machine> {
-    /// The checkpoint messages of the quorum. The initial state needs none.
+    /// The signed checkpoint messages from a quorum. Empty for the initial state, which needs no proof.
     pub proof: Rc<[SignedStatement<CheckpointVote>]>,
     /// The replicated state at the checkpoint.
     pub state: Rc<ReplicatedState<M>>,
@@ -59,7 +59,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Makes a checkpoint stable if a quorum has the same state as this replica.
+    /// Marks the checkpoint at `sequence` as stable if a quorum has reported the same state digest as this replica.
     fn stabilise(&mut self, cx: &mut Context<Self>, sequence: SequenceNumber) {
         let Some((mark, state)) = self.unstable_checkpoints.get(&sequence) else { return };
         let checkpoint_votes = self
@@ -85,8 +85,8 @@ impl<M: Machine> Pbft<M> {
         cx.checkpoint(self.records());
     }
 
-    /// Adopts a checkpoint that is ahead of this replica. The checkpoint carries its own proof, so the sender does not
-    /// matter.
+    /// Adopts a received checkpoint if it is newer than this replica's state. The sender does not have to be trusted,
+    /// because the checkpoint includes a quorum's signatures.
     pub(super) fn on_state(&mut self, cx: &mut Context<Self>, stable: Rc<StableCheckpoint<M>>) {
         let mark = CheckpointVote { sequence: stable.sequence(), digest: stable.state.digest() };
         if mark.sequence <= self.state.executed() || !self.is_stable(mark, &stable.proof) {
@@ -117,7 +117,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Returns the records that this replica needs after a restart. They replace the log on its disk.
+    /// Returns the records needed to restore this replica after a restart. They are used to replace the on-disk log.
     fn records(&self) -> Vec<Record<M>> {
         let mut records = vec![Record::Stable(Rc::clone(&self.stable))];
         records.extend(self.new_view.iter().map(|new_view| Record::Entered(Rc::clone(new_view))));

@@ -11,22 +11,22 @@ use super::wire::{Message, Record, Timer};
 /// The event that the view-change timer is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum AwaitedEvent {
-    /// The execution of this request.
+    /// The replica is waiting for this request to be executed.
     Execution(RequestId),
-    /// The start of the requested view.
+    /// The replica is waiting for the view it requested to start.
     NewView,
 }
 
 impl<M: Machine> Pbft<M> {
-    /// Keeps a backup's view-change timer running for its oldest pending request. Executing other requests, including
-    /// null requests, does not restart the timer (§4.5.2).
+    /// On a backup, keeps the view-change timer running until the oldest pending request is executed. Executing other
+    /// requests, including null requests, does not restart the timer (§4.5.2).
     pub(super) fn update_timer(&mut self, cx: &mut Context<Self>) {
         if !self.times_requests() {
             return;
         }
         if let Some(AwaitedEvent::Execution(id)) = self.awaited {
-            // Keep waiting even if the client has given up and sent a new request, because the primary still failed to
-            // serve this one.
+            // Keep the timer running even if the client has given up and sent a new request, because the primary has
+            // still not served the original request.
             if !self.state.is_past(id) {
                 return;
             }
@@ -52,12 +52,12 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Requests the next view, because the view-change timer has expired.
+    /// Handles expiry of the view-change timer by requesting the next view.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
         cx.reached("out_of_patience");
         self.awaited = None;
-        // Only real timeouts are counted. A replica that merely joins a view change must not end up with a longer
-        // timeout than the others.
+        // The timeout grows with this counter, so increment it only when this replica's own timer expires. Otherwise, a
+        // replica that merely joins a view change could end up with a longer timeout than its peers.
         self.timeouts += 1;
         self.change_view(cx, self.view.next());
     }
@@ -66,7 +66,7 @@ impl<M: Machine> Pbft<M> {
     fn change_view(&mut self, cx: &mut Context<Self>, view: View) {
         (self.view, self.entered) = (view, false);
         self.stop_timer(cx);
-        // Without this record, the replica could vote in the old view again after a crash.
+        // Persist the requested view. Otherwise, the replica could vote in the old view again after a crash.
         cx.persist(Record::Wanted(view));
         self.announce_change(cx);
     }
@@ -103,7 +103,8 @@ impl<M: Machine> Pbft<M> {
     fn count_view_changes(&mut self, cx: &mut Context<Self>) {
         let wanted = || self.changes.values().map(|change| change.view);
         let ahead = || wanted().filter(|view| *view > self.view);
-        // At least one of f + 1 replicas is honest, so join them even if the local timer has not expired.
+        // If f + 1 replicas have requested a later view, at least one of them is honest. Join the view change even if
+        // the local timer has not expired.
         if ahead().count() >= self.weak_quorum()
             && let Some(first) = ahead().min()
         {
@@ -119,8 +120,8 @@ impl<M: Machine> Pbft<M> {
         {
             return self.begin_view(cx);
         }
-        // The timer starts only once a quorum has requested the view, so that a lone replica cannot run ahead of the
-        // others (§4.5.2).
+        // Start the timer only after a quorum has requested the view, so that an isolated replica cannot keep advancing
+        // to higher views on its own (§4.5.2).
         self.start_timer(cx, AwaitedEvent::NewView);
     }
 

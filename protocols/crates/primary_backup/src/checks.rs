@@ -1,4 +1,5 @@
-//! The invariants and liveness property of primary-backup replication. Linearizability is checked on the history.
+//! The invariants and liveness property of primary-backup replication. Linearizability is checked separately, using the
+//! history of client operations.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -85,8 +86,8 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for NoLostWrites {
 /// `in_step`: the primary and backup of the latest view are running, have learned of that view, and
 /// have the same state.
 ///
-/// The primary must also know that the states are equal. Under load this holds only briefly, between one reply and the
-/// next request.
+/// The primary must also know that the backup has caught up. Under load, the property holds only briefly, between a
+/// reply and the next request.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BackupConvergence {
     /// The view service's current view.

@@ -11,13 +11,14 @@ use super::{
 };
 
 impl Coordinator {
-    /// Returns the initial value of the execution counter. It must exceed all numbers used before a crash, because the
-    /// exchange may still hold outputs under those.
+    /// Returns the initial value of the counter from which execution IDs are assigned. It must be higher than any value
+    /// used before a crash, because the exchange node may still hold outputs with the old IDs.
     pub(super) fn first_number(&self, now: Time) -> u64 {
         if self.flaw != Some(Flaw::BeginsAtOne) { now.as_nanos() } else { 0 }
     }
 
-    /// Reruns a task that has timed out, because its worker may be dead and the result must include all rows.
+    /// Reruns a task that has timed out, because its worker may have crashed. The task cannot be skipped, since the
+    /// query result must include all rows.
     #[track_caller]
     pub(super) fn retry(&mut self, cx: &mut Cx, run: ExecutionId, task: u32, has_others: bool) {
         let omits_task = self.flaw == Some(Flaw::AnswersWithout) && has_others;
@@ -29,15 +30,16 @@ impl Coordinator {
     }
 }
 
-/// Returns the round-robin index of the worker for an attempt. Each retry uses the next worker, since the previous one
-/// may be dead.
+/// Returns the round-robin index of the worker that should run a task. Each retry moves on to the next worker, in case
+/// the previous worker has crashed.
 pub(super) fn turn(task: u32, attempts: u32, flaw: Option<Flaw>) -> usize {
     let turn = if flaw != Some(Flaw::AsksTheSame) { task + attempts } else { task };
     turn as usize
 }
 
 impl Worker {
-    /// Reports a task as finished only once its output is stored, because the message carrying the output may be lost.
+    /// Tells the coordinator that a task has finished, but only after the exchange node has confirmed that it stored
+    /// the output. Sending the output is not enough, because the message may be lost.
     #[track_caller]
     pub(super) fn report(&self, cx: &mut Cx, attempt: TaskAttempt, is_stored: bool) {
         let is_finished = is_stored != (self.flaw == Some(Flaw::FinishesBeforeStoring));
@@ -48,7 +50,8 @@ impl Worker {
 }
 
 impl ExchangeNode {
-    /// Syncs an output before it is acknowledged, because the coordinator relies on it even if the exchange crashes.
+    /// Syncs a task's output to disk before it is acknowledged. The coordinator assumes that an acknowledged output
+    /// survives a crash of the exchange node.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Cx) {
         if self.flaw != Some(Flaw::KeepsOutputsInMemory) {
@@ -56,8 +59,8 @@ impl ExchangeNode {
         }
     }
 
-    /// Sums the selected outputs, or returns `None` if any is missing. Other outputs are ignored, since a task may have
-    /// run twice.
+    /// Sums the outputs of the attempts in `selected`, or returns `None` if any of them is missing. Other attempts are
+    /// ignored, so that a task that ran twice is not counted twice.
     pub(super) fn add(&self, run: ExecutionId, selected: &[TaskAttempt]) -> Option<u64> {
         if self.flaw != Some(Flaw::CountsEveryAttempt) {
             return selected.iter().map(|attempt| self.output(*attempt)).sum();

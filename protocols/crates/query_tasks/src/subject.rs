@@ -42,13 +42,13 @@ impl Subject for QueryTasksSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    /// Progress needs the coordinator, the exchange and one worker.
+    /// Returns the number of nodes needed to make progress: the coordinator, the exchange node and one worker.
     fn quorum(_: &Cluster<Config>) -> usize {
         3
     }
 }
 
-/// A random query over up to 1,000 rows.
+/// Generates a random query that sums at most 1,000 rows.
 fn draw(_: usize, _: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> SumQuery {
     SumQuery(below(1_000, draw) + 1)
 }

@@ -12,8 +12,8 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::members::Members;
 
-/// A term: the logical clock that reveals stale leaders (Raft §5.1). Zero is the time before the
-/// first election.
+/// A Raft term. Terms act as a logical clock that lets nodes detect stale leaders (Raft §5.1). The term is zero before
+/// the first election.
 #[derive(
     Clone,
     Copy,
@@ -51,8 +51,8 @@ pub struct Index(pub u64);
 
 /// The term and index that uniquely identify an entry. Printed as `term/index`.
 ///
-/// The order is that of Raft §5.4.1: a log is more up to date if its last entry has a later term,
-/// or the same term and a higher index.
+/// IDs are ordered by term and then by index. Comparing the IDs of two logs' last entries therefore shows which log is
+/// more up to date (Raft §5.4.1).
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("{term}/{index}")]
 #[debug("{self}")]
@@ -63,8 +63,8 @@ pub struct EntryId {
     pub index: Index,
 }
 
-/// A reference-counted log entry. All logs share one allocation, so cloning is cheap and the content is hashed only
-/// once.
+/// A reference-counted log entry. All logs that contain the entry share one allocation, so cloning is cheap and the
+/// content is hashed only once.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[debug("{:?} of term {}", self.action, self.term)]
 #[debug(bound(C: fmt::Debug))]
@@ -84,10 +84,11 @@ pub struct EntryContent<C> {
 /// The payload of a log entry.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum EntryPayload<C> {
-    /// No operation: a new leader's first entry, which commits those before it (Raft §8).
+    /// A no-op, which a new leader appends as its first entry. Committing it also commits all earlier entries (Raft
+    /// §8).
     #[debug("no-op")]
     Noop,
-    /// A new configuration. It is in force at once, committed or not (Raft §6).
+    /// A new cluster configuration. It takes effect as soon as it is appended, even before it is committed (Raft §6).
     #[debug("members {_0:?}")]
     Members(Rc<Members>),
     /// A command for the state machine.
@@ -101,11 +102,12 @@ pub enum EntryPayload<C> {
     },
 }
 
-/// The ID of commands that no client sent. Clients number their requests from 1, so it cannot collide. A separate
-/// variant would break downstream code that matches on [`EntryPayload`].
+/// The placeholder request ID for commands that do not come from a client. It cannot collide with a real ID, because
+/// clients number their requests from 1. A placeholder is used because adding a variant to [`EntryPayload`] would break
+/// downstream code that matches on it.
 pub(super) const NO_REQUEST: RequestId = RequestId { client: ClientId(0), number: 0 };
 
-/// The entries of a message, shared by all receivers.
+/// A batch of log entries to send in a message. All receivers share the same entries rather than copying them.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Batch<C>(BatchStorage<C>);
 
@@ -188,7 +190,7 @@ impl<C> Deref for Entry<C> {
     }
 }
 
-/// Hashes the digest in place of the content.
+/// Hashes the precomputed digest instead of rehashing the content.
 impl<C> Hash for Entry<C> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.digest.hash(state);
@@ -231,13 +233,13 @@ impl<C> Log<C> {
         Self::behind(EntryId { term: Term(0), index: Index(0) }, EMPTY)
     }
 
-    /// Creates an empty log that continues after the discarded entry `base`.
+    /// Creates an empty log whose entries up to and including `base` have already been discarded.
     #[must_use]
     pub const fn behind(base: EntryId, base_digest: u64) -> Self {
         Self { base, base_digest, slots: Vec::new(), last: base, digest: base_digest }
     }
 
-    /// The last discarded entry; `0/0` if there is none. The log begins after it.
+    /// Returns the ID of the last discarded entry, or `0/0` if no entry has been discarded.
     #[must_use]
     pub const fn base(&self) -> EntryId {
         self.base
@@ -249,7 +251,7 @@ impl<C> Log<C> {
         self.last
     }
 
-    /// The entry at an index, unless it is missing or discarded.
+    /// Returns the entry at `index`, or `None` if it does not exist or has been discarded.
     #[must_use]
     pub fn entry(&self, index: Index) -> Option<&Entry<C>> {
         Some(&self.slots.get(self.row(index)?)?.entry)
@@ -275,7 +277,8 @@ impl<C> Log<C> {
         self.digest
     }
 
-    /// The digest of the log up to an index, unless that entry is missing or discarded.
+    /// Returns the digest of the log up to and including `index`, or `None` if `index` is before the log's base or
+    /// after its last entry.
     #[must_use]
     pub fn digest_at(&self, index: Index) -> Option<u64> {
         if index == self.base.index {
@@ -284,7 +287,7 @@ impl<C> Log<C> {
         self.slots.get(self.row(index)?).map(|slot| slot.digest)
     }
 
-    /// The entries after an index, oldest first, except for discarded ones.
+    /// Iterates over the entries after `index` that have not been discarded, oldest first.
     pub fn entries_after(&self, index: Index) -> impl DoubleEndedIterator<Item = &Entry<C>> {
         let from = self.row(index.next()).unwrap_or(0).min(self.slots.len());
         self.slots[from..].iter().map(|slot| &slot.entry)
@@ -307,7 +310,7 @@ impl<C> Log<C> {
         self.digest = digest;
     }
 
-    /// Discards all entries up to an index, if that entry is in the log.
+    /// Discards all entries up to and including `upto`. Does nothing if the log has no entry at that index.
     pub fn discard(&mut self, upto: Index) {
         let (Some(base), Some(digest)) = (self.id(upto), self.digest_at(upto)) else { return };
         let gone = self.row(upto.next()).expect("an entry in the log is not before its base");

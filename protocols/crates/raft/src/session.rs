@@ -1,5 +1,5 @@
-//! Client requests: each is appended to the log once, applied once and answered (Raft §8,
-//! dissertation §6.3).
+//! Handles client requests, ensuring that a request is appended and applied only once even if the client retries it
+//! (Raft §8, dissertation §6.3).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -9,11 +9,11 @@ use super::log::{Entry, EntryPayload, Index, NO_REQUEST};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Appends a command without a client, for protocols that [embed](crate::embedded) Raft. Returns its index, or
-    /// `None` if this node is not the leader or is transferring leadership.
+    /// Appends a command that does not come from a client. This is for protocols that [embed](crate::embedded) Raft.
+    /// Returns the new entry's index, or `None` if this node is not the leader or is transferring leadership.
     ///
-    /// The command is applied when it is committed, and may be lost before that. It has no session, so a command that
-    /// is proposed twice is applied twice.
+    /// The command is applied once it is committed, and may be lost before then. There is no client session to detect
+    /// duplicates, so a command that is proposed twice is applied twice.
     pub fn propose(&mut self, cx: &mut Context<Self>, command: M::Command) -> Option<Index> {
         if !self.is_leader() || self.is_handing_over() {
             return None;
@@ -47,8 +47,8 @@ impl<M: Machine> Raft<M> {
         self.advance_commit(cx);
     }
 
-    /// Replies to a retry of an applied request. Any leader may do so, because a committed entry is
-    /// final.
+    /// Resends the stored reply when a client retries a request that has already been applied. This is safe on any
+    /// leader, because a committed entry never changes.
     fn answer_again(&self, cx: &mut Context<Self>, id: RequestId) {
         if let Some(output) = self.sessions.output(id) {
             cx.reached("session_answered");

@@ -50,8 +50,8 @@ pub(super) enum TraceEvent {
 pub(super) struct TracedCluster {
     /// Each node's state and restart count.
     nodes: Vec<(Raft<Kv>, u32)>,
-    /// The digest of the first log that ended with each entry, and whether that digest is synthetic because the entry
-    /// was first seen in a snapshot.
+    /// Maps each entry to the digest of the first observed log that ended with it. The flag is true if the digest is
+    /// synthetic, which happens when the entry was first seen in a snapshot.
     digests: BTreeMap<EntryId, (u64, bool)>,
 }
 
@@ -188,7 +188,7 @@ impl TracedCluster {
 }
 
 impl Raft<Kv> {
-    /// If `term` is different, adopts it, clears the vote and becomes a follower.
+    /// If `term` differs from the current term, switches to it, clears the vote and becomes a follower.
     fn enter(&mut self, term: Term) {
         if term != self.term {
             (self.term, self.vote, self.role) = (term, None, Role::Follower);

@@ -24,7 +24,7 @@ use super::{
 #[derive(Clone, Copy, Debug)]
 pub struct RegionsSubject;
 
-/// The staleness bound of randomly generated replica reads.
+/// The maximum staleness that a randomly generated read accepts from a replica.
 const BOUND: Duration = Duration::from_secs(1);
 
 impl Subject for RegionsSubject {

@@ -9,7 +9,8 @@ use sim_protocol_parts::prelude::*;
 pub enum Request {
     /// Appends a record with this value.
     Produce(u64),
-    /// Reads the record at an offset, or the latest one that consumers may see.
+    /// Reads the record at the given offset. If the offset is `None`, reads the latest record that is visible to
+    /// consumers.
     Consume(Option<u64>),
 }
 
@@ -36,7 +37,7 @@ pub enum Reply {
 pub(super) const OPERATIONS: Operations<Request, Request, Reply> =
     Operations { names: &["produce", "consume"], draw, parse, parse_told, ..Operations::NONE };
 
-/// Generates a request. Each produced value is unique.
+/// Generates a request of the given kind. Every `Produce` request gets a unique value.
 fn draw(operation: usize, _: OperationBounds, id: RequestId, _: &mut KeyedRng) -> Request {
     match operation {
         0 => Request::Produce(value_of(id)),

@@ -17,8 +17,9 @@ impl Caller {
         counted >= self.config.attempts.get()
     }
 
-    /// Returns the minimum back-off after `attempts` failed calls. It doubles each time, because the outage is proving
-    /// longer than expected. It starts at the timeout, since until then the service may still be working on the call.
+    /// Returns the minimum back-off after `attempts` failed calls. The back-off doubles after each failure, because
+    /// repeated failures suggest a longer outage. It is measured from when the call timed out, since the service may
+    /// still be working on the call until then.
     pub(super) fn min_back_off(&self, attempts: u32) -> Duration {
         let doubled = if self.config.flaw != Some(Flaw::NeverDoubles) { attempts - 1 } else { 0 };
         let pause = self.config.pause_after(doubled + 1);

@@ -10,9 +10,9 @@ use super::wire::{Message, Outcome, Record};
 use super::{Coordinator, Saga, Service};
 
 impl Coordinator {
-    /// Syncs a record before the coordinator acts on it. After a crash, the coordinator must finish or compensate every
-    /// trip that it started, must not resume one that is being compensated, and must not rerun one that it has
-    /// answered.
+    /// Syncs a record to disk before the coordinator acts on it. After a crash, the coordinator needs these records to
+    /// finish or compensate every trip that it started. They also prevent it from resuming a trip that is being
+    /// compensated, or rerunning a trip whose result it has already reported.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Saga>, record: Record) {
         cx.write(record);
@@ -27,7 +27,8 @@ impl Coordinator {
         }
     }
 
-    /// Returns the trip's services in order. A trip keeps its original steps even if its definition changes.
+    /// Returns the services that a trip calls, in order. A trip in progress keeps the steps it started with, even if
+    /// its definition changes later.
     pub(super) fn steps(&self, id: RequestId) -> &[NodeId] {
         let Some((name, steps)) = self.trip_steps.get(&id) else { return &self.services };
         if self.flaw != Some(Flaw::FollowsNewDefinitions) { steps } else { &self.definitions[name] }
@@ -54,8 +55,8 @@ impl Coordinator {
         }
     }
 
-    /// Compensates a trip whose current service is unresponsive. That service is included, because it may have
-    /// performed its step and only the reply was lost.
+    /// Starts compensating a trip because the service for its current step is not responding. That step is undone too,
+    /// because the service may have performed it even though no reply arrived.
     #[track_caller]
     pub(super) fn give_up(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
         self.compensate(cx, id, Outcome::GivenUp);
@@ -71,7 +72,8 @@ impl Service {
         self.seats.contains_key(&id) && self.flaw != Some(Flaw::DoesItTwice)
     }
 
-    /// Syncs a reservation before it is confirmed, because the coordinator relies on it even if this service crashes.
+    /// Syncs a reservation to disk before it is confirmed. The coordinator assumes that a confirmed reservation
+    /// survives a crash of this service.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Saga>, done: Record) {
         cx.write(done);

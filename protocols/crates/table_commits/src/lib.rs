@@ -1,4 +1,4 @@
-//! Optimistic commits of table snapshots through a catalogue, as in Apache Iceberg.
+//! A table store that commits snapshots to a catalogue using optimistic concurrency control, as Apache Iceberg does.
 //!
 //! # Guarantees
 //!
@@ -12,18 +12,19 @@
 //! one data file per partition, and a *snapshot* lists those files. Files and snapshots are immutable.
 //!
 //! * A reader asks the catalogue for the current snapshot, and reads its files.
-//! * A writer does the same, writes new files, and asks the catalogue to replace the snapshot it read with one that
-//!   includes them. The catalogue does so only if the old snapshot is still current (*compare-and-swap*). Otherwise
-//!   there is a *conflict*, and the writer deletes its files and reruns the transaction on the new snapshot.
+//! * A writer reads the current snapshot in the same way and writes new files. It then asks the catalogue to switch to
+//!   a new snapshot that includes those files. The catalogue does so only if the snapshot that the writer read is still
+//!   current (*compare-and-swap*). Otherwise there is a *conflict*, and the writer deletes its files and reruns the
+//!   transaction on the latest snapshot.
 //!
-//! If the reply to a commit is lost, the outcome is unknown. The writer resends the same commit, which can succeed at
-//! most once. Another engine, or a restarted writer, first asks the catalogue whether the request has already been
-//! committed.
+//! If the reply to a commit is lost, the writer does not know the outcome, so it resends the same commit. This is safe
+//! because a commit can succeed at most once. If the request is retried on another engine or after a restart, the
+//! engine first asks the catalogue whether the request has already been committed.
 //!
-//! A writer that crashes leaves behind *orphans*, files that no snapshot references. The store removes a file once it
-//! has been unreferenced for the `retention` period. Until then, the file may belong to a commit in progress, or a
-//! reader may still need it. Because replies may be delayed, the store treats a snapshot as valid only at the time it
-//! was requested.
+//! A writer that crashes leaves behind *orphans*, which are files that no snapshot references. The store removes a file
+//! once it has been unreferenced for the `retention` period. Until then, the file may belong to a commit in progress,
+//! or a reader may still need it. The catalogue's replies may be delayed, so the store dates each snapshot by when it
+//! was requested rather than when it arrived.
 //!
 //! # Assumptions
 //!
@@ -79,7 +80,7 @@ pub const CATALOGUE: NodeId = NodeId(0);
 /// The object store: the second node. All others are query engines.
 pub const STORE: NodeId = NodeId(1);
 
-/// How long a client is redirected to the same engine.
+/// How long a client's requests are redirected to one query engine before the next engine is chosen.
 const REDIRECT_PERIOD: Duration = Duration::from_millis(500);
 
 type Cx = Context<Node>;
@@ -134,7 +135,8 @@ impl Protocol for Node {
         match self {
             Self::Catalogue(_) => {}
             Self::Store(store) => store.look_for_orphans(cx),
-            // Starting from the clock avoids reusing numbers assigned before a crash.
+            // Initialise the counter from the clock, so that the engine does not reuse numbers that it assigned before
+            // a crash.
             Self::Engine(engine) => engine.latest = cx.now().as_nanos(),
         }
     }
@@ -143,7 +145,8 @@ impl Protocol for Node {
         match self {
             Self::Engine(engine) => engine.execute(cx, id, transaction),
             _ => {
-                // Rotate the choice over time, so that a client is not sent to a dead engine forever.
+                // Periodically switch to a different query engine, so that a client is not redirected to a crashed
+                // engine forever.
                 let turns =
                     usize::try_from(cx.now().as_nanos() / REDIRECT_PERIOD.as_nanos()).unwrap_or(0);
                 cx.redirect(id, in_turn(cx, STORE, id.client.index() + turns));

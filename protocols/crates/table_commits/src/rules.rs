@@ -10,16 +10,17 @@ use super::flaw::Flaw;
 use super::{Catalogue, Cx, Message, ObjectStore, Snapshot};
 
 impl Catalogue {
-    /// Returns whether `snapshot` is based on the current one (compare-and-swap). Otherwise it would discard
-    /// intervening commits.
+    /// Returns whether `snapshot` may replace the current snapshot (compare-and-swap). Its parent must be the current
+    /// snapshot, or the commits made in the meantime would be lost.
     pub(super) fn may_replace(&self, snapshot: &Snapshot) -> bool {
         snapshot.parent == self.snapshot.number || self.flaw == Some(Flaw::NoCompareAndSwap)
     }
 }
 
 impl ObjectStore {
-    /// Returns how long to keep an unreferenced file. A commit in progress may be about to add it, or a reader may
-    /// still be using an older snapshot.
+    /// Returns how long to keep a file that the current snapshot does not reference. The file cannot be deleted
+    /// immediately, because a commit in progress may be about to add it, or a reader of an older snapshot may still
+    /// need it.
     pub(super) fn retention(&self) -> Duration {
         if self.flaw != Some(Flaw::RemovesOrphansAtOnce) {
             self.config.retention
@@ -28,26 +29,27 @@ impl ObjectStore {
         }
     }
 
-    /// Returns whether the store removes files on the basis of a `Used` message alone, which is a bug. That message has
-    /// no timestamp, so it may have been delayed for longer than the retention period and omit a file that has since
-    /// been committed. A correct store first loads the snapshot, and treats it as valid only at the time it was
-    /// requested.
+    /// Returns whether the store deletes files based only on the file list in a `Used` message, which is a bug. The
+    /// message has no timestamp and may have been delayed for longer than the retention period, so it may omit a file
+    /// that has since been committed. A correct store first requests the current snapshot, and assumes that the reply
+    /// is only as recent as that request.
     pub(super) fn trusts_undated_lists(&self) -> bool {
         matches!(self.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
     }
 }
 
-/// Returns whether a file loses its "unused" mark once a snapshot references it. It must, so that its retention period
-/// starts afresh when it is next unreferenced.
+/// Returns whether a file's "unused" mark is cleared when a snapshot references the file. Clearing the mark ensures
+/// that the file gets a full retention period if it later becomes unreferenced again.
 pub(super) fn unmarks_used_files(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::RemembersTheNew)
 }
 
 impl QueryEngine {
-    /// Resends the last message of a retried request, and returns whether the current attempt continues.
+    /// Handles a retried request by resending the last message that was sent for it. Returns whether the current
+    /// attempt at the transaction should continue.
     ///
-    /// An unanswered commit may have succeeded. Its files must therefore be kept, and rerunning the transaction could
-    /// write its rows twice.
+    /// A commit may have succeeded even if no reply arrived. The engine must therefore keep the commit's files. It must
+    /// also not rerun the transaction, which could write the same rows twice.
     #[track_caller]
     pub(super) fn repeat(
         &mut self,
@@ -70,15 +72,15 @@ impl QueryEngine {
     }
 }
 
-/// Returns whether a request is finished once the catalogue reports it as committed. The commit may have come from
-/// another engine, or from this one before a crash.
+/// Returns whether the engine skips a request that the catalogue reports as already committed. The request may have
+/// been committed by another engine, or by this engine before a crash.
 pub(super) fn skips_committed_requests(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::RepeatsInDoubt)
 }
 
 impl TransactionState {
-    /// Returns the snapshot that an attempt works on. After a conflict this must be the new one, because the old one
-    /// lacks the intervening commits.
+    /// Returns the snapshot that the transaction should run against. After a conflict, this must be the latest
+    /// snapshot, because the original snapshot does not include the conflicting commits.
     pub(super) fn based_on(&self, snapshot: Snapshot, flaw: Option<Flaw>) -> Snapshot {
         if flaw != Some(Flaw::RetriesOnOldSnapshot) || self.in_doubt.is_empty() {
             return snapshot;
@@ -86,8 +88,8 @@ impl TransactionState {
         Snapshot { files: self.snapshot.files.clone(), ..snapshot }
     }
 
-    /// Returns whether a new attempt rereads `key`. It must reread even the keys that it does not modify, since its
-    /// writes may depend on them.
+    /// Returns whether a retried transaction reads `key` again. It must reread even the keys that it does not modify,
+    /// since the values it writes may depend on them.
     pub(super) fn reads_again(&self, key: Key, flaw: Option<Flaw>) -> bool {
         let was_read = self.found.contains_key(&key) && !self.transaction.appends.contains(&key);
         !was_read || flaw != Some(Flaw::KeepsItsReads)

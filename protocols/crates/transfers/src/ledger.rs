@@ -18,20 +18,21 @@ pub struct Ledger {
     /// How many times each account has been locked. A transaction that takes the lock uses the new count as its lock
     /// sequence number.
     lock_counts: SortedMap<Key, u64>,
-    /// The lock sequence number and outcome of the latest transaction that this shard was asked to decide, keyed by the
-    /// account that it locked first. One entry per account is enough, because the account stays locked until its own
-    /// shard has committed that outcome.
+    /// The lock sequence number and outcome of transactions that this shard was asked to decide, keyed by the first
+    /// account that each transaction locked. Only the latest transaction per account is needed, because the account
+    /// stays locked until the shard that owns it has committed the outcome.
     decisions: SortedMap<Key, (u64, Option<Reply>)>,
-    /// The number and outcome of each client's latest request that started on this shard.
+    /// For each client, the request number and outcome of the latest request that started on this shard.
     sessions: SortedMap<ClientId, (u32, Option<Reply>)>,
 }
 
 /// A transaction waiting for an account's lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum QueuedTransaction {
-    /// Waiting for its first account. Includes the balance at the time the transaction arrived.
+    /// The transaction is waiting to lock its first account. The last field is the account's balance when the
+    /// transaction arrived.
     First(RequestId, Request, i64),
-    /// Waiting for its second account.
+    /// The transaction has locked its first account and is waiting for the second to become available.
     Second(PreparedTransaction),
 }
 
@@ -81,12 +82,13 @@ impl Ledger {
         self.sessions.get(&id.client).filter(|(number, _)| *number == id.number)?.1
     }
 
-    /// Returns the lock sequence number of the latest transaction on `first` that this shard was asked to decide.
+    /// Returns the lock sequence number of the most recent transaction that locked the account `first` and then asked
+    /// this shard for a decision.
     pub(super) fn latest_lock_number(&self, first: Key) -> u64 {
         self.decisions.get(&first).map_or(0, |(lock_number, _)| *lock_number)
     }
 
-    /// The outcome of a transaction that this shard has decided.
+    /// Returns the outcome of a transaction, if this shard has decided it.
     pub(super) fn decision(&self, transaction: &PreparedTransaction) -> Option<Reply> {
         self.decisions
             .get(&transaction.first)
@@ -99,7 +101,7 @@ impl Ledger {
         self.locks.get(&transaction.first) == Some(transaction)
     }
 
-    /// Runs an account's queued transactions until one of them locks it.
+    /// Runs the transactions that are waiting for `account`, in order, until one of them takes the lock.
     fn serve(&mut self, account: Key, flaw: Option<Flaw>) {
         while !self.locks.contains_key(&account)
             && let Some(next) = self.queues.get_mut(&account).and_then(VecDeque::pop_front)
@@ -129,8 +131,8 @@ impl Ledger {
         );
     }
 
-    /// Decides the outcome. This is the transaction's linearization point: it holds the first account's lock, and the
-    /// second account is unlocked.
+    /// Decides a transaction's outcome. This is the linearization point, because at this moment the transaction holds
+    /// the lock on the first account and no transaction holds the lock on the second.
     fn decide(&mut self, transaction: &PreparedTransaction) {
         let balance = |account| {
             if account == transaction.first { transaction.balance } else { self.balance(account) }
@@ -185,7 +187,7 @@ impl Machine for Ledger {
                 self.locks.remove(&transaction.first);
                 self.serve(transaction.first, flaw);
             }
-            // Ignore duplicates, which the same leader or its successor may have proposed.
+            // Ignore duplicate entries. A command can be proposed twice, either by the same leader or by its successor.
             TransactionPhase::Prepare(..)
             | TransactionPhase::Decide(_)
             | TransactionPhase::Finish(..) => {}

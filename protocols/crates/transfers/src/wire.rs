@@ -23,7 +23,7 @@ pub enum Request {
     /// Reads an account.
     #[debug("balance {_0:?}")]
     Balance(Key),
-    /// Reads two accounts at one instant.
+    /// Reads the balances of two accounts atomically.
     #[debug("audit {_0:?} and {_1:?}")]
     Audit(Key, Key),
 }
@@ -32,10 +32,10 @@ pub enum Request {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
-    /// The money has moved.
+    /// The transfer succeeded.
     #[debug("done")]
     Done,
-    /// The payer has less than the amount, and no account has changed.
+    /// The payer has insufficient funds. No account was changed.
     #[debug("insufficient")]
     Insufficient,
     /// The balance of an account.
@@ -63,7 +63,8 @@ impl Request {
         i64::from(amount) * (i64::from(account == to) - i64::from(account == from))
     }
 
-    /// Returns the accounts in the order the request lists them. A single account is returned twice.
+    /// Returns the two accounts in the order in which they appear in the request. If the request involves only one
+    /// account, both elements are that account.
     pub(super) const fn accounts(self) -> (Key, Key) {
         match self {
             Self::Transfer { from: one, to: other, .. } | Self::Audit(one, other) => (one, other),
@@ -109,7 +110,7 @@ pub enum Message {
     Raft(ShardId, sim_raft::Message<Ledger>),
     /// Asks the second account's shard to decide a prepared transaction.
     Prepared(PreparedTransaction),
-    /// The shard of the second account has committed this outcome.
+    /// Reports the outcome that the second account's shard has committed for a transaction.
     Decided(PreparedTransaction, Reply),
 }
 

@@ -38,8 +38,8 @@ impl<M: Machine> State<M> {
         self.length
     }
 
-    /// A hash of all operations applied so far: equal only for the same operations in the same
-    /// order.
+    /// Returns a hash of all operations applied so far. Barring collisions, two states have the same hash only if they
+    /// applied the same operations in the same order.
     #[must_use]
     pub const fn digest(&self) -> u64 {
         self.digest
@@ -75,7 +75,7 @@ impl<M: Machine> State<M> {
 }
 
 impl<C: Hash> Operation<C> {
-    /// The digest of all operations up to this one, given the digest of those before it.
+    /// Returns the running digest after this operation. `before` is the digest of all preceding operations.
     pub fn digest(&self, before: u64) -> u64 {
         content(&(before, self))
     }

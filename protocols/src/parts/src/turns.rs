@@ -2,7 +2,8 @@
 
 use crate::prelude::*;
 
-/// Picks a peer round-robin among those with an ID above `after`, or returns `None` if there are none.
+/// Picks a peer in round-robin order, using `turn` as the counter. Only peers with an ID greater than `after` are
+/// considered. Returns `None` if there is no such peer.
 pub fn in_turn<P: Protocol>(cx: &Context<P>, after: NodeId, turn: usize) -> Option<NodeId> {
     let peers = || cx.peers().into_iter().filter(|node| *node > after);
     peers().nth(turn.checked_rem(peers().count())?)

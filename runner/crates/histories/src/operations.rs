@@ -5,7 +5,7 @@ use super::pairing::{EventKind, HistoryBuilder};
 use super::symbols::{Symbol, SymbolTable};
 use super::{Access, AccessKind, CallBody, CallResult, Outcome, ParseError};
 
-/// An event's function name, and the node indexes of its value and key.
+/// The function name of an event, and the indexes of the event's value and key in the syntax tree.
 pub(super) struct OperationFields<'a> {
     pub(super) function: &'a [u8],
     pub(super) value: Option<usize>,

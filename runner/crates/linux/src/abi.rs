@@ -6,7 +6,7 @@ pub(crate) const MICROSECOND: u64 = 1_000;
 pub(crate) const MILLISECOND: u64 = 1_000_000;
 pub(crate) const SECOND: u64 = 1_000_000_000;
 
-/// Extracts an `int` argument. The upper half of its register is undefined.
+/// Extracts a C `int` argument from a 64-bit register. The upper 32 bits are undefined, so they are discarded.
 pub(crate) const fn int(argument: u64) -> i32 {
     argument as i32
 }
@@ -42,7 +42,7 @@ impl StructBuilder {
         self.words([nanos / SECOND, nanos % SECOND / unit])
     }
 
-    /// Appends zeros up to this length.
+    /// Pads the struct with zeros until it is `length` bytes long.
     pub(crate) fn pad_to(mut self, length: usize) -> Self {
         self.0.resize(length, 0);
         self

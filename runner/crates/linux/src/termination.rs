@@ -14,7 +14,7 @@ pub enum Termination {
     Exited(u8),
     /// The process was killed by this signal.
     Killed(i32),
-    /// The guest exceeded the limit that the message describes.
+    /// The guest exceeded a resource limit. The string describes which limit.
     Failed(String),
     /// The simulation cannot continue, for the given reason. This does not imply a bug in the program.
     Unsupported(String),
@@ -48,9 +48,9 @@ pub(crate) type SyscallResult<T = u64> = Result<T, SyscallError>;
 pub(crate) enum SyscallError {
     /// The call fails with this error number.
     Errno(i32),
-    /// The call blocks, and is retried when the wait is over.
+    /// The call blocks, and is retried once the given condition is met.
     Wait(WaitCondition),
-    /// A signal handler runs, and the program then makes the call again.
+    /// The call was interrupted by a signal, and is restarted after the signal handler has run.
     Restart,
     /// The calling thread has ended.
     ThreadExit,
@@ -61,7 +61,8 @@ pub(crate) enum SyscallError {
 }
 
 impl SyscallError {
-    /// Converts a failure outside a system call into a termination. `describe` adds context to the error text.
+    /// Converts an error that occurred outside a system call into a `Termination`. `describe` adds context to the error
+    /// message.
     pub(crate) fn into_termination(self, describe: impl FnOnce(&str) -> String) -> Termination {
         match self {
             Self::Termination(end) => end,
@@ -79,7 +80,7 @@ pub(crate) const fn fail<T>(errno: i32) -> SyscallResult<T> {
     Err(SyscallError::Errno(errno))
 }
 
-/// Returns the error for a system call option that is not simulated, which terminates the guest.
+/// Returns an error saying that the simulator does not support a system call option. This error terminates the guest.
 pub(crate) fn unsupported<T>(option: impl Into<String>) -> SyscallResult<T> {
     Err(SyscallError::Unsupported(option.into()))
 }

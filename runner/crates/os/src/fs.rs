@@ -102,8 +102,8 @@ pub struct FileSystemSettings {
     pub sync_covers_names: bool,
     /// Whether directories are stored on the disk. If not, empty directories do not survive a crash.
     pub stores_directories: bool,
-    /// Whether to enforce the [`ResourceLimit`]s that stop external programs from exhausting `sim`'s resources. Code
-    /// that runs in the same process could bypass them anyway.
+    /// Whether to enforce the [`ResourceLimit`]s that stop external programs from exhausting `sim`'s resources. There
+    /// is no point in enforcing them on code that runs inside the `sim` process, which could bypass them anyway.
     pub is_limited: bool,
 }
 
@@ -111,12 +111,13 @@ pub struct FileSystemSettings {
 pub struct FileSystem {
     inodes: BTreeMap<InodeId, Inode>,
     last_ino: u64,
-    /// The on-disk name prefixes that existing directories use. The `store` module describes the encoding.
+    /// The name prefixes that are in use on the simulated disk. Each directory stores its entries under its own prefix,
+    /// as described in the `store` module.
     keys: BTreeSet<String>,
     image: Arc<dyn ReadOnlyImage>,
     settings: FileSystemSettings,
     disk_usage: DiskUsage,
-    /// The shared pages of each memory-mapped file, which can be newer than the inode's contents.
+    /// The shared pages of each memory-mapped file. They may hold more recent data than the inode does.
     shared: BTreeMap<InodeId, Arc<dyn SharedPages>>,
     pub(crate) journal: EffectLog,
 }
@@ -129,11 +130,12 @@ struct Inode {
     links: Vec<(InodeId, String)>,
     /// The number of open files and processes that refer to the inode.
     references: u32,
-    /// Whether the inode is built in or comes from the image, which makes its names and contents immutable.
+    /// Whether the inode is built in or comes from the read-only image. Such an inode cannot be renamed, unlinked or
+    /// modified.
     is_fixed: bool,
     /// The inode's name on the simulated disk.
     stored_as: Option<String>,
-    /// The bytes that unsynced changes to this inode contribute to the [`DiskUsage`].
+    /// The number of bytes in [`DiskUsage`] that are due to unsynced changes to this inode.
     unsynced: u64,
 }
 
@@ -154,7 +156,8 @@ struct Directory {
     entries: BTreeMap<String, InodeId>,
     /// The prefix of the on-disk names of this directory's entries. The `store` module describes the encoding.
     key: String,
-    /// Whether the image may contain more entries for this directory. If so, `key` is its path in the image.
+    /// Whether the read-only image may contain entries of this directory that are not yet in `entries`. If so, `key` is
+    /// the directory's path in the image.
     is_in_image: bool,
     is_writable: bool,
 }
@@ -191,8 +194,8 @@ impl FileSystem {
 
     /// Configures the file system for a real server, such as a database. Call this before mounting.
     ///
-    /// The disk gets a larger capacity, and files recovered after a crash are accessible only to their owner, because
-    /// databases refuse to use data that other users can read.
+    /// This increases the disk's capacity. It also makes files that are recovered after a crash accessible only to
+    /// their owner, because databases refuse to use data that other users can read.
     pub const fn equip_for_server(&mut self) {
         self.journal.usage.is_server = true;
     }
@@ -208,7 +211,7 @@ impl FileSystem {
         self.journal.date = date;
     }
 
-    /// The metadata of a file or directory.
+    /// Returns the metadata of a file or directory.
     #[must_use]
     pub fn metadata(&self, ino: InodeId) -> Metadata {
         let inode = &self.inodes[&ino];
@@ -249,7 +252,7 @@ impl FileSystem {
         }
     }
 
-    /// The target of a symbolic link.
+    /// Returns the target of a symbolic link.
     pub fn link_target(&self, ino: InodeId) -> Result<&str> {
         match &self.inodes[&ino].body {
             InodeData::Symlink(target) => Ok(target),
@@ -257,13 +260,13 @@ impl FileSystem {
         }
     }
 
-    /// Changes the permission bits. They do not survive a crash.
+    /// Changes the permission bits of a file. The change is lost in a crash.
     pub fn set_permissions(&mut self, ino: InodeId, permissions: u32) -> Result<()> {
         self.writable(ino)?.permissions = permissions;
         Ok(())
     }
 
-    /// Sets the modification time, or uses the current time for `None`. The value does not survive a crash.
+    /// Sets the modification time to `date`, or to the current time if `date` is `None`. The change is lost in a crash.
     pub fn set_modified(&mut self, ino: InodeId, date: Option<u64>) -> Result<()> {
         self.writable(ino)?.modified = date.unwrap_or(self.journal.date);
         Ok(())
@@ -321,7 +324,7 @@ impl FileSystem {
         self.set_modified(ino, None)
     }
 
-    /// Keeps an inode alive, even after its last name is removed.
+    /// Increments an inode's reference count, so that it stays alive even after its last hard link is removed.
     pub fn retain(&mut self, ino: InodeId) {
         self.inode_mut(ino).references += 1;
     }

@@ -1,4 +1,4 @@
-//! Records a machine's effects for the simulation to apply.
+//! Records a machine's externally visible effects so that the simulator can apply them later.
 
 use sim_core::files::Call;
 
@@ -16,7 +16,7 @@ pub enum Effect {
     ServerLog(String),
     /// A change to the disk.
     Disk(Call),
-    /// A wait for the preceding syncs to complete. The simulation reports the result through
+    /// The program waits for all preceding syncs to complete. The simulation reports the result through
     /// [`Machine::complete_sync`](crate::Machine::complete_sync).
     Barrier(SyncTicket),
 }
@@ -25,7 +25,7 @@ pub enum Effect {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct SyncTicket(pub u64);
 
-/// The effects of the current step, and the resources that they count against.
+/// Collects the effects of the current step and tracks their resource usage.
 pub(crate) struct EffectLog {
     pub(crate) effects: Vec<Effect>,
     pub(crate) usage: ResourceUsage,

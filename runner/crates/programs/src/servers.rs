@@ -1,9 +1,9 @@
-//! The protocol `linux`: each node is a machine that runs a real server, and a client program that
-//! translates the requests of Maelstrom's workloads for it.
+//! The `linux` protocol. Each node is a machine that runs a real server alongside a client program. The client program
+//! translates requests from Maelstrom's workloads into calls to the server.
 //!
-//! The cluster is installed once, without faults, and every run starts from a copy of the resulting
-//! disks. A slow step such as `initdb` is therefore not repeated for each seed, and a server that
-//! cannot start is an error in the scenario rather than a failing seed.
+//! The cluster is installed once, without faults, and every run starts from a copy of the resulting disks. This avoids
+//! repeating slow steps such as `initdb` for each seed. It also means that a server that cannot start is reported as a
+//! scenario error rather than as a failing seed.
 
 mod config;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "servers/unavailable.rs")]

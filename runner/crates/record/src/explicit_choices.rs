@@ -1,4 +1,5 @@
-//! Records the random choices that a script or schedule can express, such as client operations and mid-step crashes.
+//! Records a run's random choices, such as client operations and mid-step crashes, so that they can be written out
+//! explicitly in a scenario's script or schedule.
 
 use std::collections::BTreeMap;
 
@@ -23,12 +24,14 @@ pub struct ExplicitChoices {
     pub steps: Vec<StepStart>,
     /// The mid-step crashes caused by timed faults, in chronological order.
     pub cuts: Vec<InterruptedStep>,
-    /// The faults that protocol events triggered, as entries for a scenario's `faults` list.
+    /// The faults that were triggered by protocol events, formatted as entries for a scenario's `faults` list.
     #[doc(hidden)]
     pub sprung: Vec<Node>,
-    /// The message drops, delays and duplications that triggered faults caused, as entries for a scenario's `schedule`.
+    /// The messages that were dropped, delayed or duplicated by a triggered fault, formatted as entries for a
+    /// scenario's `schedule`.
     pub tampered: Vec<Vec<(&'static str, String)>>,
-    /// The mid-step crashes that protocol events triggered, each with the time that the node stayed down.
+    /// The mid-step crashes that were triggered by protocol events. Each crash is paired with how long the node stayed
+    /// down.
     pub trapped: Vec<(InterruptedStep, Option<Duration>)>,
 }
 
@@ -54,7 +57,8 @@ pub use self::GeneratedOperation as Asked;
 pub struct StepStart {
     /// The name of the node.
     pub node: String,
-    /// The step's input and its occurrence number, such as `AppendEntries#3`.
+    /// Identifies the step by its input. For example, `AppendEntries#3` is the third `AppendEntries` message that the
+    /// node handled.
     pub step: String,
     /// When the step started.
     pub at: Time,
@@ -68,7 +72,8 @@ pub use self::StepStart as Begun;
 pub struct InterruptedStep {
     /// The name of the node.
     pub node: String,
-    /// The step's input and its occurrence number, such as `AppendEntries#3`.
+    /// Identifies the step by its input. For example, `AppendEntries#3` is the third `AppendEntries` message that the
+    /// node handled.
     pub step: String,
     /// The number of effects that were applied before the crash.
     pub after: usize,
@@ -93,7 +98,7 @@ pub(crate) struct ChoiceRecorder {
     sent: BTreeMap<TrafficHeader, u64>,
     /// Whether a triggered fault drops, delays or duplicates the next message.
     is_tampered: bool,
-    /// If the next step is going to crash, the number of effects that it applies first.
+    /// If the node is going to crash during the next step, the number of effects that are applied before the crash.
     crash_after: Option<usize>,
     /// The pending mid-step crashes.
     cuts: BTreeMap<MachineId, InterruptedStep>,
@@ -129,7 +134,7 @@ impl ChoiceRecorder {
         std::mem::take(&mut self.choices)
     }
 
-    /// The name of a step in schedule syntax.
+    /// Returns the name that a scenario's `schedule` uses for a step with this cause.
     fn name(&self, cause: &StepCause<'_>) -> String {
         match cause {
             StepCause::Start => "start".into(),
@@ -154,7 +159,8 @@ impl Decider for ChoiceRecorder {
         drawn
     }
 
-    /// Remembers where a step will be interrupted. The engine calls this just before [`crash`](Self::crash).
+    /// Records how many of a step's effects will be applied before the node crashes. The engine calls this just before
+    /// [`crash`](Self::crash).
     fn crash_point(&mut self, _: MachineId, _: usize, drawn: usize) -> usize {
         self.crash_after = Some(drawn);
         drawn
@@ -211,8 +217,8 @@ mod tests {
     use crate::run::catalogue::Catalogue;
     use sim_scenario::Source;
 
-    /// The scheduled torn write causes a violation when the node restarts, which ends the run. If the schedule were
-    /// ignored, the run would continue to the second request.
+    /// The scenario's schedule forces a torn write. This causes a violation when the node restarts, so the run ends
+    /// there. If the schedule were ignored, the run would continue to the second request.
     #[test]
     fn the_schedule_applies_while_choices_are_recorded() {
         let scenario = "\

@@ -90,8 +90,8 @@ pub struct Scenario<S: Subject> {
     pub outline: ScenarioSettings,
     /// The protocol configuration of each node.
     pub configs: NodeConfigs<ConfigOf<S>>,
-    /// The node configs for each combination of the [settings that vary by seed](ScenarioSettings::knobs). Empty if
-    /// none vary.
+    /// The node configs for each combination of the [settings that vary by seed](ScenarioSettings::knobs). Empty if all
+    /// seeds use the same settings.
     pub turned: Vec<NodeConfigs<ConfigOf<S>>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskOf<S>, ResultOf<S>>>,
@@ -106,7 +106,8 @@ pub struct CompiledScenario {
     pub outline: ScenarioSettings,
     /// The ID of each node's protocol configuration.
     pub configs: NodeConfigs<ConfigId>,
-    /// The node configs for each combination of the settings that vary by seed. Empty if none vary.
+    /// The node configs for each combination of the settings that vary by seed. Empty if all seeds use the same
+    /// settings.
     pub(crate) turned: Vec<NodeConfigs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
@@ -114,9 +115,9 @@ pub struct CompiledScenario {
     pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
-    /// The deadline for answering every request, regardless of faults.
+    /// If set, every request must be answered within this time, even while faults are active.
     pub answered_within: Option<Duration>,
-    /// Whether a sweep can pass even if one of the schedule's decisions is never applied.
+    /// Whether a sweep can pass even if an entry in the scenario's `schedule` never takes effect.
     pub is_schedule_optional: bool,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
@@ -124,12 +125,11 @@ pub struct CompiledScenario {
     pub measured: Vec<ExpectedRange>,
     /// The nodes that are exempt from random faults.
     pub spared: Vec<MachineId>,
-    /// The properties that are only included through `always: all`.
+    /// The properties that are checked because the scenario says `always: all`, without being listed by name.
     pub implied: Vec<&'static str>,
     /// A warning for each setting that is ignored or replaced with another value.
     pub warnings: Vec<String>,
-    /// Descriptions of the conditions, such as the cluster size, that a randomised scenario keeps the same in every
-    /// run.
+    /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
     pub unvaried: Vec<String>,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
     pub(crate) tactics: Option<RunRandomiser>,
@@ -144,11 +144,11 @@ pub struct ScenarioSettings {
     pub names: Names,
     /// The base environment, before any randomly generated faults or settings are added.
     pub world: World,
-    /// The ranges from which each seed picks random faults and settings, if the scenario has a `swarm` section.
+    /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
     pub swarm: Option<Swarm>,
     /// The config values that vary by seed.
     pub knobs: ConfigVariations,
-    /// Decisions whose outcomes are fixed rather than random.
+    /// The scenario's `schedule`, which specifies the outcomes of decisions that would otherwise be random.
     pub schedule: Vec<ScheduleItem>,
     /// The limits of an exhaustive search, if the scenario has them.
     pub explore: Option<ExplorationLimits>,
@@ -191,12 +191,13 @@ pub struct ScriptedClientRequest<T> {
 /// The former name of [`ScriptedClientRequest`], kept for backward compatibility.
 pub use self::ScriptedClientRequest as Ask;
 
-/// A decision that the schedule fixes, with its source location.
+/// An entry in a scenario's `schedule`, with its source location. It specifies the outcome of one otherwise random
+/// decision.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ScheduleItem {
     /// The 1-based line number in the scenario, after overrides have been applied.
     pub line: usize,
-    /// The decision's name as written, such as `message: A -> B Vote#3`.
+    /// The text that identifies the decision in the scenario file, such as `message: A -> B Vote#3`.
     pub anchor: String,
     /// The decision and its fixed outcome.
     pub chosen: ScheduledDecision,
@@ -221,13 +222,13 @@ pub use self::NodeConfigs as Configs;
 pub struct ExpectedProperties {
     /// Invariants that must hold in every run.
     pub always: Vec<&'static str>,
-    /// Liveness properties, each with the time after the last fault by which it must hold.
+    /// Liveness properties and their deadlines. Each deadline is measured from the end of the last fault.
     pub eventually: Vec<(&'static str, Duration)>,
     /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
     pub often: Vec<(&'static str, MinimumRuns)>,
-    /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
+    /// Properties that must be violated in at least one run. This is for scenarios that demonstrate a failure.
     pub violated: Vec<&'static str>,
 }
 
@@ -244,7 +245,8 @@ pub enum MinimumRuns {
 }
 
 impl MinimumRuns {
-    /// Whether `runs` out of `of` runs are enough.
+    /// Returns whether the minimum is met. `runs` is the number of runs that reached the coverage point, and `of` is
+    /// the total number of runs.
     #[must_use]
     pub fn is_met(self, runs: u64, of: u64) -> bool {
         match self {
@@ -267,13 +269,13 @@ impl fmt::Display for MinimumRuns {
 }
 
 impl ExpectedProperties {
-    /// Whether a property is checked in every run, because it is listed under `always` or `violated`.
+    /// Returns whether a property is listed under `always` or `violated`. Such properties are checked in every run.
     #[must_use]
     pub fn judges(&self, property: &str) -> bool {
         self.always.contains(&property) || self.violated.contains(&property)
     }
 
-    /// The time limit of a liveness property, if the scenario checks it.
+    /// Returns the time limit of the liveness property `goal`, or `None` if the scenario does not check it.
     #[must_use]
     pub fn within(&self, goal: &str) -> Option<Duration> {
         self.eventually.iter().find(|(name, _)| *name == goal).map(|(_, within)| *within)
@@ -303,7 +305,7 @@ impl<C: Clone> NodeConfigs<C> {
         self.own.iter().find(|(whose, _)| *whose == node).map_or(&self.usual, |(_, own)| own)
     }
 
-    /// The configs that upgrades install. An upgrade fault refers to one of them by its index.
+    /// Returns the configs that nodes can be upgraded to. An upgrade fault selects a config by its index in this slice.
     #[must_use]
     pub fn upgrades(&self) -> &[C] {
         &self.upgrades
@@ -311,7 +313,7 @@ impl<C: Clone> NodeConfigs<C> {
 }
 
 impl<S: Subject> Scenario<S> {
-    /// The node configs for a seed.
+    /// Returns the node configs to use for the run with the given seed.
     #[must_use]
     pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigOf<S>> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
@@ -331,12 +333,12 @@ impl CompiledScenario {
         world
     }
 
-    /// The node configs for a seed.
+    /// Returns the node configs to use for the run with the given seed.
     pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
     }
 
-    /// Replaces the IDs with the protocol's typed values.
+    /// Converts this type-erased scenario into a typed `Scenario` by looking up each value ID in `terms`.
     fn typed<S: Subject>(self, terms: &ValueStoreOf<S>) -> Scenario<S> {
         let typed = |configs: &NodeConfigs<ConfigId>| {
             configs.map(|config| terms.config_of(*config).clone())
@@ -451,7 +453,8 @@ impl<'s> ParsedScenario<'s> {
 /// Returns the name of a scenario's protocol.
 ///
 /// # Errors
-/// If the text is not YAML or names no known protocol.
+///
+/// Returns an error if the text is not valid YAML or does not name one of the protocols in `known`.
 pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioErrors> {
     ParsedScenario::new(source)?
         .protocol(known, released::shipped_or(BuiltInScenarios::NONE))

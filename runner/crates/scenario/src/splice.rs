@@ -151,18 +151,18 @@ pub(super) fn follow<'t>(tree: &'t Node, keys: &[impl AsRef<str>]) -> Option<&'t
     })
 }
 
-/// The byte range of a map entry's value, starting just after the colon.
+/// Returns the byte range of a map entry's value, starting just after the colon.
 fn value_of(text: &str, key: &Node, value: &Node) -> Range<usize> {
     let from = key.span.end + text[key.span.end..].find(':').map_or(0, |colon| colon + 1);
     from..end(text, value).max(from)
 }
 
-/// The full byte range of a value.
+/// Returns the byte range in `text` that a value occupies, including its children.
 fn extent(text: &str, node: &Node) -> Range<usize> {
     node.span.start..end(text, node)
 }
 
-/// The position after the last byte of a value.
+/// Returns the offset in `text` just past the last byte of a value.
 fn end(text: &str, node: &Node) -> usize {
     if node.borrowed {
         return node.span.end;
@@ -173,8 +173,8 @@ fn end(text: &str, node: &Node) -> usize {
             return node.span.start + written.trim_end().len();
         }
         Value::List(items) => (items.last().map(|item| end(text, item)), ']'),
-        // Skip entries that come from a YAML merge key, since their text is elsewhere. Take the maximum of the rest,
-        // because they may not be in source order.
+        // Skip entries that come from a YAML merge key, since their text is elsewhere in the file. The remaining
+        // entries may not be in source order, so use the largest end position.
         Value::Map(entries) => {
             let ends = entries.iter().filter(|(key, _)| !key.borrowed);
             (ends.map(|(key, value)| end(text, value).max(key.span.end)).max(), '}')
@@ -195,7 +195,8 @@ fn end(text: &str, node: &Node) -> usize {
     inside
 }
 
-/// Whether a list or map uses flow style. Its span then covers the opening bracket instead of being empty.
+/// Returns whether a list or map uses flow style (`[...]` or `{...}`). The span of a flow-style node covers its opening
+/// bracket, whereas the span of a block-style node is empty.
 fn is_flow(node: &Node) -> bool {
     !node.span.is_empty()
 }
@@ -216,7 +217,8 @@ fn insert(
     let line_end = |from: usize| text[from..].find('\n').map_or(text.len(), |end| from + end);
     let at = line_end(end(text, map));
     let line_start = text[..map.span.start].rfind('\n').map_or(0, |newline| newline + 1);
-    // Indent to the column of the map's first key, which in a list item such as `- crash: A` comes after the dash.
+    // Align the new entry with the map's first key. In a list item such as `- crash: A`, that key starts after the
+    // dash.
     let column = text[line_start..map.span.start].chars().count();
     TextReplacement { at: at..at, with: format!("\n{}{entry}", " ".repeat(column)) }
 }

@@ -17,15 +17,16 @@ pub const COMMON: [[&str; 2]; 5] = [
     ],
 ];
 
-/// The built-in quantity for the time from a request to its reply.
+/// The name of the built-in metric that measures the time from a request to its reply.
 pub const LATENCY: &str = "latency";
-/// The built-in quantity for messages between nodes per answered request.
+/// The name of the built-in metric that counts the messages sent between nodes per answered request.
 pub const MESSAGES: &str = "messages_per_request";
-/// The built-in quantity for the round trips that a request waited for.
+/// The name of the built-in metric that counts the sequential round trips needed to answer a request.
 pub const ROUND_TRIPS: &str = "round_trips";
-/// The built-in quantity for the share of requests that were answered.
+/// The name of the built-in metric that measures the fraction of requests that were answered.
 pub const ANSWERED: &str = "answered";
-/// The built-in quantity for how long ago a read's value was overwritten.
+/// The name of the built-in metric that measures how stale a read is, meaning the time since the value it returned was
+/// overwritten.
 pub const STALENESS: &str = "staleness";
 
 /// The names that a scenario can use with a protocol: its roles, messages, properties and so on, including built-in
@@ -40,7 +41,7 @@ pub struct ProtocolVocabulary {
     pub messages: &'static [&'static str],
     /// The names of timers; empty if the protocol does not list them.
     pub timers: &'static [&'static str],
-    /// The names of the client operations. Those of the default workload come first.
+    /// The names of the client operations, starting with the operations that the default workload uses.
     pub operations: &'static [&'static str],
     /// The number of operations in the default workload.
     pub usual_operations: usize,

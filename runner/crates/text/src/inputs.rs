@@ -1,7 +1,8 @@
 //! Tracks the host files that a run reads, such as the shared libraries of a Linux program.
 //!
-//! The run registers each file that it opens, and the recorder or replayer collects the list. They communicate through
-//! a thread-local because the engine, which sits between them, knows nothing about files.
+//! A run registers each file that it opens, and the code that records or replays the run collects the list. The list is
+//! kept in a thread-local so that it does not have to be passed through the engine, which knows nothing about host
+//! files.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -30,7 +31,7 @@ pub fn collect<T>(run: impl FnOnce() -> T) -> (T, BTreeSet<PathBuf>) {
     (result, NOTED.replace(outer).unwrap_or_default())
 }
 
-/// A hash of the contents of a file, in hexadecimal.
+/// Hashes the contents of a file and returns the hash in hexadecimal.
 ///
 /// # Errors
 /// Fails if the path is not a readable regular file.

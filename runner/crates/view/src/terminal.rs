@@ -1,4 +1,4 @@
-//! Output streams. Everything that this crate prints is written through here.
+//! Wrappers for standard output and standard error. All of this crate's terminal output goes through this module.
 
 use std::fmt::Display;
 use std::io::{self, BufWriter, IsTerminal, Write};
@@ -7,7 +7,7 @@ use anstream::{AutoStream, ColorChoice};
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
 
-/// The style of a result that is as expected.
+/// The text style for a result that meets expectations.
 pub const GOOD: Style = AnsiColor::Green.on_default().bold();
 /// The style of a violation or an unmet expectation.
 pub const BAD: Style = AnsiColor::Red.on_default().bold();
@@ -33,7 +33,7 @@ pub struct BufferedStdout {
 }
 
 impl BufferedStdout {
-    /// Standard output, with colours as `color` requests.
+    /// Opens buffered standard output. `color` determines whether colours are used.
     pub fn new(color: ColorMode) -> Self {
         let stdout = AutoStream::new(io::stdout(), choice(color));
         let colored = stdout.current_choice() != ColorChoice::Never;
@@ -90,11 +90,11 @@ impl Write for BufferedStdout {
 /// Reports a problem on standard error.
 pub fn print_error(color: ColorMode, text: &str) {
     let mut stderr = AutoStream::new(io::stderr(), choice(color));
-    // If this fails, the problem cannot be reported anywhere.
+    // Ignore write errors, because there is nowhere left to report them.
     let _ = writeln!(stderr, "{text}");
 }
 
-/// The width of standard output; `None` if it goes to a file or another program.
+/// Returns the width of the terminal in columns, or `None` if standard output is not a terminal.
 pub fn columns() -> Option<usize> {
     if !io::stdout().is_terminal() {
         return None;

@@ -15,8 +15,8 @@ use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, Ve
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.
 ///
-/// The first seed runs twice. A nondeterministic protocol, such as one that iterates over a `HashMap`, therefore fails
-/// the assertion too.
+/// The first seed is run twice and the two runs are compared. The assertion therefore also fails if the protocol is
+/// nondeterministic, for example because it iterates over a `HashMap`.
 ///
 /// # Panics
 /// Panics if the scenario cannot be read or does not pass. After a violation, the message contains `PROPERTY was

@@ -79,7 +79,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> 
     Ok(signals::exit_code())
 }
 
-/// The command that forwards a port of this machine over SSH.
+/// Returns the `ssh` command that a remote user can run to forward a local port to `port` on this machine.
 fn forward(port: u16) -> String {
     let user = std::env::var_os("USER").map(|user| format!("{}@", user.to_string_lossy()));
     // `SSH_CONNECTION` contains the client address, client port, server address and server port.

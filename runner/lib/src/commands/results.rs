@@ -1,9 +1,9 @@
 //! Writes a sweep's results to `<out>/<scenario>/summary.json` and `failures/<property>-<seed>.json`. See
 //! `docs/reference/file-formats.md`.
 //!
-//! All files are written atomically. While a sweep is running, its summary is marked as interrupted, so it is accurate
-//! if the process is killed. Failures from an earlier sweep of the same scenario are removed after the new ones are
-//! written.
+//! All files are written atomically. Until a sweep finishes, its summary file says that it was interrupted, so that the
+//! file is still accurate if the process is killed. Failures from an earlier sweep of the same scenario are removed
+//! after the new failures are written.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -59,7 +59,8 @@ impl SaveThrottle {
     }
 }
 
-/// Writes an interim summary. Errors are ignored here, because the final write reports them.
+/// Writes an interim summary. Errors are ignored here, because a persistent error will be reported when the final
+/// results are written.
 pub(crate) fn write_interim(out: &Path, report: &SweepReport<'_>) {
     let _ = write_summary(&folder_of(out, report.name), &report.unfinished());
 }
@@ -84,7 +85,7 @@ pub(crate) fn write(
     let failures = folder.join(FAILURES);
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
-        // Replace the old summary first, so that new failures never appear next to a stale one.
+        // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
         write_summary(&folder, &report.unfinished())?;
     }
     let mut kept = BTreeSet::new();
@@ -128,7 +129,8 @@ fn saved_failure_file(
     }
 }
 
-/// Writes a matrix's tables, given as (file name, contents), and returns their folder.
+/// Writes the result tables of a matrix run and returns the folder that contains them. Each item in `files` is a file
+/// name and its contents.
 pub(crate) fn write_matrix_files(
     out: &Path,
     name: &str,

@@ -72,8 +72,8 @@ impl NetworkDriver {
 }
 
 impl Kernel {
-    /// Runs a network operation for the program. If that changes the network's timer or queues a loopback packet, wakes
-    /// the background task that handles them.
+    /// Runs a network operation on behalf of the program. If the operation changes the network stack's timer or queues
+    /// a loopback packet, wakes the background network task to handle it.
     #[inline]
     pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
         let mut network = self.driver.network.borrow_mut();
@@ -131,7 +131,7 @@ impl Kernel {
     }
 }
 
-/// Converts a readiness condition to the result that [`Kernel::poll_net`] expects.
+/// Returns `Ok` if `is_ready` is true. Otherwise returns `Errno::Again`, which makes [`Kernel::poll_net`] wait.
 pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
     if is_ready { Ok(()) } else { Err(Errno::Again.into()) }
 }
@@ -179,8 +179,8 @@ where
             if Pin::new(sleep).poll(cx).is_pending() {
                 return Poll::Pending;
             }
-            // A replay with modified timing can fire the timer early. Pass at least the deadline, so that the network
-            // stack treats the timer as expired.
+            // The timer can fire early when a run is replayed with modified timing. Pass a time no earlier than the
+            // deadline, so that the network stack still treats the timer as expired.
             let due = now.max(*end);
             armed = None;
             kernel.drive(network, now, |network| network.on_timer(due));

@@ -1,4 +1,5 @@
-//! The parts of tokio's API that expose a socket of the operating system, which a simulated socket does not have.
+//! The parts of tokio's API that give access to the underlying OS socket. A simulated socket is not backed by an OS
+//! socket.
 //!
 //! Libraries mostly use these functions to set socket options, so they are given a real but unconnected placeholder
 //! socket. Sending data through it bypasses the simulation, and is reported as an [escape](crate::escape).
@@ -38,7 +39,8 @@ conversions!(std::net::TcpListener => TcpListener, std::net::UdpSocket => UdpSoc
 macro_rules! direct_io {
     ($($socket:ty),+) => {
         $(impl $socket {
-            /// Calls the closure. The socket's raw descriptor is only an unconnected placeholder.
+            /// Calls the closure immediately. The closure cannot do simulated I/O through the raw descriptor, which
+            /// refers to an unconnected placeholder socket.
             pub fn try_io<R>(&self, _: Interest, act: impl FnOnce() -> io::Result<R>) -> io::Result<R> {
                 act()
             }

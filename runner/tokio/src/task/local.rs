@@ -9,7 +9,8 @@ use std::thread;
 
 use pin_project_lite::pin_project;
 
-/// Declares task-local variables, which have a value inside [`LocalKey::scope`].
+/// Declares task-local variables. Such a variable only has a value within a future that was passed to
+/// [`LocalKey::scope`].
 ///
 /// ```
 /// sim_tokio::task_local! {
@@ -58,7 +59,7 @@ impl<T: 'static> LocalKey<T> {
         act()
     }
 
-    /// Calls a closure with the value.
+    /// Calls a closure with a reference to the current value of the task-local variable.
     ///
     /// # Panics
     /// Panics if called outside [`scope`](Self::scope).
@@ -66,7 +67,7 @@ impl<T: 'static> LocalKey<T> {
         self.try_with(act).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// Calls a closure with the value.
+    /// Calls a closure with a reference to the current value of the task-local variable, if it is set.
     ///
     /// # Errors
     /// Fails if called outside [`scope`](Self::scope).
@@ -115,7 +116,7 @@ impl fmt::Display for AccessError {
 
 impl std::error::Error for AccessError {}
 
-/// Moves a value into the variable, and moves it back out when dropped.
+/// A guard that moves a value into a task-local variable when created, and moves it back out when dropped.
 struct ScopeGuard<'a, T: 'static> {
     key: &'static LocalKey<T>,
     value: &'a mut Option<T>,
@@ -155,7 +156,7 @@ impl<T: 'static, F: Future> Future for TaskLocalFuture<T, F> {
 }
 
 impl<T: 'static, F> TaskLocalFuture<T, F> {
-    /// Takes the value, so that the future continues without one.
+    /// Removes and returns the task-local value. The variable is unset whenever the future is polled afterwards.
     pub fn take_value(self: Pin<&mut Self>) -> Option<T> {
         self.project().value.take()
     }

@@ -52,7 +52,8 @@ pub(super) fn known(
     edges
 }
 
-/// Adds the write order that a list's reads reveal and, if `with_anti_dependencies` is set, the anti-dependencies.
+/// Adds edges for the order in which a list was appended to, as shown by the values that were read from it. Also adds
+/// anti-dependency edges if `with_anti_dependencies` is set.
 fn add_list(
     edges: &mut DependencyGraph,
     index: u32,
@@ -83,8 +84,8 @@ fn add_list(
         let found = indexes.binary_search_by_key(&writer, |(other, _)| *other).ok()?;
         chain.get(indexes[found].1 as usize + 1)
     };
-    // A transaction that read the latest observed version and also appended must be the next writer, since it would
-    // have missed any write in between.
+    // If a transaction read the latest observed version of the list and also appended to it, it must be the next
+    // writer. Otherwise, there would be an intervening write that its read did not see.
     let reads_last = |writer: &Option<u32>| *writer == chain.last().copied();
     let mut changes = reads
         .iter()
@@ -131,8 +132,8 @@ fn add_list(
     }
 }
 
-/// Orders each transaction after the last committed transaction in its session. Those with an unknown outcome are
-/// skipped, because they may take effect later.
+/// Orders each transaction after the previous committed transaction in its session. A transaction with an unknown
+/// outcome is never used as the predecessor, because it may take effect later.
 pub(super) fn add_sessions(
     edges: &mut DependencyGraph,
     transactions: &[Transaction],
@@ -151,7 +152,8 @@ pub(super) fn add_sessions(
     }
 }
 
-/// Returns (previous committed transaction in the session, transaction) for each transaction that took effect.
+/// Returns a `(previous, transaction)` pair for each transaction that took effect. `previous` is the preceding
+/// committed transaction in the same session, if there is one.
 pub(super) fn in_sessions(
     transactions: &[Transaction],
     versions: &VersionHistory,
@@ -177,7 +179,8 @@ fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions:
     let mut moments = Vec::with_capacity(2 * transactions.len());
     for (index, transaction) in (0..).zip(transactions) {
         if versions.happened[index as usize] {
-            // Invocations sort before simultaneous returns, so that such transactions count as concurrent.
+            // If one transaction is invoked at the same time as another returns, sort the invocation first so that the
+            // two count as concurrent.
             moments.push((transaction.invoked, false, index));
             if transaction.fate == CommitStatus::Committed {
                 moments.push((transaction.returned, true, index));

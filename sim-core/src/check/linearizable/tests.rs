@@ -1,5 +1,6 @@
-//! Tests that the cost is linear in the length of the history, and that a hard key does not delay the others. Verdicts
-//! are tested in `tests/linearizable`.
+//! Performance tests for the linearizability checker. Its cost must be linear in the length of the history, and a key
+//! that is expensive to check must not hold up other keys. The correctness of its verdicts is tested in
+//! `tests/linearizable`.
 
 use super::partition::Event;
 use super::problem::SearchInput;
@@ -67,8 +68,8 @@ struct HistoryShape {
     key: u32,
     clients: u64,
     length: usize,
-    /// If set, one stale read is injected after this many operations. It returns the value from 100 operations earlier,
-    /// or the initial value.
+    /// If set, one stale read is injected after this many operations. That read returns the value that the register had
+    /// 100 operations earlier, or the initial value if the history is not that long yet.
     stale: Option<usize>,
     /// Whether to include repeated values, compare-and-set operations and unknown outcomes.
     mixed: bool,

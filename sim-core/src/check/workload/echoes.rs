@@ -2,7 +2,7 @@
 
 use super::{Anomaly, Finding, Report};
 
-/// Checks that each reply repeats its request, like Maelstrom's `echo`.
+/// Checks that each reply contains the same value as its request, as in Maelstrom's `echo` workload.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, EchoReplyChecker};

@@ -1,4 +1,4 @@
-//! Embeds one protocol in another, by converting its effects.
+//! Embeds one protocol in another by converting the inner protocol's effects into effects of the outer protocol.
 
 use super::{Context, Effect, SourceLocation};
 use crate::contract::protocol::{Protocol, Tag};
@@ -6,8 +6,8 @@ use crate::values::id::{NodeId, RequestId};
 
 /// Methods for running one protocol inside another.
 impl<P: Protocol> Context<P> {
-    /// Runs a protocol inside this one with a context of its own, and converts its effects in
-    /// order: see [`EffectAdapter`].
+    /// Calls `run` with a separate context for an embedded protocol. The effects that it produces are converted by an
+    /// [`EffectAdapter`] and added to this context in order.
     pub fn within<Q: Protocol, L: EffectAdapter<Q, Outer = P>, T>(
         &mut self,
         lift: &mut L,
@@ -37,7 +37,8 @@ impl<P: Protocol> Context<P> {
         result
     }
 
-    /// Converts an effect of an inner protocol. Its source location is only known in traced runs.
+    /// Converts one effect of the inner protocol and adds it to this context. The effect's source location is only
+    /// available when the run is being traced.
     fn lift<Q: Protocol, L: EffectAdapter<Q, Outer = P>>(
         &mut self,
         lift: &mut L,
@@ -69,7 +70,7 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Converts the effects of an inner protocol into those of the protocol around it.
+/// Converts the effects of an embedded (inner) protocol into effects of the enclosing (outer) protocol.
 ///
 /// ```
 /// use sim_core::context::EffectAdapter;
@@ -140,9 +141,9 @@ pub trait EffectAdapter<Q: Protocol> {
     fn timer(&mut self, timer: Q::Timer) -> <Self::Outer as Protocol>::Timer;
     /// Converts a disk record of the inner protocol into one of the outer protocol.
     fn record(&mut self, record: Q::Record) -> <Self::Outer as Protocol>::Record;
-    /// Converts a checkpoint. By default it replaces the *whole* disk, which is right only if the
-    /// inner protocol wrote all records on it. Otherwise, add the other records to the checkpoint, or
-    /// write the inner ones as a single record.
+    /// Converts a checkpoint of the inner protocol. By default, the checkpoint replaces the *whole* disk, which is only
+    /// correct if the inner protocol wrote every record on the disk. Otherwise, override this method to include the
+    /// other records in the checkpoint, or to write the inner checkpoint as a single ordinary record.
     fn checkpoint(&mut self, records: Vec<Q::Record>) -> Effect<Self::Outer> {
         Effect::Checkpoint {
             records: records.into_iter().map(|record| self.record(record)).collect(),

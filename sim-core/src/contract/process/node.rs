@@ -24,9 +24,9 @@ use crate::values::time::{Duration, Time};
 
 /// A [`Program`]'s handle to the node that it runs on. Clone it to share the node between tasks.
 ///
-/// Methods with side effects record them in the current step, and the engine applies them once all tasks are blocked
-/// (rule 2 in the crate docs). The futures are cancel safe: if a [`receive`](Self::receive) is dropped before it
-/// completes, the message stays queued for the next call.
+/// Side effects do not happen immediately. They are recorded as part of the current step, and the engine applies them
+/// once all tasks are blocked (rule 2 in the crate docs). The futures that these methods return are cancel safe. For
+/// example, if a [`receive`](Self::receive) is dropped before it completes, the message stays queued for the next call.
 ///
 /// ```
 /// use sim_core::process::{Either, Node, Program, race};
@@ -97,7 +97,7 @@ impl<A: Program> Node<A> {
         self.shared.mutant
     }
 
-    /// The node's monotonic clock, which may run fast or slow (rule 6 in the crate docs).
+    /// Reads the node's monotonic clock, which may run fast or slow (rule 6 in the crate docs).
     #[must_use]
     pub fn now(&self) -> Time {
         self.shared.cx().now()
@@ -187,7 +187,8 @@ impl<A: Program> Node<A> {
 
 /// Methods that access the disk. A crash may lose any write that is not yet durable.
 impl<A: Program> Node<A> {
-    /// Writes a record. A crash may lose it until a subsequent [`sync`](Self::sync) has completed.
+    /// Writes a record to disk. The record can be lost in a crash until a subsequent [`sync`](Self::sync) has
+    /// completed.
     #[track_caller]
     pub fn write(&self, record: A::Record) {
         self.shared.cx().write(record);
@@ -209,8 +210,8 @@ impl<A: Program> Node<A> {
         sync
     }
 
-    /// Makes all earlier writes durable, blocking the whole node: later effects from any task are held back until the
-    /// flush completes (rule 3 in the crate docs). If the disk fails, the process crashes.
+    /// Makes all earlier writes durable. This blocks the whole node, so later effects from any task are held back until
+    /// the flush completes (rule 3 in the crate docs). If the disk fails, the process crashes.
     #[track_caller]
     pub fn flush(&self) {
         self.shared.cx().flush();
@@ -257,7 +258,8 @@ impl<A: Program> Node<A> {
         self.shared.cx().reply(request, reply);
     }
 
-    /// Rejects a request that this node has not executed and never will, optionally suggesting another node to try.
+    /// Rejects a request, optionally suggesting another node for the client to try. Only call this if this node has not
+    /// executed the request and never will.
     #[track_caller]
     pub fn redirect(&self, request: RequestId, to: Option<NodeId>) {
         self.shared.cx().redirect(request, to);
@@ -268,7 +270,8 @@ impl<A: Program> Node<A> {
         self.shared.cx().sign(value)
     }
 
-    /// Records that a coverage point was reached, which a scenario can require with `sometimes`.
+    /// Records that a coverage point was reached. A scenario can list the point under `sometimes` to require that at
+    /// least one run reaches it.
     #[track_caller]
     pub fn reached(&self, point: &'static str) {
         self.shared.cx().reached(point);
@@ -317,13 +320,15 @@ impl<A: Program> Node<A> {
         self.shared.cx().entropy()
     }
 
-    /// Whether to take a legal but unusual code path this time. See [`Context::buggify`](crate::Context::buggify).
+    /// Returns whether the caller should take a legal but unusual code path this time. See
+    /// [`Context::buggify`](crate::Context::buggify).
     #[must_use]
     pub fn buggify(&self, site: &'static str) -> bool {
         self.shared.cx().buggify(site)
     }
 
-    /// Returns how long to delay a task. This is `drawn`, unless a schedule or a recording overrides it.
+    /// Returns how long to delay a task. This is the randomly chosen duration `drawn`, unless the scenario's schedule
+    /// or a recording being replayed overrides it.
     #[doc(hidden)]
     #[must_use]
     pub fn task_delay(&self, drawn: Duration) -> Duration {
@@ -349,7 +354,7 @@ impl<A: Program> fmt::Debug for Node<A> {
     }
 }
 
-/// A future for the next item in a mailbox that is never closed.
+/// A future that resolves to the next item in a mailbox. The mailbox must never be closed.
 struct NextItem<T>(ReceiveFuture<T>);
 
 impl<T> Future for NextItem<T> {

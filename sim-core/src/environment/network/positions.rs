@@ -1,20 +1,21 @@
-//! Numbers the messages that are sent on the same link at the same instant.
+//! Assigns sequence numbers to messages that are sent on the same link at the same simulated time.
 
 use std::collections::BTreeMap;
 
 use super::Port;
 use crate::values::time::Time;
 
-/// Counts the messages from each sender to each receiver at the current instant, so that each gets its own random
-/// numbers (rule 6 in the crate docs).
+/// Counts the messages sent from each sender to each receiver at the current instant. The count distinguishes
+/// simultaneous messages, so that each message gets its own random numbers (rule 6 in the crate docs).
 ///
 /// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
 /// to be cleared and does not grow with the cluster.
 pub(crate) struct LinkCounters {
     slots: [Slot; 1 << SLOTS_LOG2],
-    /// The instant that `others` refers to.
+    /// The simulated time at which the entries in `others` were recorded.
     at: Time,
-    /// Overflow entries for hash collisions. Maps the ID of a link's first message to that of its latest.
+    /// The counters of links whose slot is already taken by another link. Maps the ID of the first message on a link to
+    /// the ID of the latest message on it.
     others: BTreeMap<u64, u64>,
 }
 
@@ -29,8 +30,8 @@ struct Slot {
 /// instant.
 const SLOTS_LOG2: u32 = 6;
 
-/// Packs a link and a position into an ID that is unique within one instant. Twenty bits per port and 24 for the
-/// position are enough for any run that fits in memory.
+/// Packs a message's sender, receiver and position on the link into an ID that is unique within one instant. Each port
+/// takes 20 bits and the position takes 24, which is enough for any run that fits in memory.
 #[inline(always)]
 pub(super) const fn message_id(from: Port, to: Port, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64
@@ -47,13 +48,15 @@ impl LinkCounters {
         Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
     }
 
-    /// Counts a message on a link, and returns its one-based position among those sent on that link at this instant.
+    /// Increments the link's counter and returns the new value. The first message sent on the link at time `now` gets
+    /// 1.
     #[inline(always)]
     pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
         position(self.next_message_id(now, from, to))
     }
 
-    /// Counts a message on a link, and returns an ID for it that is unique within this instant.
+    /// Increments the link's counter and returns an ID for the new message. The ID is unique among the messages sent at
+    /// time `now`.
     #[inline(always)]
     pub(crate) fn next_message_id(&mut self, now: Time, from: Port, to: Port) -> u64 {
         let first = message_id(from, to, 1);

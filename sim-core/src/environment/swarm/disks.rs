@@ -31,19 +31,19 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct DiskFaultSettings {
-    /// Syncs fail.
+    /// Settings for periods during which syncs fail.
     pub fails: Option<OutageSettings>,
-    /// Disks are full.
+    /// Settings for periods during which a disk is full.
     pub full: Option<OutageSettings>,
-    /// Disks are slow.
+    /// Settings for periods during which a disk is slow.
     pub slow: Option<OutageSettings>,
     /// The fsync latency of a slow disk.
     pub slow_fsync: Span<Duration>,
-    /// Records become corrupt.
+    /// Settings for faults that corrupt a stored record.
     pub rots: Option<DataLoss>,
-    /// Disks lose all data.
+    /// Settings for faults that erase an entire disk.
     pub forgets: Option<DataLoss>,
-    /// The probability that a crash leaves a torn record in place of the first lost one.
+    /// The probability that the first write lost in a crash is left partially written (torn).
     pub torn_write: Option<Span<Chance>>,
     /// The probability that a crash loses all unsynced writes.
     pub lose_unsynced: Option<Span<Chance>>,
@@ -84,10 +84,10 @@ impl DiskFaultSettings {
 /// ```
 #[derive(Clone, Debug)]
 pub struct DataLoss {
-    /// The time from one loss to the next.
+    /// The interval between data loss faults.
     pub every: Span<Duration>,
-    /// The maximum number of nodes with permanent faults over the whole run. Data loss counts as permanent, because the
-    /// data does not come back after the fault phase.
+    /// The maximum number of nodes that may suffer a permanent fault during the run. Data loss counts as permanent,
+    /// because the data is not restored when fault injection stops.
     pub at_most: NodeLimit,
 }
 

@@ -1,5 +1,5 @@
-//! The deadlines of liveness properties ([`LivenessChecker`](crate::check::LivenessChecker)s) and of replies. Nothing here is generic, so it
-//! is compiled only once.
+//! Tracks the deadlines by which liveness properties ([`LivenessChecker`](crate::check::LivenessChecker)s) must hold
+//! and requests must be answered. This module is not generic over the protocol, so it is compiled only once.
 
 use crate::check::builtin;
 use crate::environment::world::World;
@@ -11,19 +11,21 @@ use crate::values::time::{Duration, Time};
 pub(super) struct Deadlines {
     /// The deadline of each liveness property, in the order in which they were registered.
     pub(super) goals: Vec<LivenessDeadline>,
-    /// The number of properties that only have to hold once, and have not done so yet.
+    /// The number of liveness properties that are not yet satisfied, counting only properties that need to hold once
+    /// rather than stay true.
     pub(super) open: usize,
     pub(super) reply_within: Option<Duration>,
     last_fault: Time,
     end: Time,
     /// The next time at which a satisfied property must be checked again.
     pub(super) recheck: Time,
-    /// No property needs checking until after this time. Cached, because it is read after every event.
+    /// Liveness checks can be skipped up to and including this time. The value is cached because it is read after every
+    /// event.
     pub(super) idle_until: Time,
-    /// Whether a client was answered since the last fault. An earlier answer does not show that the
-    /// cluster recovered.
+    /// Whether any client has received a reply since the last fault. Earlier replies do not count, because they do not
+    /// show that the cluster has recovered.
     answered: bool,
-    /// Describes the first request that a client abandoned after its reply was due.
+    /// The violation message for the first request whose client gave up waiting after the reply deadline had passed.
     pub(super) given_up: Option<String>,
 }
 
@@ -36,10 +38,13 @@ pub(super) struct LateReply {
 
 /// The deadline of one liveness property.
 ///
-/// A property that need not last must hold at some instant in a window after the last fault. If a fault such as a
-/// partition persists until the end, the property must also hold in a final window at the end of the run, because it
-/// might hold just after the fault begins and then never again. To exclude that moment, the final window is no longer
-/// than the first one, and no longer than half the time since the last fault.
+/// A property that is not required to stay true must hold at least once during a time window that follows the last
+/// fault.
+///
+/// If a fault such as a partition is never repaired, that check is too weak: the property might hold just after the
+/// fault begins and then never again. In that case, the property must also hold during a final window at the end of the
+/// run. To keep the final window clear of the start of the fault, it is no longer than the first window and covers at
+/// most half the time since the last fault.
 pub(super) struct LivenessDeadline {
     name: &'static str,
     within: Duration,
@@ -58,7 +63,7 @@ pub(super) struct LivenessDeadline {
 enum LivenessWindow {
     /// The window that follows the last fault.
     First,
-    /// The first window, which now overlaps the final one.
+    /// The final window has begun before the end of the first window, so both apply.
     Both,
     /// The final window of the run, with its duration.
     Last(Duration),
@@ -89,7 +94,7 @@ impl Deadlines {
         self.open_goals();
     }
 
-    /// Restarts all deadlines from `now`, because an unscheduled fault has begun or ended.
+    /// Restarts all deadlines from `now`. Called when a fault that was not scheduled in advance begins or ends.
     pub(super) fn fault_changed(&mut self, now: Time) {
         if now <= self.last_fault {
             return;
@@ -104,7 +109,8 @@ impl Deadlines {
         self.open_goals();
     }
 
-    /// Recounts the pending properties, and schedules the check of their final windows.
+    /// Recounts the properties that are not yet satisfied, and schedules another check for when the earliest final
+    /// window begins.
     fn open_goals(&mut self) {
         self.open = self.goals.iter().filter(|watched| watched.is_open()).count();
         let fault_free = self.end.since(self.last_fault);
@@ -117,7 +123,8 @@ impl Deadlines {
     #[inline]
     pub(super) fn update_idle(&mut self) {
         self.idle_until = match self.recheck {
-            // Checking starts after this instant, because several faults may end together.
+            // Start checking only after time has advanced past `last_fault`, because several faults may end at that
+            // same instant.
             _ if self.open > 0 => self.last_fault,
             Time::MAX => Time::MAX,
             again => Time::from_nanos(again.as_nanos().saturating_sub(1)),
@@ -147,7 +154,8 @@ impl Deadlines {
         self.last_fault
     }
 
-    /// Measures a property's deadline from a request, and returns whether that extends it.
+    /// Restarts a property's time limit from the time `request`, if that results in a later deadline. Returns whether
+    /// the deadline was extended.
     pub(super) fn count_from_request(&mut self, goal: usize, request: Time) -> bool {
         let watched = &mut self.goals[goal];
         let deadline = request.saturating_add(watched.within);
@@ -164,7 +172,8 @@ impl Deadlines {
             (Time::MAX, Some(unmet_precondition));
     }
 
-    /// The first unsatisfied property whose deadline was moved beyond the end of the run, and the reason.
+    /// Finds the first unsatisfied property that could not be checked because its deadline was moved past the end of
+    /// the run. Returns its name and the reason why the deadline was moved.
     pub(super) fn unchecked(&self) -> Option<(&'static str, String)> {
         let mut moved = self.goals.iter().filter(|it| it.deadline > self.end && !it.is_settled());
         moved.find_map(|goal| {
@@ -202,7 +211,7 @@ impl Deadlines {
         (name, format!("not satisfied within {within} of the last fault: {waiting_for}"))
     }
 
-    /// The names of the properties that could be checked in a run that ends at `end`.
+    /// Returns the names of the properties that could be checked in a run that ends at `end`.
     pub(super) fn checked_properties(&self, end: Time) -> Vec<&'static str> {
         let goals = self.goals.iter().filter(|it| it.is_settled() || it.deadline <= end);
         let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
@@ -210,18 +219,19 @@ impl Deadlines {
         goals.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
     }
 
-    /// The time that is `within` after the last fault.
+    /// Returns the time of the last fault plus `within`.
     const fn calm_after(&self, within: Duration) -> Time {
         self.last_fault.saturating_add(within)
     }
 
-    /// When the reply to a request is due, if there is a reply deadline.
+    /// Returns the time by which a request that arrived at `arrived` must be answered, or `None` if there is no reply
+    /// deadline.
     fn due(&self, arrived: Time) -> Option<Time> {
         Some(arrived.max(self.last_fault).saturating_add(self.reply_within?))
     }
 
-    /// Returns a violation message if a request that is unanswered at the end of the run is overdue. `id` is `None` for
-    /// a request that is still queued at its client.
+    /// Checks a request that is still unanswered at the end of the run, and returns a violation message if the reply is
+    /// overdue. `id` is `None` if the request is still queued at its client.
     pub(super) fn check_unanswered(
         &self,
         id: Option<RequestId>,
@@ -239,7 +249,7 @@ impl Deadlines {
         })
     }
 
-    /// Checks an operation that has just ended against the reply deadline.
+    /// Checks whether an operation that has just ended met the reply deadline.
     pub(super) fn check_reply(
         &mut self,
         now: Time,
@@ -254,8 +264,8 @@ impl Deadlines {
                 LateReply { how: format!("was answered only after {took}"), only_at_the_end: false }
             })
         } else {
-            // If a request arrived before the cluster was required to have recovered, the client may give up on it
-            // without a violation, provided that its reply was not yet due.
+            // The client got no reply. This is only acceptable if the request arrived while the cluster was still
+            // allowed to be recovering, and the client gave up before the reply was due.
             let only_at_the_end = arrived < self.calm_after(within);
             let overdue = || LateReply { how: "was not answered".into(), only_at_the_end };
             (!only_at_the_end || now > due).then(overdue)
@@ -280,7 +290,8 @@ impl LivenessDeadline {
         self.reached && !self.must_last
     }
 
-    /// The duration of the final window, if it has yet to begin. `fault_free` is the time from the last fault to the end.
+    /// Returns the length of the final window in which this property must hold, or `None` if there is no such window or
+    /// it has already begun. `fault_free` is the time from the last fault to the end of the run.
     fn window_to_come(&self, end: Time, fault_free: Duration) -> Option<Duration> {
         let is_checked = self.deadline <= end && !self.must_last;
         let half = rounded(Duration::from_nanos(fault_free.as_nanos() / 2));

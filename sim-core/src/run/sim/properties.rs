@@ -14,13 +14,13 @@ use crate::values::time::{Duration, Time};
 pub(super) struct Properties<P: Protocol> {
     pub(super) invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     pub(super) goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
-    /// The positions of the invariants that [observe inputs](Invariant::observes_inputs).
+    /// The indexes into `invariants` of the checkers that [observe inputs](Invariant::observes_inputs).
     pub(super) input_observers: Vec<usize>,
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13 in
-    /// the crate docs).
+    /// Passes a step to the property checkers. If the node crashed during the step, the checkers receive the step's
+    /// effects but not the node's state (rule 13 in the crate docs).
     pub(super) fn check_step(&mut self, seat: MachineId, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
         let state = if complete { node.process.as_ref() } else { None };
@@ -78,7 +78,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.network.has_fault() || self.nodes.iter().any(is_faulty)
     }
 
-    /// If a fault is still active near the end of the run, requires the liveness properties to be satisfied once more.
+    /// Called near the end of the run. If a fault is still active, marks the liveness properties as unsatisfied so that
+    /// they have to be satisfied again.
     #[cold]
     fn recheck(&mut self) {
         if self.has_fault() {
@@ -105,16 +106,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.state.deadlines.update_idle();
         match late {
-            // Check again after moving the deadline: this property may now be satisfied in time, and another may be
-            // late too.
+            // The deadline has changed, so repeat the check. This property may meet its new deadline, and other
+            // properties may also be overdue.
             Some(index) if self.moves_deadline(index) => self.check_open_goals(),
             Some(index) => self.miss_goal(index),
             None => {}
         }
     }
 
-    /// Extends or removes the deadline of a late property if its preconditions were not met, and returns whether it
-    /// did.
+    /// Tries to relax the deadline of an overdue liveness property, and returns whether the deadline changed. The
+    /// deadline is waived if a precondition was not met. If client requests can make the property false again, the
+    /// deadline is counted from the last request instead.
     #[cold]
     fn moves_deadline(&mut self, index: usize) -> bool {
         let (_, _, goal) = &self.properties.goals[index];
@@ -163,7 +165,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The names of the liveness properties that were checked, which are those whose deadline is within the run.
+    /// Returns the names of the liveness properties that were checked. A property is only checked if its deadline falls
+    /// within the run.
     ///
     /// ```
     /// use sim_core::check::{LivenessChecker, Step};
@@ -201,7 +204,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.deadlines.unchecked()
     }
 
-    /// The first violation of the reply deadline among those that are reported at the end of the run.
+    /// Called at the end of the run to find requests that were not answered within the reply deadline. Returns the
+    /// violation message for the first such request.
     fn overdue_at_end(&mut self) -> Option<String> {
         self.state.deadlines.reply_within?;
         if let Some(message) = self.state.deadlines.given_up.take() {

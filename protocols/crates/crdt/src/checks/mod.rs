@@ -1,4 +1,5 @@
-//! Invariants and liveness properties of the CRDTs, checked against the records that replicas write.
+//! Invariants and liveness properties of the CRDTs. The checkers learn about updates from the records that replicas
+//! write to disk.
 //!
 //! Each data type is checked against its specification, which defines a replica's value as a function of the updates
 //! that it has received (Burckhardt et al. 2014). Checkers process only the updates that are new in each step.

@@ -29,12 +29,12 @@ struct TrackedUpdate {
 pub(super) struct NewUpdates<'a> {
     /// Whether the replica has just started, in which case all updates that it recovered from disk count as new.
     pub(super) is_restart: bool,
-    /// The updates, each with the register write that it made, if any.
+    /// The new updates. Each is paired with the value it wrote to the register, if it wrote one.
     pub(super) updates: &'a [(Update, Register)],
 }
 
-/// Returns the client updates written in `step`. If a crash interrupted the step, they may or may not have reached the
-/// disk.
+/// Returns the client updates that the replica wrote to disk in `step`. If the replica crashed during the step, these
+/// writes may have been lost.
 pub(super) fn client_updates<'a>(
     step: &'a Step<'_, Replica>,
 ) -> impl Iterator<Item = (Update, &'a Record)> {
@@ -45,13 +45,15 @@ pub(super) fn client_updates<'a>(
 }
 
 impl UpdateTracker {
-    /// Records `step`, and returns the updates that are new to its replica.
+    /// Updates the tracker with `step`, and returns the updates that the replica received for the first time in that
+    /// step.
     pub(super) fn learn(&mut self, step: &Step<'_, Replica>) -> NewUpdates<'_> {
         self.new.clear();
         for (update, record) in client_updates(step) {
             self.entry(update.dot).record = Some(record.clone());
         }
-        // Skip a step that a crash interrupted. The state after the restart will show which updates reached the disk.
+        // Stop here if the replica crashed during the step. Its state after the restart will show which updates reached
+        // the disk.
         let Some(state) = step.state else { return NewUpdates { is_restart: false, updates: &[] } };
         let before = grow_to(&mut self.incarnations, step.node.index()).replace(step.incarnation);
         let is_restart = before != Some(step.incarnation);

@@ -1,5 +1,5 @@
-//! Invariants about committed entries: they are final, every later leader has them, and clients get no reply before the
-//! commit.
+//! Invariants about committed entries. A committed entry never changes, every later leader has it, and a client gets no
+//! reply until its entry is committed.
 
 use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
@@ -22,15 +22,16 @@ impl CommittedLog {
         Index(0).plus(self.digests.len())
     }
 
-    /// Returns whether `log` matches the committed entries up to `upto`, ignoring uncommitted ones. If compaction has
-    /// already discarded `upto`, the logs are compared up to the last discarded entry instead.
+    /// Returns whether `log` matches the committed entries up to index `upto`. Uncommitted entries are ignored. If the
+    /// entry at `upto` has been removed by log compaction, the comparison extends to the last compacted entry instead.
     fn agrees<C>(&self, log: &Log<C>, upto: Index) -> bool {
         let upto = upto.max(log.base().index).min(self.last()).min(log.last().index);
         let known = upto.row().and_then(|row| self.digests[row]);
         known.is_none_or(|digest| log.digest_at(upto).is_none_or(|held| held == digest))
     }
 
-    /// Records a node's committed entries. Returns `false` if they conflict with those already known.
+    /// Records a node's committed entries. Returns `false` if they conflict with entries that were previously recorded
+    /// as committed.
     #[inline(always)]
     fn extend<C>(&mut self, log: &Log<C>, commit: Index) -> bool {
         // Fast path: some node has already committed this same prefix.
@@ -68,7 +69,8 @@ impl<N: RaftNode> Invariant<N> for StateMachineSafety {
     #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        // Watch the log too, so that overwriting a committed entry is detected.
+        // Rerun the check when either the commit index or the log changes, so that an overwritten committed entry is
+        // detected.
         let now = (state.commit(), state.log().digest());
         if self.seen.is_last(step.seat.index(), now) { Ok(()) } else { self.check(step, state) }
     }
@@ -92,8 +94,8 @@ impl StateMachineSafety {
 ///
 /// See Raft §5.4.3.
 ///
-/// Entries committed in later terms are exempt, because delayed votes can elect a leader after a later term has already
-/// committed entries.
+/// A leader does not need to have entries that were committed in terms after its own. Delayed votes can make a node
+/// leader of an old term after a newer leader has already committed entries.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderCompleteness {
     committed: CommittedLog,
@@ -136,7 +138,8 @@ impl LeaderCompleteness {
 
     #[cold]
     fn has_all_before<C>(&self, node: NodeId, term: Term, log: &Log<C>) -> Result<(), String> {
-        // Prefer the earliest term on ties. `max_by_key` returns the last maximum, hence the reversal.
+        // If several terms have the same commit index, pick the earliest. The iterator is reversed because `max_by_key`
+        // returns the last of several equal elements.
         let earlier = self.by_term.range(..term).rev().max_by_key(|(_, (upto, _))| *upto);
         let Some((earlier, (upto, first))) = earlier else { return Ok(()) };
         let last = log.last();
@@ -152,8 +155,9 @@ impl LeaderCompleteness {
 
 /// `commit_monotone`: commit indexes and terms never decrease.
 ///
-/// The commit index never exceeds the log, and decreases only across a restart. The term never decreases, even across a
-/// restart, except that a non-member may start over at term 0 with an empty disk.
+/// The commit index never exceeds the index of the last log entry, and may only decrease when the node restarts. The
+/// term never decreases, even across a restart. The one exception is a node that is not a cluster member, which may
+/// start over at term 0 with an empty disk.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotonicity {
     seen: ObservationTable<MonotonicState>,
@@ -190,7 +194,8 @@ impl<N: RaftNode> Invariant<N> for CommitMonotonicity {
 }
 
 impl MonotonicState {
-    /// Returns whether `now` belongs to the same process and nothing has decreased.
+    /// Returns whether `now` is a valid successor of this state: the node has not restarted, and neither its term nor
+    /// its commit index has decreased.
     #[inline]
     fn may_become(self, now: Self) -> bool {
         self.incarnation == now.incarnation && self.term <= now.term && self.commit <= now.commit
@@ -233,8 +238,9 @@ pub struct NoReplyBeforeCommit {
     committed: CommittedLog,
     requests: RequestSet,
     seen: ObservationTable<(Index, Term)>,
-    /// Replies whose entries are not yet known to be committed, because the leader crashed during the step that sent
-    /// them. If that step did commit the entry, every later leader must commit it before any entry from its own term.
+    /// Replies that could not be verified yet, because the leader crashed during the step in which it sent them. They
+    /// are verified later: if the entry really was committed, every later leader must commit it before any entry from
+    /// that leader's own term.
     unverified_replies: Vec<(RequestId, Term, NodeId)>,
 }
 
@@ -287,7 +293,8 @@ impl NoReplyBeforeCommit {
 
     fn learn<C>(&mut self, log: &Log<C>, commit: Index) -> Result<(), String> {
         let known = self.committed.last();
-        // Ignore logs that conflict with other nodes, because the `state_machine_safety` invariant reports those.
+        // Skip this log if it conflicts with entries that other nodes have committed. The `state_machine_safety`
+        // invariant reports such conflicts.
         if commit <= known || !self.committed.extend(log, commit) || self.committed.last() == known
         {
             return Ok(());
@@ -344,7 +351,7 @@ mod tests {
     use sim_protocol_parts::request::Reply;
     use sim_protocol_parts::testing::request;
 
-    /// Returns a node in `term` whose log has one entry from that term for each of `requests`.
+    /// Creates a node in `term`. Its log contains one entry from that term for each request number in `requests`.
     fn with(term: u64, requests: &[u32]) -> Raft<Kv> {
         let mut node = node(&[]);
         for &number in requests {

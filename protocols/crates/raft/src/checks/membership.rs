@@ -10,17 +10,18 @@ use crate::log::{Index, Term};
 /// `one_change_at_a_time`: a leader starts a membership change only after the previous one is
 /// committed.
 ///
-/// A leader appends a configuration to its log only when it knows the previous one to be committed (dissertation §4.1).
-/// After two changes at once, two majorities may be disjoint.
+/// A leader may append a new configuration only once it knows that the previous configuration is committed
+/// (dissertation §4.1). If two changes were in progress at once, the old and new configurations could have majorities
+/// that do not overlap.
 ///
-/// Configurations that were already in the log at election time are exempt. There may be several, and the new leader
-/// may not yet know that they are committed.
+/// This rule does not apply to configurations that were already in the leader's log when it was elected. There may be
+/// several of them, and the new leader may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SerialMembershipChanges {
     led: ObservationTable<Option<LeaderConfiguration>>,
 }
 
-/// The index of a leader's latest configuration after its most recent step.
+/// The log index of a leader's latest configuration entry, as of the last time the leader was observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct LeaderConfiguration {
     incarnation: u32,
@@ -54,7 +55,8 @@ impl LeaderConfiguration {
     }
 }
 
-/// Checks that the leader was allowed to append a configuration after the one at index `before`.
+/// Checks that the leader was allowed to append its latest configuration. `before` is the log index of the previous
+/// configuration.
 #[cold]
 fn check_change<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(), String> {
     let (latest, _) = state.configurations.latest();

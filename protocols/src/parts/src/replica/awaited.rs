@@ -3,7 +3,8 @@
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// The latest request that a leader has received from each client. The leader replies only to these.
+/// Tracks the latest request that a leader has received from each client. The leader does not reply to any other
+/// request.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct AwaitedRequests {
     clients: Vec<u32>,

@@ -74,7 +74,7 @@ impl<R: Copy + Ord> StableLeader<R> {
         }
     }
 
-    /// Returns the leader if there is exactly one and no member knows of a newer one.
+    /// Returns the leader, provided that exactly one node is leader and no member has seen a later term or ballot.
     fn undisputed(&self) -> Option<(NodeId, R)> {
         let nodes = self.membership.of(&self.nodes);
         let highest = nodes.map(|(_, &(reign, _))| reign).max();
@@ -89,8 +89,8 @@ impl<R: Copy + Ord> StableLeader<R> {
 
 /// `same_log`: all members that are up have the same log, committed up to the same entry.
 ///
-/// Logs change far more often than this property is queried, so they are compared only on demand. If they are equal,
-/// they have been since the last change to any of them.
+/// Logs change far more often than this property is queried, so they are compared only on demand. If the logs are
+/// equal, the property has held since the last time any log changed.
 #[derive(Clone, Hash, Debug)]
 pub struct LogConvergence<R> {
     nodes: ObservationTable<Option<LogSummary>>,
@@ -144,7 +144,8 @@ impl<P: Replica> LivenessChecker<P> for LogConvergence<P::Reign> {
 }
 
 impl<R: Copy + Ord> LogConvergence<R> {
-    /// The slow path, for a node's first step or a membership change.
+    /// Records a node's log and membership. This slow path only runs on the node's first step or when the membership
+    /// changes.
     #[inline(never)]
     fn update<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
         self.membership.adopt(state);
@@ -158,7 +159,8 @@ impl<R: Copy + Ord> LogConvergence<R> {
 #[derive(Clone, Hash, Debug)]
 struct Membership<R> {
     members: Option<NodeSet>,
-    /// The reporting leader's term or ballot, and the log index at which the membership took effect.
+    /// The term or ballot of the leader that reported this membership, and the log index at which the membership took
+    /// effect.
     since: Option<(R, u64)>,
 }
 
@@ -169,13 +171,13 @@ impl<R> Default for Membership<R> {
 }
 
 impl<R: Copy + Ord> Membership<R> {
-    /// Returns whether `state` is a leader with a newer membership.
+    /// Returns whether `state` is a leader that reports a more recent membership than the one stored here.
     #[inline]
     fn changes_with<P: Replica<Reign = R>>(&self, state: &P) -> bool {
         state.is_leader() && Some((state.reign(), state.members_since())) > self.since
     }
 
-    /// Adopts the node's membership if it is newer.
+    /// Replaces the stored membership if `state` is a leader that reports a more recent membership.
     fn adopt<P: Replica<Reign = R>>(&mut self, state: &P) {
         if self.changes_with(state) {
             self.since = Some((state.reign(), state.members_since()));

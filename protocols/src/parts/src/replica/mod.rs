@@ -1,5 +1,5 @@
-//! Shared parts of leader-based log replication: tracking the requests that a leader must answer, and liveness
-//! properties.
+//! Code shared by the leader-based log replication protocols. It provides their liveness properties and tracks the
+//! requests that a leader has yet to answer.
 
 mod awaited;
 mod liveness;
@@ -29,7 +29,8 @@ pub trait Replica: Protocol {
         0
     }
 
-    /// Returns the members, or `None` if every node is one. Called rarely, and only on leaders.
+    /// Returns the current cluster members, or `None` if all nodes are members. This is called rarely, and only on
+    /// leaders.
     fn members(&self) -> Option<NodeSet> {
         None
     }
@@ -48,8 +49,8 @@ pub struct LogSummary {
 
 /// The last value that a checker observed for each process or node.
 ///
-/// Checkers run after every step, but most steps change nothing relevant to them. They can use
-/// [`is_last`](Self::is_last) as a fast path, and keep the full check in a separate function.
+/// Checkers run after every step, but most steps change nothing that they look at. A checker can call
+/// [`is_last`](Self::is_last) to return early in that case, and keep its full check in a separate function.
 #[derive(Clone, Hash, Debug)]
 pub struct ObservationTable<T>(pub Vec<T>);
 
@@ -60,7 +61,7 @@ impl<T> Default for ObservationTable<T> {
 }
 
 impl<T: Copy + Default + PartialEq> ObservationTable<T> {
-    /// Returns whether `now` equals the last observation in `row`.
+    /// Returns whether the value `now` equals the value last recorded in `row`.
     #[inline]
     pub fn is_last(&self, row: usize, now: T) -> bool {
         self.0.get(row).is_some_and(|last| *last == now)

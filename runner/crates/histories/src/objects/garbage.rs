@@ -1,6 +1,7 @@
 //! Finds reads of values that were never written.
 //!
-//! No order can explain such a read, but the general search could take a long time to establish that.
+//! Such a read is invalid in every ordering of the operations. It is detected separately because the general search
+//! could take a long time to rule out all orderings.
 
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
@@ -11,7 +12,8 @@ use sim_core::history::{History, Outcome};
 use super::{Invocation, ObjectKey, ObjectOperation, Response};
 use crate::symbols::{FastHasher, Symbol};
 
-/// Yields the index of each call that read an unwritten value, together with that value (`nil` for a string).
+/// Finds the calls that read a value that was never written. Yields the index of each call and the value it read, or
+/// `nil` if that value is a string.
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) fn find(
     history: &History<Invocation, Response>,
@@ -53,7 +55,7 @@ pub(crate) fn find(
             (ObjectOperation::Dequeue, Response::Value(value), _) => {
                 Some(*value).filter(|value| *value != Symbol::NIL && unknown(value))
             }
-            // A string must end with the argument of some put or append.
+            // A string returned by a read must end with text that was written by a put or an append.
             (ObjectOperation::Read, Response::Text(text), _) if !text.is_empty() => {
                 let is_end = |length: &usize| {
                     let end = text.len().checked_sub(*length).and_then(|from| text.get(from..));

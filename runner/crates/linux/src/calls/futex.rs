@@ -83,7 +83,8 @@ impl Guest {
         }
     }
 
-    /// Wakes the threads that have waited longest for a futex, or moves them to another futex.
+    /// Wakes threads that are waiting on a futex, or requeues them on another futex. The threads that have waited
+    /// longest go first.
     pub(super) fn wake(
         &mut self,
         futex: u64,

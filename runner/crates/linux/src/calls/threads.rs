@@ -89,8 +89,8 @@ impl Guest {
         if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
             return Err(Termination::Exited(code).into());
         }
-        // A failure to clear the futex is ignored, because a detached thread may already have unmapped it along with
-        // its stack.
+        // Ignore a failure to clear the futex. A detached thread may already have unmapped that memory along with its
+        // stack.
         let futex = self.thread().exit_futex;
         if futex != 0 && self.put_zeros(futex, 4).is_ok() {
             self.wake(futex, ANY, 1, None);
@@ -120,13 +120,13 @@ impl Guest {
     pub(super) fn execve(&mut self, path: u64, arguments: u64, environment: u64) -> SyscallResult {
         let (_, path) = self.path(libc::AT_FDCWD as u64, path)?;
         self.execute(&path, self.strings(arguments)?, &self.strings(environment)?)?;
-        // Loading the program reset the registers. Restore the call number, so that the trace shows this call as
-        // `execve`.
+        // The registers were reset when the new program was loaded. Restore the system call number so that the trace
+        // shows this call as `execve`.
         self.thread_mut().registers.orig_rax = libc::SYS_execve as u64;
         Ok(0)
     }
 
-    /// Reads an array of strings that ends with a null pointer.
+    /// Reads a null-terminated array of string pointers, such as `argv`, from the program's memory.
     fn strings(&self, mut array: u64) -> SyscallResult<Vec<String>> {
         let mut strings = Vec::new();
         while array != 0

@@ -146,8 +146,8 @@ impl FileSystem {
         self.set_modified(to.parent, None)?;
         self.store_names(ino)?;
         let Some(old) = to.ino else { return Ok(()) };
-        // If the on-disk rename has already overwritten the old file, forget that file's on-disk name, so that it is
-        // not removed a second time.
+        // The rename may already have overwritten the destination file on disk. If so, clear that file's on-disk name
+        // so that the cleanup below does not try to remove it again.
         if self.inodes[&old].stored_as == self.inodes[&ino].stored_as {
             self.inode_mut(old).stored_as = None;
         }
@@ -193,7 +193,7 @@ impl FileSystem {
         }
     }
 
-    /// Whether a directory is `ancestor` or is below it.
+    /// Returns whether `directory` is `ancestor` itself or one of its descendants.
     fn is_within(&self, mut directory: InodeId, ancestor: InodeId) -> bool {
         while directory != ancestor && self.parent(directory) != directory {
             directory = self.parent(directory);

@@ -1,7 +1,8 @@
 //! Records and replays the random decisions of a run.
 //!
-//! Decisions are stored in independent, ordered lanes: one for each message type on each link, for each timer on each
-//! node, for each disk's syncs, and so on. A replay therefore does not depend on how a build generates random values.
+//! Decisions are stored in separate sequences, called *lanes*. There is a lane for each message type on each link, for
+//! each timer on each node, for each disk's syncs, and so on. A replay reads the outcomes from these lanes, so it does
+//! not depend on how the current build generates random values.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -22,8 +23,9 @@ use sim_text::names::{self, Names};
 
 /// The recorded outcomes of a run's random decisions.
 ///
-/// They are keyed by category (`messages`) and then by what they decide (`A -> B AppendEntries`). Each value is a
-/// space-separated list of outcomes. Durations are in nanoseconds, and `x*3` means `x` repeated three times.
+/// The outer key is a category, such as `messages`. The inner key identifies a sequence of decisions, such as
+/// `A -> B AppendEntries`. Each value is a space-separated list of outcomes. Durations are in nanoseconds, and `x*3`
+/// means `x` repeated three times.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct RecordedDecisions(BTreeMap<String, BTreeMap<String, String>>);
@@ -33,8 +35,8 @@ pub use self::RecordedDecisions as Decisions;
 
 /// Records the random decisions of a run, or replays recorded ones.
 ///
-/// It sees each decision after the scenario's schedule has been applied. Scheduled crashes are already part of the
-/// scenario, so they are not recorded.
+/// Each decision is recorded after any override from the scenario's schedule has been applied. Scheduled crashes are
+/// not recorded, because they are already part of the scenario.
 pub(crate) struct DecisionLog {
     names: Names,
     messages: &'static [&'static str],
@@ -46,16 +48,19 @@ pub(crate) struct DecisionLog {
     wanted: BTreeMap<String, BTreeMap<String, Vec<String>>>,
     /// The number of recorded decisions that differ from what this build would have chosen at random.
     changed: u64,
-    /// Schedule entries that would force the differing decisions, for those that a scenario can express.
+    /// Schedule entries that reproduce the decisions counted in `changed`. Decisions that cannot be written in a
+    /// scenario's schedule are omitted.
     entries: Vec<ScheduleEntryFields>,
-    /// Schedule entries for the replayed delays of async tasks that this build would have chosen anyway.
+    /// Schedule entries for the async task delays whose recorded value matches the value that this build chose at
+    /// random.
     task_delays: Vec<ScheduleEntryFields>,
 }
 
 /// The outcome of a decision.
 struct DecisionOutcome<T> {
     is: T,
-    /// The decision's position in its sequence, counted from 1, if the recorded value replaced a different random one.
+    /// If the recorded value overrode a different random value, the one-based position of this decision in its
+    /// sequence.
     instead: Option<usize>,
 }
 
@@ -119,17 +124,19 @@ impl DecisionLog {
         self.is_full = true;
     }
 
-    /// The number of replayed decisions that this build would have made differently.
+    /// Returns the number of replayed decisions whose recorded value differs from the value that this build chose at
+    /// random.
     pub(crate) const fn changed(&self) -> u64 {
         self.changed
     }
 
-    /// Schedule entries for the recorded decisions that differ from what this build would have chosen.
+    /// Returns schedule entries that reproduce the recorded decisions wherever this build would have chosen a different
+    /// value.
     pub(crate) fn entries(&self) -> &[ScheduleEntryFields] {
         &self.entries
     }
 
-    /// Schedule entries for the replayed delays of async tasks that [`entries`](Self::entries) does not include.
+    /// Returns schedule entries for the async task delays that were replayed but are not in [`entries`](Self::entries).
     pub(crate) fn task_delays(&self) -> &[ScheduleEntryFields] {
         &self.task_delays
     }
@@ -145,7 +152,7 @@ impl DecisionLog {
         decisions
     }
 
-    /// Records a decision, or replaces it with the recorded one.
+    /// When recording, stores the randomly chosen value `drawn`. When replaying, substitutes the recorded value for it.
     fn decide<T: TokenCodec + PartialEq + Copy>(
         &mut self,
         lane: &DecisionStreamId,
@@ -165,8 +172,8 @@ impl DecisionLog {
         }
         let cursor = self.lanes.get_mut(lane).expect("the lane was just inserted");
         let noted = cursor.tokens.get(cursor.next).and_then(|token| T::parse(token));
-        // Recordings from earlier releases have no task delays, because tasks were never delayed, so replay them as
-        // zero.
+        // If the recording has no task delays, use zero. Such recordings come from earlier releases, which never
+        // delayed tasks.
         let noted =
             if lane.is_task_delay() && cursor.tokens.is_empty() { T::parse("0") } else { noted };
         cursor.next += 1;
@@ -222,7 +229,8 @@ impl Decider for DecisionLog {
     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let is =
             self.decide_as(&DecisionStreamId::Message(*sent), drawn, |nth, is| match (is, drawn) {
-                // No schedule entry can deliver a message over a cut link, or suppress a duplicate.
+                // Produce no schedule entry in these cases, because a schedule cannot deliver a message over a cut link
+                // or suppress a duplicate.
                 (_, DeliveryOutcome::Cut)
                 | (
                     DeliveryOutcome::Arrives { copy: None, .. },
@@ -230,7 +238,8 @@ impl Decider for DecisionLog {
                 ) => None,
                 _ => chosen_fate(sent, nth, is),
             });
-        // Whether a link is cut depends on the faults rather than on chance, so never override that with the recording.
+        // Ignore the recorded outcome if the link is cut in either run. Whether a link is cut is determined by the
+        // active faults and is not a random decision.
         if is == DeliveryOutcome::Cut || drawn == DeliveryOutcome::Cut { drawn } else { is }
     }
 

@@ -64,8 +64,8 @@ impl RunnableScenario {
         &self.outline().names
     }
 
-    /// The most verbose log level to include in a trace. For services this defaults to `INFO`, because debug output
-    /// from libraries would drown out their own messages.
+    /// Returns the most verbose log level to include in a trace. For services, the default is `INFO`, because debug
+    /// output from libraries would drown out the service's own messages.
     pub(crate) fn log_level(&self, everything: bool) -> Level {
         if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
     }
@@ -92,11 +92,11 @@ impl RunnableScenario {
 
     /// If the protocol is a real service, runs seed 0 once before any other seed.
     ///
-    /// Libraries lazily initialise their statics from random bytes or the time, and statics outlive a run. Always
-    /// running the same seed first gives them the same values in every process.
+    /// Some libraries lazily initialise static variables from random bytes or the current time, and these variables
+    /// persist across runs. Always running the same seed first ensures that they get the same values in every process.
     ///
-    /// Returns warnings about unsimulated calls during that initialisation, such as starting a global timer thread.
-    /// They apply to every later run.
+    /// Returns warnings about any calls that bypassed the simulation during this warm-up run, such as starting a global
+    /// timer thread. These warnings also apply to every later run.
     pub(super) fn warm_up(&self) -> Vec<Caveat> {
         static WARM: Mutex<BTreeMap<&str, Vec<Caveat>>> = Mutex::new(BTreeMap::new());
         if !self.terms.is_service() {
@@ -124,7 +124,7 @@ impl RunnableScenario {
         lasting.clone()
     }
 
-    /// Builds the engine's complete description of the run with this seed.
+    /// Builds the `Plan` for the given seed, which contains everything that the engine needs to execute the run.
     pub(crate) fn plan(&self, seed: u64) -> Plan {
         let expect = &self.outline().expect;
         let world = self.world_of(seed);
@@ -161,7 +161,8 @@ impl RunnableScenario {
         plan
     }
 
-    /// The fixed decisions of a run: the scenario's schedule and the times of scripted requests.
+    /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
+    /// `schedule` and the times of its scripted requests.
     pub(crate) fn schedule(&self) -> Option<Rc<RefCell<Schedule>>> {
         self.schedule_with(&[])
     }
@@ -182,9 +183,9 @@ impl RunnableScenario {
 
     /// Whether a service's async tasks are delayed at random.
     ///
-    /// A scenario with a `schedule` describes one specific interleaving, so it only has the delays that it lists. This
-    /// lets the shrinker remove a delay by removing its entry, and preserves the meaning of schedules from earlier
-    /// releases.
+    /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
+    /// says so. This lets the shrinker remove a delay by deleting its schedule entry. It also keeps schedules written
+    /// for earlier releases working as before.
     fn draws_task_delays(&self) -> bool {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
@@ -198,7 +199,7 @@ impl RunnableScenario {
         DecisionLog::blank(self.names(), self.facts.messages)
     }
 
-    /// The properties of the given kind that the scenario checks.
+    /// Returns the names of the properties of the given kind that this scenario checks.
     pub(crate) fn checked_properties(
         &self,
         tense: PropertyKind,
@@ -209,7 +210,8 @@ impl RunnableScenario {
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
 
-    /// The scenario details that affect the verdict, other than its [`Expectations`](crate::summary::Expectations).
+    /// Returns the information about the scenario that is needed to reach a verdict, in addition to its
+    /// [`Expectations`](crate::summary::Expectations).
     pub(crate) fn conditions(&self) -> VerdictContext {
         let world = &self.outline().world;
         VerdictContext {
@@ -222,15 +224,16 @@ impl RunnableScenario {
         }
     }
 
-    /// The properties that come from `always: all` but do not apply because there are no requests.
+    /// Returns the properties that `always: all` enables but that cannot be checked, because the scenario has no client
+    /// requests.
     pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
         let is_inapplicable =
             |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
         self.checked_properties(PropertyKind::History).filter(is_inapplicable).collect()
     }
 
-    /// The properties that are checked against a run's history. Those expected to be violated come last, so that they
-    /// cannot mask other violations.
+    /// Returns the properties that are checked against a run's history. Properties that are expected to fail are placed
+    /// last, so that they cannot hide an unexpected violation.
     pub(crate) fn history_properties(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
         let mut properties: Vec<&str> =
@@ -239,7 +242,8 @@ impl RunnableScenario {
         properties
     }
 
-    /// The properties that are checked at each step, and so hold in a run that reaches its end.
+    /// Returns the properties that are checked after every step. A violation stops the run, so all of them held in any
+    /// run that finished normally.
     pub(crate) fn step_properties(&self) -> Vec<&'static str> {
         let mut judged: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
         let expect = &self.outline().expect;
@@ -256,7 +260,8 @@ impl RunnableScenario {
         self.scenario.script.iter().filter(|line| line.expect.is_some()).count() as u64
     }
 
-    /// Whether `run.until` ended a run before every line of the script with an expectation had completed.
+    /// Returns whether the `run.until` condition stopped the run early, while a scripted request with an expected
+    /// result was still unfinished.
     pub(crate) fn ended_before_script_finished(&self, simulation: &dyn Simulator) -> bool {
         if self.scripted() == 0 || simulation.world().end == self.outline().world.end {
             return false;
@@ -271,8 +276,8 @@ impl RunnableScenario {
 
     /// Whether the script specifies an expected result for this operation.
     pub(crate) fn expects_result_of(&self, id: RequestId) -> bool {
-        // Each node that receives scripted requests has a local client. These are numbered after the workload's
-        // clients, in node order.
+        // Each node that receives scripted requests has a local client. The IDs of these clients follow the IDs of the
+        // workload's clients, in node order.
         let Some(place) = id.client.0.checked_sub(self.outline().world.clients.count) else {
             return false;
         };
@@ -293,7 +298,8 @@ impl RunnableScenario {
         if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
     }
 
-    /// The maximum number of clients in a run. An open-loop workload adds clients whenever all are busy.
+    /// Returns the maximum number of clients in a run. This can be unbounded, because an open-loop workload adds a
+    /// client whenever all existing clients are busy.
     pub(crate) fn most_clients(&self) -> u32 {
         let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
         if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
@@ -304,8 +310,8 @@ impl RunnableScenario {
         self.scenario.script.iter().map(|line| line.through).collect()
     }
 
-    /// Returns the quantities to measure. If the scenario randomises its environment, no theoretical prediction
-    /// applies, so none is included.
+    /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its
+    /// environment, because the predictions would not apply.
     pub(crate) fn measures(&self) -> Vec<MeasuredQuantity> {
         let world = &self.outline().world;
         let cluster = self.scenario.configs.cluster(world.nodes);
@@ -324,7 +330,8 @@ impl RunnableScenario {
             .is_some_and(|parsed| parsed == printed)
     }
 
-    /// Runs and checks a seed with an observer attached, and returns the outcome and the observer.
+    /// Runs the scenario with the given seed and an observer attached, and checks its properties. Returns the outcome
+    /// and the observer.
     pub(crate) fn run_observed<F: Observer + 'static>(
         &self,
         seed: u64,

@@ -1,4 +1,4 @@
-//! Time series of a sweep's requests and faults, using a bounded number of intervals of simulated time.
+//! Time series of the requests and faults in a sweep. Simulated time is divided into a bounded number of intervals.
 //!
 //! All intervals have the same width. When a run is too long to fit, adjacent intervals are merged and the width
 //! doubles. All values are integer sums, so the result does not depend on the order or sharding of the runs.
@@ -21,7 +21,8 @@ const MAX_INTERVALS: u64 = 160;
 /// with whole seconds as the width doubles.
 const NARROWEST: u64 = 1_953_125;
 
-/// The number of adjacent latency buckets that are merged to save space. The result is accurate to within one eighth.
+/// How many adjacent buckets of the latency histogram are merged into one to save space. After merging, latencies are
+/// accurate to within 12.5%.
 const JOINED_BUCKETS: usize = 4;
 
 /// The requests and faults of one run.
@@ -46,7 +47,7 @@ pub struct TimeSeries {
 /// The totals for one interval of simulated time.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct IntervalTotals {
-    /// The total time that all runs spent in this interval, in nanoseconds.
+    /// The simulated time spent in this interval, summed over all runs, in nanoseconds.
     pub simulated_ns: u128,
     /// The number of requests from this interval that were refused.
     pub refused: u64,
@@ -54,7 +55,7 @@ pub struct IntervalTotals {
     pub unknown: u64,
     /// For each kind of fault, the portion of `simulated_ns` during which such a fault was active.
     pub faulty_ns: BTreeMap<String, u128>,
-    /// A latency histogram of the answered requests from this interval.
+    /// A latency histogram of the requests that arrived during this interval and were answered.
     latencies: BTreeMap<u16, u64>,
 }
 
@@ -76,7 +77,7 @@ impl RunTimeSeries {
     }
 }
 
-/// Whether a later fault ends an earlier one, as `heal` ends a partition.
+/// Returns whether the fault `later` ends the fault `earlier`. For example, `heal` ends a partition.
 pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
     match (earlier, later) {
         (FaultKind::Pause { seats }, FaultKind::Resume { seats: back })
@@ -130,14 +131,15 @@ impl TimeSeries {
         Duration::from_nanos(NARROWEST.saturating_mul(2_u64.saturating_pow(self.doublings.into())))
     }
 
-    /// The intervals, from the start of a run until the end of the longest one.
+    /// Returns the totals for each interval, from time zero to the end of the longest run.
     pub fn intervals(&self) -> &[IntervalTotals] {
         &self.intervals
     }
 
     pub(super) fn add(&mut self, run: &RunTimeSeries) {
         self.runs += 1;
-        // A request that arrives at the very end belongs to the last interval.
+        // Subtract one nanosecond so that a request that arrives exactly at the end of the run is counted in the last
+        // interval.
         let last = run.ended.as_nanos().saturating_sub(1);
         while last / self.width().as_nanos() >= MAX_INTERVALS {
             self.double();
@@ -207,8 +209,8 @@ impl IntervalTotals {
         self.latencies.values().sum()
     }
 
-    /// A latency quantile, given in thousandths and rounded up by at most an eighth. Returns `None` if no request was
-    /// answered.
+    /// Returns the latency at a quantile given in thousandths, such as 990 for the 99th percentile. The result may be
+    /// up to 12.5% too high. Returns `None` if no request was answered.
     pub fn permille(&self, permille: u64) -> Option<Duration> {
         let rank = (self.answered() * permille).div_ceil(1_000).max(1);
         let mut below = 0;
@@ -245,7 +247,7 @@ mod tests {
         Time::ZERO + Duration::from_millis(millis)
     }
 
-    /// A run of up to 17 minutes, with a crash and some requests.
+    /// Generates a random run that lasts up to 17 minutes and contains a crash and some requests.
     fn run(seed: u64) -> RunTimeSeries {
         let mut draw = Key::new(seed).draw();
         let scale = draw.below(21);

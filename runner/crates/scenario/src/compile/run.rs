@@ -10,8 +10,8 @@ use crate::de::Spanned;
 use crate::schema::{RunSpec, ScenarioDocument};
 use crate::suggestion::{did_you_mean, set, set_at, write};
 
-/// The end of the run, the end of its random faults, and its seeds. A field is `None` if it is invalid or does not
-/// apply.
+/// When the run ends, when random faults stop, and which seeds to run. A field is `None` if the setting is invalid or
+/// does not apply.
 #[derive(Default)]
 pub(super) struct RunSettings {
     pub(super) end: Option<Time>,
@@ -93,7 +93,7 @@ pub(super) fn run(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument
     }
 }
 
-/// The source text of `seeds`, or an example if it is missing or invalid.
+/// Returns the value of `seeds` as written in the scenario, or an example range if the value is missing or invalid.
 fn seeds_of(diagnostics: &Diagnostics<'_>, spec: &RunSpec) -> String {
     let written = spec.seeds.as_ref().filter(|at| at.value.is_some());
     written.map_or("0..1_000", |at| &diagnostics.text[at.span.clone()]).to_owned()

@@ -1,4 +1,4 @@
-//! Compiles the `swarm` section, which defines the ranges that each seed samples from.
+//! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Chance;
 use sim_core::swarm::{
@@ -149,7 +149,7 @@ fn partitions(
     Some(PartitionSettings { every, lasting, shapes })
 }
 
-/// Resolves a list of names, which must not be empty.
+/// Looks up each name of a list in the table `all`. Reports an error if the list is empty.
 fn choices<T: Copy>(
     diagnostics: &mut Diagnostics<'_>,
     (key, list): (&str, &OptionalField<OneOrMore<Spanned<String>>>),
@@ -286,7 +286,8 @@ fn priorities(
 
 const MAX_CHANGES: u32 = 1_000;
 
-/// Compiles the range of the clients' think time, which is their pause between a reply and the next request.
+/// Compiles the range of think times. The think time is how long a client waits after a reply before sending its next
+/// request.
 fn think(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
@@ -300,7 +301,7 @@ fn think(
     span(&spec.think)
 }
 
-/// The possible sizes of the clients' key space.
+/// Compiles the `keys` setting, which lists the possible numbers of keys for the clients to use.
 fn keys(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
@@ -309,7 +310,7 @@ fn keys(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> Vec<u32
     list.iter().filter_map(|count| count.value).filter(|count| *count > 0).collect()
 }
 
-/// Whether each seed uses a random subset of the operations.
+/// Compiles the `mix` setting. Returns `true` if each run should use a random subset of the operations.
 fn mix(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> bool {
     let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();

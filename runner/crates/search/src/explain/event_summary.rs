@@ -38,7 +38,7 @@ impl EventSummary {
         }
     }
 
-    /// Summarises an event, including the messages that it sent but that never arrived.
+    /// Summarises an event, and also lists any messages that were sent during the event and never delivered.
     pub(super) fn with_undelivered(run: &RunTrace, id: EventId) -> Self {
         Self { undelivered: run.undelivered(id), ..Self::of(run, id) }
     }

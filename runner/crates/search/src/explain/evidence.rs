@@ -1,11 +1,12 @@
-//! The evidence of a violation: the few steps of a run that most likely contain the bug or explain it.
+//! Selects the evidence for a violation, meaning the few steps of a run that are most likely to contain or explain the
+//! bug.
 //!
-//! The selection needs no knowledge of the protocol. Each step is [scored](signals) by what it does, and by the [terms]
-//! that it shares with the violation message, such as requests, values and versions. The best steps are then
-//! [ranked](ranking), and each is shown by its most informative input or effect.
+//! The selection needs no knowledge of the protocol. Each step is [scored](signals) based on what it does and on the
+//! [terms] that it shares with the violation message, such as requests, values and versions. The highest-scoring steps
+//! are then [ranked](ranking). For each step, the report shows the most informative input or effect.
 //!
-//! Data loss and stalls do not show up as messages, so there are separate searches for [restarts], stopped [timers] and
-//! the last [exchange] of messages with a lagging node.
+//! Data loss and stalls are not visible in any single message. To explain them, separate searches look for [restarts],
+//! stopped [timers] and the last [exchange] of messages with a lagging node.
 
 #![expect(
     clippy::float_arithmetic,
@@ -68,7 +69,8 @@ pub struct EvidenceStep {
     pub is_only_here: bool,
     /// The index of the event in which the step began. A step that waits for the disk spans several events.
     pub(crate) step: usize,
-    /// What the sender's state says about the receiver. Only set for the last messages exchanged with a lagging node.
+    /// The parts of the sender's state that refer to the receiver. Only set for the last messages exchanged with a
+    /// lagging node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<StateAboutPeer>,
     /// Whether this is the first step that behaves differently with the bug switched off.
@@ -84,7 +86,7 @@ impl EvidenceStep {
 
 /// The number of top-scoring rows that are used to find related version numbers and restarts.
 const TOP_ROWS: usize = 8;
-/// The maximum number of data values in a liveness violation's message that are traced through the run.
+/// The maximum number of data values to take from a liveness violation message and trace through the run.
 const MAX_VALUES: usize = 2;
 
 /// A candidate line of the explanation, which describes either the input of a step or one of its effects.
@@ -97,7 +99,7 @@ struct EvidenceRow {
     /// The description without node names, so that the same effect compares equal across nodes.
     anonymous_text: String,
     terms: Vec<TermId>,
-    /// For an input, the search terms that appear in the state changes that it caused.
+    /// If this row describes an input, the search terms that appear in the resulting state changes.
     changed: Vec<TermId>,
     line: Option<SourceLocation>,
     /// A weight that reflects how informative this kind of input or effect usually is.
@@ -106,7 +108,7 @@ struct EvidenceRow {
 }
 
 impl EvidenceRow {
-    /// Creates a row without search terms, which the caller fills in.
+    /// Creates a row with no search terms. The caller adds them afterwards.
     fn new(
         event: EventId,
         place: Option<usize>,
@@ -161,7 +163,7 @@ impl<'a> EvidenceSelector<'a> {
         Some(evidence)
     }
 
-    /// Adds a row for the input and for each effect of an event, and counts the terms in them.
+    /// Adds one row for an event's input and one for each of its effects, and counts the search terms in these rows.
     fn read(&mut self, event: EventId, lines: &EffectSourceLocations) {
         let input = self.describer.input(event).map(|description| (None, description));
         let effects =
@@ -204,8 +206,9 @@ impl<'a> EvidenceSelector<'a> {
         }
     }
 
-    /// For a liveness violation, favours the steps in which the values in its message first and last appear. The last
-    /// steps of the run say little, because the cluster got stuck long before the deadline.
+    /// For a liveness violation, gives more weight to the steps where each value in the violation message appears for
+    /// the first and last time. The final steps of the run are rarely useful, because the cluster got stuck long before
+    /// the deadline.
     fn focus_on_values(&mut self) {
         if !self.focus.is_liveness {
             return;
@@ -261,7 +264,8 @@ impl<'a> EvidenceSelector<'a> {
     /// Returns the state changes to show for an input, most relevant first. Changes are only shown for:
     /// - the step that violated the property,
     /// - the first step that behaves differently with the bug switched off, and
-    /// - a step that stores a value from the violation message without showing it in any effect.
+    /// - a step that stores a value mentioned in the violation message, if none of the step's effects contains that
+    ///   value.
     fn relevant_changes(&self, input: &EvidenceRow, is_first_difference: bool) -> Vec<String> {
         let is_of_the_step = |row: &&EvidenceRow| {
             row.event >= input.event && step_start(self.run, row.event) == input.event

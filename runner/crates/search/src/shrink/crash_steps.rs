@@ -1,5 +1,5 @@
-//! Keeps mid-step crashes at their original times. A schedule identifies a step by its number, which changes when
-//! earlier events are removed.
+//! Keeps mid-step crashes at their original times while a scenario is being shrunk. A schedule identifies the step to
+//! interrupt by number, so the number must be updated when earlier events are removed.
 
 use sim_core::Time;
 use sim_yaml::{Node, scalar};
@@ -12,9 +12,10 @@ pub(super) struct MidStepCrashes(Vec<ScheduledCrash>);
 
 struct ScheduledCrash {
     node: String,
-    /// The step as the schedule names it, such as `Vote#2`.
+    /// The name of the interrupted step in the schedule, such as `Vote#2`.
     step: String,
-    /// The time of the step. `rank` is the number of earlier steps that the node took at the same time.
+    /// The time of the step. If the node took several steps at that time, `rank` is this step's zero-based index among
+    /// them.
     at: Time,
     rank: usize,
 }
@@ -40,8 +41,8 @@ impl MidStepCrashes {
         Some(Self(found))
     }
 
-    /// Renumbers the crashes in a smaller scenario, so that each still hits the step at its original time. Returns
-    /// `None` if no number changes, or if such a step no longer exists.
+    /// Updates the step numbers of the crashes in a shrunk scenario, so that each crash still happens at its original
+    /// time. Returns `None` if no number needs to change, or if one of the steps no longer exists.
     pub(super) fn renumbered(
         &self,
         oracle: CandidateTester<'_>,

@@ -1,16 +1,16 @@
-//! Strategies that search for a bug with random faults, without using any knowledge of that bug.
+//! Strategies for finding a bug by injecting random faults. They need no knowledge of the bug.
 
 /// A generic strategy for finding bugs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum SearchStrategy {
     /// Runs the protocol's random-fault scenario as it is.
     Swarm,
-    /// Also gives messages random priorities, which determine their latencies.
+    /// Like `Swarm`, but also gives each message a random priority that determines its latency.
     Priorities,
 }
 
 impl SearchStrategy {
-    /// All strategies, in the order of their table columns.
+    /// All strategies, in the order in which they appear as columns in result tables.
     pub const ALL: [Self; 2] = [Self::Swarm, Self::Priorities];
 
     /// The strategy's name, as shown in result tables.
@@ -30,6 +30,6 @@ impl SearchStrategy {
     }
 }
 
-/// The override that enables random priorities. The lowest priority delays a message long enough for two leader
-/// elections.
+/// The `--set` override that enables random message priorities. A message with the lowest priority is delayed long
+/// enough for two leader elections to take place.
 const PRIORITIES: &str = "swarm.priorities={ latency: 1ms..400ms, changes: 3 }";

@@ -19,7 +19,7 @@ pub(super) struct DebuggerSession<'a> {
     /// The scenario with the user's changes applied.
     pub(super) edited: EditedRun,
     pub(super) run: RunTrace,
-    /// The current event: the last one that has happened.
+    /// The event at which the debugger is stopped. The display shows the state just after this event.
     pub(super) at: EventId,
     /// The selected node or client, as an index into `run.places`.
     pub(super) selected: usize,
@@ -43,7 +43,7 @@ pub(super) struct Prompt {
 pub(super) enum PromptKind {
     /// The text to search for.
     Search,
-    /// The user selects which random decision to change. `marked` is the index of the highlighted one.
+    /// Asks which random decision to change. `marked` is the index of the highlighted decision.
     Decision { decisions: Vec<RandomDecision>, marked: usize },
     /// The new value of this decision.
     NewValue(RandomDecision),
@@ -97,7 +97,7 @@ impl<'a> DebuggerSession<'a> {
         self.at = to.min(self.last());
     }
 
-    /// Moves to the next or the previous event that matches; returns whether there is one.
+    /// Moves to the next or previous event that satisfies `is_match`. Returns whether such an event was found.
     pub(super) fn seek(
         &mut self,
         is_forward: bool,
@@ -130,14 +130,14 @@ impl<'a> DebuggerSession<'a> {
         says || is_kind || self.run.event(id).effects.iter().any(becomes)
     }
 
-    /// The role of a node at the current event; empty for a client.
+    /// Returns a node's role as of the current event, or an empty string if `place` is a client.
     pub(super) fn role(&self, place: Endpoint) -> &'static str {
         let events = self.run.events.iter().take(self.at.0 + 1).rev();
         let mut here = events.filter(|event| event.place == Some(place));
         here.next().map_or("", |event| event.role)
     }
 
-    /// The name of the selected node, or of the first node if a client is selected.
+    /// Returns the name of the selected node. If a client is selected, returns the name of the first node instead.
     pub(super) fn node_or_first(&self) -> String {
         let is_node = |place: &&Endpoint| matches!(place, Endpoint::Seat(_));
         let selected = self.run.places.get(self.selected).filter(is_node);
@@ -145,7 +145,8 @@ impl<'a> DebuggerSession<'a> {
         node.map_or_else(String::new, |node| self.run.name(*node))
     }
 
-    /// The selected node's state, as (path, value, whether its latest event changed the field).
+    /// Returns the fields of the selected node's state as `(path, value, changed)` tuples. `changed` is true if the
+    /// node's most recent event modified the field.
     pub(super) fn state(&self) -> Vec<(Rc<str>, Rc<str>, bool)> {
         let place = self.run.places[self.selected];
         let mut parts: BTreeMap<Rc<str>, (Rc<str>, usize)> = BTreeMap::new();
@@ -168,7 +169,7 @@ impl<'a> DebuggerSession<'a> {
         parts.into_iter().map(|(path, (is, since))| (path, is, since == last)).collect()
     }
 
-    /// The pending messages and timers in chronological order. Those with an unknown time come last.
+    /// Returns the pending messages and timers, sorted by when they are due. Items with no known due time come last.
     pub(super) fn queue(&self) -> Vec<PendingEvent> {
         let messages = self.run.messages.iter().filter(|message| self.is_in_flight(message));
         let mut queue: Vec<PendingEvent> = messages
@@ -216,7 +217,8 @@ impl<'a> DebuggerSession<'a> {
                 }
             }
         }
-        // Look ahead to find when each timer fires. One that is reset first has no firing time.
+        // Scan the later events to find out when each timer fires. A timer that is reset before it fires has no firing
+        // time.
         let later = (0..).map(EventId).zip(&self.run.events).skip(self.at.0 + 1);
         let mut fires: BTreeMap<(EventId, Rc<str>), Time> = BTreeMap::new();
         for (_, event) in later {

@@ -18,13 +18,13 @@ pub(super) struct FullScreenTerminal {
 }
 
 impl FullScreenTerminal {
-    /// Whether there is a terminal to read from and to write to.
+    /// Returns whether both standard input and standard output are terminals.
     pub(super) fn is_available() -> bool {
         io::stdin().is_terminal() && io::stdout().is_terminal()
     }
 
     pub(super) fn enter() -> io::Result<Self> {
-        // The message of a panic must be readable, so the terminal is restored first.
+        // Restore the terminal before a panic message is printed, so that the message is readable.
         panics::before_printing(restore);
         enable_raw_mode()?;
         let begun = execute!(io::stdout(), EnterAlternateScreen)

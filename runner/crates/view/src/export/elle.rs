@@ -16,7 +16,9 @@ use sim_record::history::Operation;
 /// Formats the history for Elle. Every operation must have a structured representation in its `reading` field.
 ///
 /// # Errors
-/// Returns the first operation that cannot be expressed as reads and writes. Omitting it could change Elle's verdict.
+///
+/// Returns an error naming the first operation that cannot be expressed as reads and writes. Such operations cannot
+/// simply be skipped, because that could change Elle's verdict.
 pub(super) fn text(history: &[Operation]) -> Result<String, String> {
     let is_other =
         |it: &&Operation| it.reading.as_ref().is_some_and(|reading| reading.accesses.is_none());

@@ -40,7 +40,7 @@ pub(super) fn text(run: &RunTrace) -> String {
 
 const INFALLIBLE: &str = "writing to a String cannot fail";
 
-/// The events to draw. Client events are omitted if the violation does not involve any operation.
+/// Returns the events to draw. Client events are omitted if the violation does not involve a client operation.
 fn relevant_events(run: &RunTrace) -> Vec<EventId> {
     let ids = (0..run.events.len()).map(EventId);
     let Some(violation) = run.violation else { return ids.collect() };
@@ -58,7 +58,8 @@ fn is_of_clients(run: &RunTrace, id: EventId) -> bool {
     }
 }
 
-/// The lines of the diagram for an event, and for those of its messages that did not arrive.
+/// Returns the diagram lines for an event, including arrows for any messages that were sent during the event but never
+/// arrived.
 fn steps(run: &RunTrace, id: EventId) -> Vec<String> {
     let event = run.event(id);
     let time = event.time;
@@ -101,7 +102,7 @@ fn arrow(run: &RunTrace, id: MessageId, arrow: &str, before: &str) -> String {
     format!("{from}{arrow}{to}: {}", plain(&label))
 }
 
-/// The participant range for a note that spans all lanes.
+/// Returns the range of participants, such as `p0,p3`, that makes a note span the whole diagram.
 fn all_lanes(run: &RunTrace) -> String {
     match run.places.len() {
         0 | 1 => lane(0),

@@ -1,5 +1,6 @@
 //! Exports a run as a ShiViz log (<https://bestchai.bitbucket.io/shiviz/>), in which each event has a vector clock. The
-//! first line is the regular expression that parses the log. The second is empty, because there is only one execution.
+//! first line of the file is the regular expression used to parse the log. The second line, which would give the
+//! delimiter between executions, is empty because there is only one execution.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -9,16 +10,16 @@ use sim_core::world::Endpoint;
 
 use sim_record::run_trace::{EventId, RunTrace, WORLD};
 
-/// The expression with which ShiViz parses the log.
+/// The regular expression that ShiViz uses to parse the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
 /// A vector clock, indexed as described by [`ClockIndices`].
 type VectorClock = Rc<[u32]>;
 
-/// Assigns a vector clock index to each node and client, and one to global events.
+/// Assigns each node and client an index in the vector clock. Global events share one additional index.
 struct ClockIndices {
     names: BTreeMap<String, usize>,
-    /// The clock index of each endpoint, followed by the one for global events.
+    /// The vector clock index of each endpoint. The last element is the index for global events.
     numbers: Vec<usize>,
 }
 
@@ -75,7 +76,7 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     Ok(())
 }
 
-/// For each event, the last event that depends on it directly, or the event itself if there is none.
+/// Returns, for each event, the last event that directly depends on it. An event with no dependents maps to itself.
 fn last_use(run: &RunTrace) -> Vec<EventId> {
     let mut last: Vec<EventId> = (0..run.events.len()).map(EventId).collect();
     for id in (0..run.events.len()).map(EventId) {

@@ -4,8 +4,8 @@ use sim_core::fault::FaultCategory;
 
 use sim_text::words::{grouped, many};
 
-/// Formats one item for each kind of fault that occurred, with the total in front of the first. For example:
-/// `3 injected: 2 crashes (1 while handling an event)` and `1 pause`.
+/// Returns one string for each kind of fault that occurred. The first string is prefixed with the total number of
+/// faults. For example: `3 injected: 2 crashes (1 while handling an event)` and `1 pause`.
 pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -> Vec<String> {
     let fault = |family: FaultCategory| match (family, numbers[family as usize]) {
         (_, 0) => None,

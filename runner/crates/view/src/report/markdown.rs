@@ -39,7 +39,8 @@ fn code(text: &str) -> String {
     format!("`{}`", visible(text).replace('`', "'"))
 }
 
-/// Formats text as a code block, using a fence longer than any inside it.
+/// Formats text as a fenced code block. The fence is longer than any run of backticks in the text, so the text cannot
+/// close the block early.
 fn block(text: &str) -> String {
     let runs = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat((runs + 1).max(3));

@@ -23,7 +23,7 @@ pub(super) struct ExplorationResults {
     checklist: Checklist,
     /// The properties that the next search checks.
     open: Vec<&'static str>,
-    /// The expected violations that were found.
+    /// The properties that the scenario expects to be violated and for which a violation has been found.
     expected: Vec<&'static str>,
     /// The coverage points that any search reached.
     reached: BTreeSet<&'static str>,
@@ -52,7 +52,7 @@ impl ExplorationResults {
         Self { scenario, checklist, open, expected: Vec::new(), reached: BTreeSet::new() }
     }
 
-    /// The properties that the next search checks.
+    /// Returns the properties that remain to be checked by the next search.
     pub(super) fn open(&self) -> &[&'static str] {
         &self.open
     }
@@ -112,7 +112,7 @@ impl ExplorationResults {
         })
     }
 
-    /// The last lines of the report, and the exit code. `last` is the result of the last search.
+    /// Returns the closing lines of the report and the exit code. `last` is the result of the final search.
     pub(super) fn verdict(&self, last: &SearchResult) -> (Vec<String>, u8) {
         let (states, depth) = (many(last.stand_for, "state"), last.depth);
         let (style, word, mut why, code) = match (self.checklist.conclusion(), &last.ending) {
@@ -151,7 +151,7 @@ impl ExplorationResults {
         (lines, code)
     }
 
-    /// The verdict label for a pass, and a description of which runs it covers.
+    /// Returns the label to print when the scenario passes, and a description of which runs were explored.
     fn passed(&self, ending: &StopReason, states: &str, depth: u32) -> (&'static str, String) {
         let extent = match ending {
             StopReason::TooDeep => {

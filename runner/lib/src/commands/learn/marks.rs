@@ -37,8 +37,8 @@ struct Grade {
     folder: String,
     exercise: Option<String>,
     language: Option<Language>,
-    /// The number of scenarios passed before the first failure. Later ones do not count, because a node that does
-    /// nothing would pass any that only check safety.
+    /// The number of scenarios that passed before the first failure. Later passes are not counted, because even a
+    /// solution that does nothing would pass the scenarios that only check safety.
     passed: usize,
     of: usize,
     failed: Option<SolutionFailure>,
@@ -49,7 +49,7 @@ struct Grade {
     seeds: Option<u64>,
 }
 
-/// Prints the grades. A wrong or missing solution is an ordinary result, so the exit code is still 0.
+/// Grades the solutions and prints the results. The exit code is 0 even if a solution is wrong or missing.
 pub(super) fn mark(
     course: &Course,
     named: Option<&Exercise>,

@@ -1,4 +1,4 @@
-//! Determines the path or git URL through which a new crate depends on `sim`.
+//! Determines the path or Git URL to use for the `sim` dependencies of a newly generated crate.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use crate::assets::BuildOrigin;
 use crate::commands::args::NewArgs;
 use sim_text::paths::{absolute, shown};
 
-/// The folder of each crate in a checkout.
+/// Maps each crate name to its folder in the `sim` repository.
 const CRATES: [(&str, &str); 7] = [
     ("sim-core", "sim-core"),
     ("sim-protocol-parts", "protocols/src/parts"),
@@ -67,7 +67,8 @@ impl DependencySource {
         bail!("sim was built from {gone}, which no longer has its source.\n{ADVICE}")
     }
 
-    /// Fills in a manifest template by replacing the `git` key of each `sim` dependency with this source.
+    /// Fills in a `Cargo.toml` template, replacing the `git` key of each `sim` dependency so that it points to this
+    /// location.
     pub(super) fn fill_in(&self, manifest: &str) -> String {
         let filled = |line: &str| {
             let name = match line.split_once("package = \"") {
@@ -82,7 +83,8 @@ impl DependencySource {
         manifest.lines().map(|line| filled(line).unwrap_or_else(|| line.into()) + "\n").collect()
     }
 
-    /// Returns the `path` or `git` keys of a Cargo dependency on the crate that is in `folder` of the `sim` repository.
+    /// Formats the `path` or `git` keys for a dependency in `Cargo.toml`. `folder` is the location of that crate within
+    /// the `sim` repository.
     fn keys(&self, folder: &str) -> String {
         // Quote values as JSON strings, which are also valid TOML strings.
         let string = |text: &str| serde_json::Value::from(text);
@@ -106,7 +108,8 @@ fn is_checkout(path: &Path) -> bool {
     path.join("sim-core/Cargo.toml").is_file()
 }
 
-/// Whether a URL names a local folder that does not exist. Anything else is left to Cargo.
+/// Returns whether `url` is a `file://` URL of a folder that does not exist. Other problems with a URL are left for
+/// Cargo to report.
 fn is_missing_local_repository(url: &str) -> bool {
     let plain_path = url.strip_prefix("file://").filter(|path| cfg!(unix) && !path.contains('%'));
     // Also try the path with a `.git` suffix, which Git omits when it records a URL.

@@ -16,7 +16,7 @@ use super::ConfigError;
 use crate::config::FsyncSemantics;
 use crate::servers::{Config, EXITED, READY, RealServerSubject};
 
-/// The variables that every template has.
+/// The variables that are available in every template.
 const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
 
 /// Everything that is needed to start a node.
@@ -204,7 +204,8 @@ impl<'a> LaunchPlanBuilder<'a> {
         written.iter().map(compile).collect()
     }
 
-    /// Returns the read-only files by path, and the calls that write the other files to the disk.
+    /// Renders the configured files. Returns the contents of the read-only files, keyed by path, and the calls that
+    /// create the writable files on the node's disk.
     fn files(&self) -> Result<(BTreeMap<String, String>, Vec<Call>), ConfigError> {
         let (mut fixed, mut stored) = (BTreeMap::new(), Vec::new());
         for (path, template) in &self.config.files {

@@ -34,7 +34,7 @@ pub enum Flaw {
 }
 
 impl Bank {
-    /// Loads the journal, discarding a last line that a crash left incomplete.
+    /// Loads the journal. If the last line is incomplete because of a crash, it is discarded.
     pub async fn open(flaw: Option<Flaw>) -> io::Result<Self> {
         let text = tokio::fs::read_to_string("journal").await.unwrap_or_default();
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
@@ -57,8 +57,8 @@ pub async fn serve(bank: Bank) -> io::Result<()> {
     axum::serve(TcpListener::bind("0.0.0.0:80").await?, app).await
 }
 
-/// Credits the payment in a separate task, because a client disconnect cancels this handler and could leave the payment
-/// half done.
+/// Handles a request to credit a payment. The work runs in a separate task, because this handler is cancelled if the
+/// client disconnects, which could leave the payment half done.
 async fn credit(
     State(bank): State<Bank>,
     Path(payment): Path<u64>,

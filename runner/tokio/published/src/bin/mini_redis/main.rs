@@ -78,7 +78,7 @@ async fn send(host: &str, command: Command) -> Option<Output> {
     }))
 }
 
-/// Writes to both servers, and reads from either.
+/// Sends a write to both servers, or a read to just one of them.
 async fn send_to_either(number: u32, command: Command) -> Option<Output> {
     if let Command::Get { .. } = command {
         return send(HOSTS[number as usize % 2], command).await;
