@@ -73,7 +73,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), String> {
     fs::write(path, bytes).map_err(at(path))
 }
 
-/// Builds `sim` in the copy, and returns its path.
+/// Builds `sim` in the copied workspace, and returns the path of the executable.
 pub fn build(copy: &Path) -> Result<PathBuf, String> {
     let status = Command::new("cargo")
         .args(["build", "--release", "--bin", "sim", "--target-dir", "target"])

@@ -37,7 +37,8 @@ pub(crate) struct Packet<M> {
 
 /// The result of receiving a packet.
 pub(crate) struct ReceiveResult<M> {
-    /// Whether the peer is a new incarnation. Messages to the previous one are lost.
+    /// Whether the packet came from a new incarnation of the peer. If so, any undelivered messages to its previous
+    /// incarnation are lost.
     pub(crate) is_new: bool,
     /// The messages that can now be delivered in order.
     pub(crate) messages: Vec<M>,

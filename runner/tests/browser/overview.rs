@@ -5,7 +5,8 @@ use serde_json::json;
 use super::HtmlPage;
 use super::chromium::Chromium;
 
-/// Returns the window coordinates of a time on the overview's axis, for a run of 20 seconds.
+/// Returns the window coordinates of the point that represents `seconds` on the overview's time axis. Assumes that the
+/// run lasts 20 seconds.
 fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = document.querySelector('.overlay').getBoundingClientRect(); \
@@ -73,7 +74,7 @@ fn the_overview_explains_outages_and_links_to_them() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
-    // The clients of this scenario stop after five of its twelve seconds.
+    // This scenario runs for twelve seconds, but its clients stop sending requests after five.
     let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.texts(".outages h2"), json!(["No outage"]));

@@ -1,4 +1,5 @@
-//! Tests `sim check`: verdicts on histories in each format, malformed files, and reading exports back.
+//! Tests `sim check` on histories in each supported format, on malformed files, and on histories that `sim` itself
+//! exported.
 
 use serde_json::Value;
 
@@ -252,7 +253,8 @@ fn a_run_passes_as_a_trace_and_a_flawed_one_breaks_its_invariant() {
 
 #[test]
 fn a_trace_of_another_implementation_is_checked_line_by_line() {
-    // Both nodes start from a snapshot. Node b's is older, so b also has the individual entries 801 to 900.
+    // Both nodes start from a snapshot. The snapshot of node `b` is older, so `b` also has entries 801 to 900 in its
+    // log.
     let begins = r#"{"node": "a", "event": "snapshot", "index": 900, "term": 4}
 {"node": "b", "event": "snapshot", "index": 800, "term": 3}
 "#;
@@ -365,7 +367,7 @@ fn the_trace_of_etcd_is_read_as_it_is() {
     let sandbox = Sandbox::new();
     sandbox.write("1.log", &leader);
     sandbox.write("2.log", &follower);
-    // The follower's entries match the leader's even though its log file is read first.
+    // The check must match the follower's entries with the leader's, even though the follower's log file is read first.
     let fine = sandbox.sim(&["check", "--trace", "raft", "2.log", "1.log"]).assert_code(0).out;
     assert!(
         fine.contains("2.log, 1.log: 13 events from 2 nodes") && !fine.contains("UNKNOWN"),

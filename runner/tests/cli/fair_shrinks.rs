@@ -3,7 +3,7 @@
 
 use super::sandbox::Sandbox;
 
-/// Shrinks the first seed that fails with a flaw, and returns the report and the scenario.
+/// Enables `flaw`, finds the first failing seed and shrinks that run. Returns the report and the shrunk scenario.
 fn shrunk(sandbox: &Sandbox, scenario: &str, flaw: &str, options: &[&str]) -> (String, String) {
     let flaw = format!("--set=config.flaw={flaw}");
     let swept =

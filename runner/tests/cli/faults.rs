@@ -1,9 +1,9 @@
-//! Tests that every command supports the `isolate` fault. It is implemented only by an entry in the table of fault
-//! kinds, so this shows that such an entry is enough.
+//! Tests that every command supports the `isolate` fault. That fault is defined solely by an entry in the table of
+//! fault kinds, so these tests show that adding a new kind of fault takes nothing more than a table entry.
 
 use super::sandbox::Sandbox;
 
-/// Writes a scenario with one request through A, which gets no reply while A is cut off.
+/// Creates a sandbox with a scenario that sends one request to node A. The request gets no reply while A is isolated.
 fn sandbox(nodes: &str, fault: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     let text = format!(
@@ -53,8 +53,8 @@ fn isolate_is_written_in_the_scenario_of_a_run() {
 fn isolate_is_shrunk_to_the_node_that_matters() {
     let sandbox = sandbox("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
     sandbox.write("x.yaml", &sandbox.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));
-    // Give the shrinker a passing variant to compare against. Without one, it does not remove nodes from a scenario
-    // whose script expects a particular reply.
+    // Give the shrinker a passing variant of the scenario to compare against. Otherwise it would not remove any nodes,
+    // because the script expects a particular reply.
     let control = "--control-set=faults=[]";
     let _ =
         sandbox.sim(&["shrink", "x.yaml", "--seed=0", control, "--out=small.yaml"]).assert_code(0);

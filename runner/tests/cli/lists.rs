@@ -54,7 +54,8 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     for part in ["token_ring", "  small/", "sim list flaws  "] {
         assert!(screen.contains(part), "{part}: {screen}");
     }
-    // A minimal build lacks most protocols, and must not list their scenarios as invalid.
+    // Most protocols are not compiled into a minimal build. Their scenarios must not be listed as invalid just because
+    // of that.
     let scenarios = sandbox.ring(&["list", "scenarios"]).assert_code(0).out;
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
     let of_one = sandbox.ring(&["list", "token_ring"]).assert_code(0).out;

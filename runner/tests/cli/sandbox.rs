@@ -179,7 +179,7 @@ impl CommandOutput {
         self
     }
 
-    /// Returns the replay command in the output, of which there must be exactly one.
+    /// Extracts the replay command from the output. Panics unless there is exactly one such command.
     #[track_caller]
     pub(super) fn replay_line(&self) -> &str {
         let is_command = |line: &&str| line.contains(" replay ") && *line != "to replay it:";

@@ -44,7 +44,7 @@ fn threads(id: u32) -> usize {
     String::from_utf8_lossy(&listed.stdout).lines().count().saturating_sub(1)
 }
 
-/// Whether a process has a thread of this name.
+/// Returns whether a process has a thread with the given name.
 #[cfg(target_os = "linux")]
 fn has_thread(id: u32, name: &str) -> bool {
     let names = fs::read_dir(format!("/proc/{id}/task")).into_iter().flatten().flatten();
@@ -53,7 +53,8 @@ fn has_thread(id: u32, name: &str) -> bool {
         .any(|known| known.trim_end() == name)
 }
 
-/// Whether a process has installed its signal handler, which happens before the signal thread starts.
+/// Returns whether a process has installed its signal handler. It is enough to look for the signal thread, because that
+/// thread starts after the handler is installed.
 #[cfg(target_os = "linux")]
 fn handles_signals(id: u32) -> bool {
     has_thread(id, "signals")
@@ -74,7 +75,7 @@ fn wait_for_output(child: Child) -> CommandOutput {
     CommandOutput::of(&child.wait_with_output().expect("the process exits"))
 }
 
-/// Whether child processes receive SIGHUP, which they ignore if the tests run under `nohup`.
+/// Returns whether child processes respond to SIGHUP. They ignore it if the tests are running under `nohup`.
 fn receives_sighup() -> bool {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
@@ -106,11 +107,12 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
 #[test]
 fn the_second_interrupt_ends_it_at_once() {
     let sandbox = Sandbox::new();
-    // Make each seed take hours, so that `sim` is still waiting for one after the first interrupt.
+    // Make each run take hours, so that `sim` is still waiting for a run to finish after the first interrupt.
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000"];
     let interrupted = || {
         let mut child = start_sweep(&sandbox, &[&LONG[..], &hours].concat());
-        // Two signals that arrive together count as one, so more than two may be needed.
+        // Keep sending signals until the process exits. Two may not be enough, because signals that arrive together are
+        // merged.
         while child.try_wait().expect("the process status is available").is_none() {
             send("-INT", &child);
         }
@@ -180,7 +182,8 @@ fn a_sweep_that_nohup_started_outlives_its_terminal() {
     let child = started_by(&mut command, |id| threads(id) >= 4);
     send("-HUP", &child);
     send("-TERM", &child);
-    // The exit code identifies the first signal that was handled, so SIGHUP was ignored.
+    // The exit code identifies the first signal that was handled. Code 143 means SIGTERM, which shows that the earlier
+    // SIGHUP was ignored.
     let _ = wait_for_output(child).assert_code(143);
 }
 
@@ -213,7 +216,7 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
     let interrupted = |looks: u32| {
         let mut command = sandbox.command(&example("lock"), &arguments);
         let child = started_by(&mut command, is_searching);
-        // Polling acts as a delay, which gives more searches time to finish.
+        // Poll repeatedly just to pass time, so that more searches can finish before the signal is sent.
         (0..looks).for_each(|_| assert!(is_searching(child.id())));
         send("-TERM", &child);
         wait_for_output(child).assert_code(143)
@@ -263,7 +266,8 @@ fn an_interrupted_search_writes_the_smallest_scenario_so_far() {
 #[cfg(target_os = "linux")]
 fn an_interrupted_explanation_prints_what_is_known_so_far() {
     let sandbox = Sandbox::new();
-    // The violation occurs after a simulated minute, so the hundreds of reruns take long enough to interrupt.
+    // The violation occurs only after a simulated minute. This makes the hundreds of reruns slow enough for the test to
+    // interrupt them.
     sandbox.write(
         "late.yaml",
         "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms..10ms }\n\
@@ -318,8 +322,8 @@ fn an_interrupted_check_names_its_file() {
     assert!(output.err.starts_with(line), "{output:?}");
 }
 
-/// A single run can take hours, so the shrinker must not wait for it after a signal. It reports its best result so far
-/// within a few seconds.
+/// After a signal, the shrinker must report its best result so far within a few seconds. It must not wait for the
+/// current run, which could take hours.
 #[test]
 #[cfg(target_os = "linux")]
 fn a_search_does_not_wait_forever_for_a_long_run() {

@@ -1,4 +1,5 @@
-//! Tests that verdicts list whatever was not checked, and never report a pass if the omission could hide a violation.
+//! Tests that a verdict lists every check that was skipped, and never reports a pass if a skipped check could have
+//! found a violation.
 
 use super::sandbox::{CommandOutput, Sandbox};
 
@@ -48,8 +49,8 @@ fn explore_checks_the_script_in_the_order_of_its_lines() {
              explore: {{}}\nrun: {{ for: 1s }}\n"
         )
     };
-    // The script reads before it writes. This only holds if the search keeps that order, since a later read could see
-    // the write.
+    // The script reads before it writes, and expects the key to be absent. That expectation holds only if the search
+    // preserves the script's order, since a later read could see the write.
     let early = scenario("get x, expect: value absent", "put x 1");
     expect(sim(&early, "explore", &[]), 0, "HELD");
     let late = scenario("put x 1", "get x, expect: value 1");

@@ -1,8 +1,9 @@
 //! Checks that failures saved by earlier builds still replay.
 //!
-//! Changes to random number generation or to fingerprints must not affect these files. A protocol change may; in that
-//! case, regenerate them with `BLESS=failures cargo test --workspace --test scenarios failures` and explain why in the
-//! commit message. The schema 1 files come from the last build with that schema, and are never regenerated.
+//! Changes to random number generation or to fingerprints must not affect these files. If a change to a protocol
+//! invalidates them, regenerate them with `BLESS=failures cargo test --workspace --test scenarios failures` and explain
+//! why in the commit message. The files in format version 1 come from the last build that wrote that format, and are
+//! never regenerated.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -31,7 +32,7 @@ fn sim(arguments: &[&str]) -> (i32, String) {
     command.args(arguments).current_dir(tests()).env_remove("CARGO").env("NO_COLOR", "1");
     let output = command.output().expect("the process starts");
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    // Lines are wrapped at any word, so the output is compared without line breaks.
+    // Remove line breaks before the output is compared, because a line may wrap between any two words.
     let combined = format!("{}{}", text(&output.stdout), text(&output.stderr));
     let words: Vec<&str> = combined.split_whitespace().collect();
     (output.status.code().expect("sim is not killed by a signal"), words.join(" "))
@@ -125,7 +126,8 @@ fn bless() {
         let mut kept: Vec<PathBuf> = kept.filter(is_wanted).collect();
         kept.sort_by_key(|file| {
             let events = read(file)["violation"]["event"].as_u64().expect("the value is a number");
-            // Prefer the shortest run with at least 100 events, which is enough for a replay to diverge.
+            // Prefer the shortest run that has at least 100 events. That is long enough to give a replay a chance to
+            // diverge.
             (events < 100, events.abs_diff(100), file.clone())
         });
         let shortest = kept.first().unwrap_or_else(|| panic!("{scenario}: no such failure"));
@@ -275,8 +277,8 @@ fn a_damaged_file_is_refused_and_says_why() {
     assert!(output.contains("it has schema 99, but this build reads only 1 to 4"), "{output}");
 }
 
-/// Files in format version 1 store only a seed and a fingerprint. Replaying one must either reproduce the run or report
-/// that it differs.
+/// Files in format version 1 store only a seed and a fingerprint. Replaying such a file must either reproduce the
+/// original run or report that the new run differs.
 #[test]
 fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
     let files = files("failures/schema_1");

@@ -15,7 +15,8 @@ pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
     commands.map(|command| command.split(' ').collect()).collect()
 }
 
-/// Only violations are checked here. Coverage points and measured values need the larger sweeps of the release build.
+/// This test only checks for violations. Checking coverage points and measured values takes more seeds, so that is left
+/// to the release build.
 #[test]
 fn every_command_of_the_index_gives_its_answer() {
     let page =
@@ -38,7 +39,7 @@ fn every_command_of_the_index_gives_its_answer() {
             continue;
         }
         assert_eq!(verb, "run", "`{command_line}`");
-        // Use different seeds from the fingerprint test.
+        // Choose seeds that the fingerprint test does not already run.
         let summary = run(&*prepare(path, &overrides), 2..4, 1, false);
         assert_ne!(
             summary.verdict(),

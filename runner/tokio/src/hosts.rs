@@ -1,5 +1,5 @@
-//! Simulations whose hosts are closures. The API mirrors turmoil's, so porting a turmoil test mostly means changing
-//! imports.
+//! Builds simulations in which each host's program is given as a closure. The API mirrors that of the `turmoil` crate,
+//! so porting a `turmoil` test mostly means changing imports.
 //!
 //! ```
 //! use std::time::Duration;
@@ -151,7 +151,8 @@ pub struct Sim {
     fingerprint: u64,
 }
 
-/// A fault that refers to hosts by name, because they may be added later.
+/// A fault to inject during the run. It refers to hosts by name, because a fault may be scheduled before its hosts have
+/// been added.
 enum PlannedFault {
     Crash(String),
     Partition(String, String),

@@ -1,4 +1,4 @@
-//! Signals, which never arrive in a simulation. A crash ends a process without signalling it.
+//! Stubs for tokio's signal API. Simulated processes never receive signals, not even when a crash terminates them.
 
 /// Waits for Ctrl-C. This never completes, because simulated nodes receive no signals.
 #[expect(clippy::missing_errors_doc, reason = "this function never fails")]

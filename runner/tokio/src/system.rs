@@ -21,7 +21,7 @@ const UPTIME: Duration = Duration::from_secs(1_000_000);
 
 /// A program that reads the clock this many times in one step is assumed to be busy-waiting.
 const BUSY_WAIT_READS: u32 = 100_000;
-/// How far each further clock read advances the time while a program is busy-waiting.
+/// Once a program is considered to be busy-waiting, each further clock read advances the time by this amount.
 const STEP: Duration = Duration::from_micros(1);
 
 thread_local! {
@@ -60,7 +60,8 @@ impl LibcState {
         }
     }
 
-    /// Returns the wall clock for file timestamps, without counting as a clock read by the program.
+    /// Returns the wall-clock time to use for file timestamps. This call does not count towards the clock reads that
+    /// are used to detect busy-waiting.
     pub(crate) fn date(&self) -> SystemTime {
         SystemTime::UNIX_EPOCH + self.time(Clock::Wall)
     }
@@ -102,7 +103,8 @@ impl LibcState {
     }
 }
 
-/// Routes intercepted calls to the node running on the calling thread. Outside a node, calls go to the real system.
+/// Routes intercepted `libc` calls to the simulated node that is running on the calling thread. If no node is running,
+/// the calls go to the real operating system.
 struct LibcInterceptor;
 
 impl System for LibcInterceptor {

@@ -58,7 +58,7 @@ where
     start(future)
 }
 
-/// Spawns a task that need not be `Send`, and so can use the node's handle.
+/// Spawns a task whose future does not have to be `Send`. This allows the task to use the node's handle.
 pub fn spawn_local<F>(future: F) -> JoinHandle<F::Output>
 where
     F: Future + 'static,
@@ -256,14 +256,15 @@ impl AbortHandle {
     }
 }
 
-/// The error for a task that was aborted. A panic is not reported this way: it ends the run with a violation.
+/// The error returned when awaiting a task that was aborted. Panics are not reported through this error, because a
+/// panic ends the run with a violation.
 #[derive(Debug)]
 pub struct JoinError {
     id: Id,
 }
 
 impl JoinError {
-    /// Always returns `true`, because cancellation is the only cause in a simulation.
+    /// Always returns `true`, because cancellation is the only cause of a `JoinError` in a simulation.
     #[must_use]
     pub const fn is_cancelled(&self) -> bool {
         true

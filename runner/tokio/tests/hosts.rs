@@ -65,8 +65,8 @@ fn a_crash_loses_the_files_that_were_not_synced() {
     sim.run().expect("the server listens after its crash");
 }
 
-/// Increments a counter, but only stores the new value after a sync. Two requests can therefore read the same old
-/// value.
+/// Increments a counter, but does not store the new value until a file sync has completed. Two concurrent requests can
+/// therefore read the same old value.
 async fn add(mut stream: TcpStream, count: Arc<AtomicU8>) -> Result {
     let new = count.load(Ordering::Relaxed) + 1;
     let mut file = tokio::fs::File::create("count").await?;
@@ -76,7 +76,7 @@ async fn add(mut stream: TcpStream, count: Arc<AtomicU8>) -> Result {
     Ok(stream.write_all(&[new]).await?)
 }
 
-/// Counts the seeds, out of 50, in which one of two increments is lost.
+/// Runs two increments with each of 50 seeds, and returns the number of runs in which an increment is lost.
 fn lost_additions(settings: &mut Builder) -> usize {
     let mut loses = |seed| {
         let mut sim = settings.rng_seed(seed).build();

@@ -95,7 +95,7 @@ impl Options {
                 let model = expression(key.value()?)?;
                 self.constants.push(quote!(const FAULT_MODEL: #subject::FaultModel = #model;));
             }
-            // With this span, the compiler points at `explore` when it asks for a missing derive.
+            // Use the span of `explore`, so that a compiler error about a missing derive points at that option.
             "explore" => self.constants.push(quote_spanned! {ident.span()=>
                 const EXPLORE: ::core::option::Option<#subject::ExploreOf<Self>> =
                     ::core::option::Option::Some(::sim_core::explore::Exploration::of);

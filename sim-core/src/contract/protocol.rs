@@ -1,4 +1,4 @@
-//! The central trait: one process of a distributed algorithm, as a pure state machine.
+//! Defines `Protocol`, the central trait, which models one process of a distributed algorithm as a pure state machine.
 
 use std::fmt;
 use std::hash::Hash;
@@ -11,8 +11,9 @@ use crate::values::id::{NodeId, Peers, RequestId};
 #[doc(no_inline)]
 pub use RecoveredEntry as Found;
 
-/// One process of a distributed algorithm, as a pure state machine. Its inputs arrive through these
-/// methods, and its effects leave through the context. There is no other way in or out.
+/// One process of a distributed algorithm, written as a pure state machine. The process receives inputs through the
+/// methods of this trait, and requests effects, such as sending a message, through the context. It has no other way to
+/// interact with the outside world.
 ///
 /// A value of this type lives until its node crashes (rule 4 in the crate docs). Handlers *record* effects in order,
 /// and the simulator applies them afterwards (rule 2 in the crate docs).
@@ -32,8 +33,7 @@ pub use RecoveredEntry as Found;
 pub trait Protocol: Sized + fmt::Debug + 'static {
     /// A node's configuration, such as its role, timeouts and limits.
     type Config: Clone + fmt::Debug;
-    /// A message between nodes. Cloned for each receiver, so a large payload belongs behind an
-    /// [`Rc`](std::rc::Rc).
+    /// A message between nodes. It is cloned for each receiver, so wrap large payloads in an [`Rc`](std::rc::Rc).
     type Message: Clone + fmt::Debug + Hash;
     /// Identifies a timer. Use [`Never`] if the protocol has no timers.
     type Timer: Copy + Ord + fmt::Debug + Hash;
@@ -47,29 +47,29 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     /// How records are stored: in a log (the default) or as file system calls.
     const DISK: StorageFormat<Self::Record> = StorageFormat::LOG;
 
-    /// Whether this is a service, that is, code written for a real operating system and its files.
+    /// Whether this protocol is a *service*: code that was written to run on a real operating system and file system.
     ///
     /// By default, a service's disks have latency
     /// ([`DiskSettings::of_services`](crate::world::DiskSettings::of_services)), and each run may get [its own
     /// thread](crate::process::on_own_thread).
     const IS_SERVICE: bool = false;
 
-    /// Lists each message kind that wraps an embedded protocol's messages, with the names of the inner kinds. These can
-    /// trigger faults, as in `message: Quorum.RequestVote`.
+    /// Lists the message kinds that wrap the messages of an embedded protocol, each with the names of the inner message
+    /// kinds. A scenario can use these names to trigger a fault, as in `message: Quorum.RequestVote`.
     const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] = &[];
 
     /// Creates a process in its initial state.
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self;
 
-    /// The records that are already durable on a node's disk when it first starts, such as the files
-    /// of an installed database. If there are any, the first process [restores](Self::restore) them.
+    /// Returns the records that are already on a node's disk when it first starts, such as the files of an installed
+    /// database. If there are any, they are passed to [`restore`](Self::restore) before the first start.
     fn initial_disk(me: NodeId, cluster: &Cluster<Self::Config>) -> Vec<Self::Record> {
         let _ = (me, cluster);
         Vec::new()
     }
 
-    /// Recovers from the records that an earlier process of this node left on disk, oldest first.
-    /// Called after a crash, before [`on_start`](Self::on_start).
+    /// Rebuilds the state from the records that survived on this node's disk, which are given oldest first. Called
+    /// after a crash, before [`on_start`](Self::on_start).
     fn restore(&mut self, found: RecoveredRecords<Self::Record>) {
         let _ = found;
     }
@@ -157,15 +157,16 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
         MessageKindId(0)
     }
 
-    /// Returns the kind of the inner message, if `message` wraps one. The names in
-    /// [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) are numbered consecutively, after the values of
-    /// [`kind`](Self::kind).
+    /// If `message` wraps a message of an embedded protocol, returns the kind of the inner message. The inner kinds are
+    /// numbered in the order in which [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) lists them, starting after the
+    /// last number that [`kind`](Self::kind) uses.
     fn embedded_kind(message: &Self::Message) -> Option<MessageKindId> {
         let _ = message;
         None
     }
 
-    /// Returns the current role of the process, such as `"leader"`. Traces show it, and faults can target it.
+    /// Returns the current role of the process, such as `"leader"`. The role is shown in traces, and a fault can select
+    /// its target nodes by role.
     fn role(&self) -> &'static str {
         "node"
     }
@@ -312,7 +313,7 @@ impl StorageFormat<Call> {
         Self { files: Some(FileCodec { call: |call| call, record: |call| call }) };
 }
 
-/// The contents of a node's disk after a crash, oldest first.
+/// The entries found on a node's disk after a crash, from oldest to newest.
 ///
 /// ```
 /// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
@@ -411,11 +412,11 @@ pub struct Cluster<C> {
 }
 
 impl<C> Cluster<C> {
-    /// A cluster with one node for each config.
+    /// Creates a cluster with one node for each config.
     ///
     /// # Panics
     ///
-    /// If `configs` is empty.
+    /// Panics if `configs` is empty.
     #[must_use]
     pub fn new(configs: Vec<C>) -> Self {
         assert!(!configs.is_empty(), "a cluster must have at least one node");
@@ -433,7 +434,8 @@ impl<C> Cluster<C> {
     /// ```
     ///
     /// # Panics
-    /// If there is no such node.
+    ///
+    /// Panics if `node` is not in the cluster.
     #[must_use]
     pub fn with_mutant(mut self, node: NodeId, mutant: &'static str) -> Self {
         self.mutants.resize(self.configs.len(), None);
@@ -464,7 +466,7 @@ impl<C> Cluster<C> {
         self
     }
 
-    /// The region of a node, if it is in one.
+    /// Returns the node's region, or `None` if it has not been assigned to a region.
     #[must_use]
     pub fn region(&self, node: NodeId) -> Option<u16> {
         self.regions.get(node.index()).copied().flatten()
@@ -485,7 +487,8 @@ impl<C> Cluster<C> {
     /// Returns a node's configuration.
     ///
     /// # Panics
-    /// If there is no such node.
+    ///
+    /// Panics if `node` is not in the cluster.
     #[must_use]
     pub fn config(&self, node: NodeId) -> &C {
         &self.configs[node.index()]

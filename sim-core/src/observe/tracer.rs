@@ -24,7 +24,7 @@ pub trait Tracer {
     ///
     /// # Errors
     ///
-    /// If the event is malformed, or inconsistent with the earlier events.
+    /// Returns an error if the event is malformed or is inconsistent with earlier events.
     fn read(
         &mut self,
         node: NodeId,
@@ -32,7 +32,7 @@ pub trait Tracer {
         named: &mut dyn FnMut(&str) -> NodeId,
     ) -> Result<Vec<(&'static str, String)>, String>;
 
-    /// Writes the events that take a node from its previous state to `process`.
+    /// Writes trace events that describe how a node changed from its previous state to its current state, `process`.
     fn write(
         &mut self,
         node: NodeId,

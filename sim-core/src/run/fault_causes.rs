@@ -11,7 +11,8 @@ pub(crate) enum FaultCause {
     Disk,
 }
 
-/// The reasons that currently apply. The condition lasts until all of them have been removed.
+/// The reasons why a process is currently down, paused or wiped. The process stays in that state until every reason has
+/// been removed.
 #[derive(Clone, Default, Hash)]
 pub(crate) struct FaultCauses(Vec<FaultCause>);
 
@@ -28,7 +29,7 @@ impl FaultCauses {
         self.0.push(cause);
     }
 
-    /// Removes a reason, and returns `true` if it was present and was the last one.
+    /// Removes `cause`. Returns `true` if it was present and no other causes remain.
     pub(crate) fn release(&mut self, cause: FaultCause) -> bool {
         let before = self.0.len();
         self.0.retain(|held| *held != cause);

@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 /// example.
 const DECLARED: [&str; 5] = ["pub struct ", "pub enum ", "pub trait ", "pub fn ", "pub const fn "];
 
-/// Yields each public declaration in a source file, and whether it has an example. An unindented `pub` is always public
-/// API, thanks to the `unreachable_pub` lint. An item and its docs have no blank line between them.
+/// Yields each public declaration in a source file, together with whether it has an example.
+///
+/// This relies on two assumptions. First, an unindented `pub` item is always public API, which the `unreachable_pub`
+/// lint ensures. Second, no blank line separates an item from its docs.
 fn declarations(source: &str) -> impl Iterator<Item = (&str, bool)> {
     source.split("\n\n").filter_map(|paragraph| {
         let declares = |line: &&str| DECLARED.iter().any(|begins| line.starts_with(begins));

@@ -91,7 +91,7 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
         let set = Trap::set(Trigger::Role("node"), crash(&[IT]), at(90));
         let mut world = two();
         world.traps = vec![Trap { nth, from: at(50), times: 1, ..set }];
-        // Both nodes are down from 40 ms until this time.
+        // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
         let down = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault { at: at(40), until: Some(until), kind: down });
         world.faults.extend(down);

@@ -1,4 +1,4 @@
-//! Long histories must still get a definite verdict and a minimal counterexample.
+//! Tests that the checker gives a definite verdict and a minimal counterexample even for long histories.
 
 use super::*;
 
@@ -26,7 +26,8 @@ fn assert_two_are_shown(level: IsolationLevel, transactions: &[Transaction]) {
 fn a_lost_update_is_found_wherever_it_is() {
     for level in [IsolationLevel::StrongSnapshot, IsolationLevel::StrictSerializable] {
         for stale in [105, 5_005, 9_905] {
-            // Every transaction reads its list first, and the stale one misses the latest append.
+            // Every transaction reads its list before appending. The transaction at index `stale` does not see the most
+            // recent append.
             let mut transactions = appends(10_000);
             for (position, transaction) in (0..).zip(&mut transactions) {
                 let seen = position / 10 * 10..position - u64::from(position == stale);

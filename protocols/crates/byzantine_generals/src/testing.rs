@@ -23,7 +23,7 @@ pub(super) fn signed(nodes: &[u32], order: Order) -> Vec<Signed<Order>> {
     nodes.iter().map(sign).collect()
 }
 
-/// The generals after a complete run, in which the commander was asked to order an attack.
+/// The final state of the generals after a run in which the commander was asked to order an attack.
 pub(super) struct CompletedRun {
     generals: Vec<General>,
     /// The total number of messages sent.

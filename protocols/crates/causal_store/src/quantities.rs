@@ -20,7 +20,8 @@ pub(super) struct AntiEntropyMetrics {
 }
 
 impl AntiEntropyMetrics {
-    /// Records that this node, which stores `copies` keys, started an exchange by sending its root hash.
+    /// Records that this node started an exchange by sending its root hash. `copies` is the number of keys that the
+    /// node stores.
     pub(super) const fn record_exchange(&mut self, copies: usize) {
         self.full += copies as u64;
         self.hashes += 1;
@@ -32,7 +33,7 @@ impl AntiEntropyMetrics {
         self.messages += 1;
     }
 
-    /// Records a message that carries the given number of copies.
+    /// Records a message that carries the given number of key-value entries.
     pub(super) const fn record_copies(&mut self, copies: usize) {
         self.sent += copies as u64;
         self.messages += 1;
@@ -44,7 +45,8 @@ impl AntiEntropyMetrics {
         self.messages += 1;
     }
 
-    /// Returns the bytes actually sent, and the bytes that sending all keys in every exchange would have taken.
+    /// Returns two byte counts: how much was actually sent, and how much would have been sent if every exchange had
+    /// transferred all keys.
     const fn bytes(&self) -> [u64; 2] {
         [self.sent * COPY + self.hashes * HASH, self.full * COPY]
     }
@@ -81,7 +83,8 @@ pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
     },
 ];
 
-/// Sums a numerator and a denominator over all nodes.
+/// Computes a cluster-wide ratio. `counts` returns one node's numerator and denominator, and each of them is summed
+/// over all nodes.
 fn share(run: &RunOf<CausalKv>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
     run.processes().map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
 }

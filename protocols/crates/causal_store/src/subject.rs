@@ -16,7 +16,7 @@ use super::{
     OperationResult, SessionGuarantees, UniqueWriteIds, VersionVector, WriteDurability,
 };
 
-/// Registers the store with dotted version vectors with the simulator, as `protocol: causal_store`.
+/// Makes the store available to scenarios as `protocol: causal_store`. The store uses dotted version vectors.
 #[derive(Clone, Copy, Debug)]
 pub struct CausalKv;
 
@@ -53,7 +53,7 @@ impl Subject for CausalKv {
     }
 }
 
-/// Parses the values of a reply, in any order.
+/// Parses the list of values in a reply. The values may appear in any order.
 fn values(text: &str) -> Result<OperationResult, String> {
     let mut values = match text.trim() {
         "nothing" => Vec::new(),

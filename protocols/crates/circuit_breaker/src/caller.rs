@@ -1,4 +1,4 @@
-//! A caller, which calls the service through a circuit breaker on behalf of clients.
+//! The caller role: a node that forwards client requests to the service through a circuit breaker.
 
 use sim_protocol_parts::measured::UnhashedMetrics;
 use sim_protocol_parts::prelude::*;
@@ -32,7 +32,7 @@ pub(super) struct RetryDelays {
 struct PendingCall {
     /// The number of calls made so far.
     attempts: u32,
-    /// The latest call's permit, or `None` once that call has timed out.
+    /// The permit that the circuit breaker issued for the latest call, or `None` once that call has timed out.
     awaited: Option<CallPermit>,
 }
 

@@ -12,7 +12,7 @@ use super::{
     NoCallsDuringCoolDown, NoCloseWithoutProbe, NoDuplicatePayments, PaymentNode, ReplyAccuracy,
 };
 
-/// Registers the payment service with circuit breakers with the simulator, as `protocol: circuit_breaker`.
+/// Makes the payment service and its circuit breakers available to scenarios as `protocol: circuit_breaker`.
 #[derive(Clone, Copy, Debug)]
 pub struct CircuitBreakerSubject;
 

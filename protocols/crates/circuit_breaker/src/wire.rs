@@ -13,11 +13,11 @@ pub enum PaymentOutcome {
     /// The payment was made.
     #[debug("paid")]
     Paid,
-    /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller,
-    /// or this one before a crash, may have called the service for it.
+    /// The request was rejected without calling the service, because the circuit is open or the request is invalid. The
+    /// service may still have received the same request from another caller, or from this caller before a crash.
     #[debug("turned_away")]
     TurnedAway,
-    /// The payment may have been made, or may still be made.
+    /// The service did not answer. The payment may already have been made, or may be made later.
     #[debug("unanswered")]
     Unanswered,
 }
@@ -37,7 +37,7 @@ pub struct PaymentAttempt {
 pub enum Message {
     /// A caller requests a payment.
     Pay(PaymentAttempt),
-    /// The service confirms the payment, which an earlier attempt may have made.
+    /// The service confirms that the payment has been made, either by this attempt or by an earlier one.
     Paid(PaymentAttempt),
 }
 

@@ -82,11 +82,11 @@ fn spreading(run: &Run) -> Vec<Duration> {
 pub(super) const LAWS: &[TheoreticalValue<CrdtSubject>] =
     &[TheoreticalValue { of: "spreading", source: "a simple epidemic", says: epidemic }];
 
-/// Returns the expected time in seconds for an update to reach all replicas, assuming that each replica contacts a
-/// random peer at Poisson rate `λ` and that messages arrive instantly.
+/// Returns the expected time, in seconds, for an update to reach all replicas. Assumes that each replica contacts
+/// random peers according to a Poisson process with rate `λ`, and that messages arrive instantly.
 ///
-/// When `k` of `n` replicas have the update, the next one receives it after `(n - 1) / (λ k (n - k))` on average.
-/// Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`.
+/// When `k` of the `n` replicas have the update, it takes `(n - 1) / (λ k (n - k))` on average to reach one more
+/// replica. Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`, where `H` is the harmonic number.
 fn epidemic(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let link = &world.network.link;
     let is_ideal = link.latency == Delay::NONE && link.loss.is_never() && world.faults.is_empty();
@@ -116,8 +116,9 @@ mod tests {
         let millis = |world: &World, cluster: &Cluster<Config>| {
             epidemic(world, cluster).map(|seconds| (seconds * 1e3).round())
         };
-        // Reaching the second replica takes 100 ms, because either peer will do. Reaching the third takes another 100
-        // ms, because there are two senders and each picks it half of the time.
+        // On average, the update reaches a second replica after 100 ms, because it is new to whichever peer is
+        // contacted first. Reaching the third replica takes another 100 ms: there are now two senders, but each picks
+        // that replica only half of the time.
         assert_eq!(millis(&world, &cluster(3, Delay::exponential(mean))), Some(200.0));
         assert_eq!(millis(&world, &cluster(2, Delay::exponential(mean))), Some(100.0));
         assert_eq!(millis(&world, &cluster(3, mean.into())), None);

@@ -18,7 +18,7 @@ use super::{
     UpdateDurability,
 };
 
-/// Registers the replicated counter, set and register with the simulator, as `protocol: crdt`.
+/// Makes the replicated counter, set and register available to scenarios as `protocol: crdt`.
 #[derive(Clone, Copy, Debug)]
 pub struct CrdtSubject;
 

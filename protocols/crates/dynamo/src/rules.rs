@@ -10,7 +10,8 @@ use sim_protocol_parts::ring::Places;
 use super::wire::{Message, Reply, SiblingsByKey};
 use super::{Config, ConsistencyLevel, Dynamo, Flaw, Membership, Siblings};
 
-/// Returns a node's number of virtual nodes, rounding up so that every member owns keys.
+/// Returns how many virtual nodes a member gets on the ring. The number is rounded up so that every member owns some
+/// keys.
 pub(super) fn places_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {
     let places = thousandths.div_ceil(1_000);
     if flaw == Some(Flaw::RoundsPlacesDown) { thousandths / 1_000 } else { places }
@@ -40,8 +41,8 @@ pub(super) fn is_new_replica(node: NodeId, list: &[NodeId], flaw: Option<Flaw>) 
     !list.contains(&node) || flaw == Some(Flaw::RepeatsNodes)
 }
 
-/// Returns how many of `nodes` count towards the consistency level. Unless quorums are sloppy, only replicas count,
-/// because later reads query only replicas.
+/// Returns how many of `nodes` count towards the requested consistency level. Unless sloppy quorums are enabled, only
+/// the key's replicas count, because later reads will not query any other node.
 pub(super) fn counted(
     replicas: &[NodeId],
     nodes: &NodeSet,
@@ -64,8 +65,8 @@ pub(super) fn merged(one: &Rc<Siblings>, other: &Rc<Siblings>, flaw: Option<Flaw
     copy
 }
 
-/// Returns how many old replicas a new replica must fetch from. A majority contains every write that a quorum
-/// acknowledged.
+/// Returns how many of the old replicas a new replica must fetch data from. It needs a majority, because any majority
+/// together holds every write that a quorum acknowledged.
 pub(super) fn needed_sources(old: &NodeSet, flaw: Option<Flaw>) -> usize {
     let majority = ConsistencyLevel::Quorum.of(old.len());
     if flaw == Some(Flaw::FetchesFromOne) { 1 } else { majority }
@@ -107,13 +108,15 @@ impl Dynamo {
         }
     }
 
-    /// Returns the writes that a new write replaces, which are those that its client had seen.
+    /// Returns the set of earlier writes that a new write supersedes. These are the writes that the client had already
+    /// seen.
     pub(super) fn replaced(&self, seen: DotSet) -> DotSet {
         if !self.has_flaw(Flaw::IgnoresContext) { seen } else { DotSet::default() }
     }
 
-    /// Returns the version for a new write. The version includes this node's ID, because other coordinators may use the
-    /// same number. The number keeps increasing even if this node has dropped the key.
+    /// Returns the version for a new write, which consists of a per-key counter and this node's ID. The ID is needed
+    /// because other coordinators may use the same counter value. The counter keeps increasing even if this node has
+    /// dropped the key.
     pub(super) fn next_version(&mut self, key: Key) -> Dot {
         let assigned_versions = self.assigned_versions.entry(key).or_insert(0);
         *assigned_versions += 1;
@@ -126,8 +129,9 @@ impl Dynamo {
         }
     }
 
-    /// Returns whether the coordinator can reply: enough nodes must have stored the result for later reads to see it. A
-    /// read at level `one` need not wait, because it guarantees nothing about later reads.
+    /// Returns whether the coordinator can reply to the client. It must wait until enough nodes have stored the result
+    /// that later reads will see it. A read at consistency level `one` does not have to wait, because it guarantees
+    /// nothing about later reads.
     pub(super) fn may_reply(
         &self,
         key: Key,
@@ -147,8 +151,8 @@ impl Dynamo {
         if !self.has_flaw(Flaw::NoReadRepair) { behind } else { NodeSet::new() }
     }
 
-    /// Returns the nodes contacted so far for `key`: its replicas and any fallback nodes. Fallback nodes can be
-    /// unresponsive too, in which case further ones are needed.
+    /// Returns the nodes that have been contacted so far for `key`. This includes the fallback nodes as well as the
+    /// replicas, because a fallback node can also be unresponsive and need a fallback of its own.
     pub(super) fn contacted(&self, key: Key, substitutes: usize) -> NodeSet {
         let mut asked = self.placement.replicas(key);
         if !self.has_flaw(Flaw::AsksTheNextOnly) {
@@ -157,8 +161,8 @@ impl Dynamo {
         asked
     }
 
-    /// Returns whether the coordinator abandoned a write that timed out. A correct coordinator keeps retrying instead,
-    /// because clients can already read the write from some replicas.
+    /// Abandons a timed-out write if an enabled bug calls for that, and returns whether the write was abandoned. A
+    /// correct coordinator keeps retrying instead, because clients can already read the write from some replicas.
     #[track_caller]
     pub(super) fn abandon_write(
         &mut self,

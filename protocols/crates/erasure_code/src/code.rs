@@ -1,7 +1,8 @@
 //! A Reed–Solomon code, in which any `k` shards are enough to reconstruct a value.
 //!
-//! A value is split into `k` data shards, which define a polynomial of degree `k - 1` through its values at `0..k`.
-//! Disk `n` stores the polynomial's value at `n`, so the first `k` disks hold the data itself and the rest hold parity.
+//! A value is split into `k` data shards. These are treated as the values of a polynomial of degree `k - 1` at the
+//! points `0..k`. Disk `n` stores the polynomial's value at point `n`, so the first `k` disks hold the data itself and
+//! the rest hold parity.
 
 use sim_protocol_parts::prelude::*;
 

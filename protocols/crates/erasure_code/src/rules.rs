@@ -9,8 +9,8 @@ use super::config::{Config, QuorumSizes};
 use super::flaw::Flaw;
 use super::{Cx, Object, Record, Shard, StorageNode, Version};
 
-/// Returns the quorum sizes. A write quorum is at least the number of data shards and more than half of the disks, so
-/// any two overlap.
+/// Returns the quorum sizes. A write quorum contains at least as many disks as there are data shards. It also contains
+/// more than half of the disks, so that any two write quorums overlap.
 pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> QuorumSizes {
     let quorums = config.quorums(disks);
     match flaw {
@@ -29,7 +29,8 @@ impl StorageNode {
         self.flaw != Some(Flaw::ReturnsUnfinished)
     }
 
-    /// Returns a disk's shard of exactly this version. Mixing versions would decode to a value that was never written.
+    /// Returns the object's shard for exactly this version. Decoding shards from different versions together would
+    /// produce a value that was never written.
     pub(super) fn shard_of<'a>(&self, object: &'a Object, version: Version) -> Option<&'a Shard> {
         let shard = object.shards.get(&version);
         if self.flaw == Some(Flaw::MixesVersions) { object.shards.values().last() } else { shard }
@@ -55,8 +56,8 @@ impl StorageNode {
         is_new
     }
 
-    /// Returns whether this node rebuilds missing shards. It must, because each missing shard reduces the number of
-    /// failures that an object can survive.
+    /// Returns whether this node rebuilds missing shards. Rebuilding is necessary because each missing shard reduces
+    /// the number of failures that an object can survive.
     pub(super) fn heals(&self) -> bool {
         self.flaw != Some(Flaw::NeverHeals)
     }

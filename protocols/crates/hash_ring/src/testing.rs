@@ -17,7 +17,7 @@ fn of_members(number: u64, members: &[u32]) -> Ring {
     Ring { number, members, places: Config::default().places }
 }
 
-/// Builds a change from a ring of n1 and n2 to a ring of `members`.
+/// Builds a membership change in which the old ring consists of n1 and n2, and the new ring consists of `members`.
 pub(super) fn ring<const N: usize>(number: u64, members: [u32; N]) -> RingChange {
     RingChange { before: of_members(number - 1, &[1, 2]), now: of_members(number, &members) }
 }

@@ -127,7 +127,7 @@ impl Invariant<Kademlia> for DeadContactReplacement {
         });
         let pings = step.messages().any(|message| *message == Message::Ping);
         match timer.and_then(|index| Some((index, of(index).waiting?.0, of(index).contacts[0]))) {
-            // A node with the `JoinsHalfway` flaw also pings its bootstrap node.
+            // Allow the extra ping that a node with the `JoinsHalfway` flaw sends to its bootstrap node.
             None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
             Some((index, newcomer, first))
                 if pings
@@ -147,12 +147,13 @@ impl Invariant<Kademlia> for DeadContactReplacement {
 /// `lookups_are_served`: a node answers a lookup with its k closest live contacts, and adds the
 /// sender to its bucket if there is room.
 ///
-/// The reply excludes the sender. The sender then becomes the most recently seen contact in its bucket, unless that
-/// bucket is full of live contacts and the node knows `k` closer ones (Maymounkov and Mazières 2002, §2.2 to §2.4).
+/// The reply must not list the sender. Afterwards, the sender must be the most recently seen contact in its bucket. The
+/// exception is when that bucket is full of live contacts and the node already knows `k` closer contacts (Maymounkov
+/// and Mazières 2002, §2.2 to §2.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct CorrectLookupReplies {
-    /// For each node, the target of each of its lookups. The target is `None` if it is ambiguous, because a node whose
-    /// clock had stopped reused the lookup's ID.
+    /// For each node, maps a lookup's ID to its target. A node whose clock has stopped can reuse a lookup ID. The
+    /// target is then ambiguous, and is recorded as `None`.
     targets: Vec<SortedMap<OperationId, Option<Id>>>,
 }
 
@@ -315,7 +316,7 @@ struct ReplicaTracker {
 }
 
 impl ReplicaTracker {
-    /// Records a step, and returns whether its node has just started.
+    /// Records a step. Returns `true` if the node that took the step has just started.
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> bool {
         let Some(node) = step.state else { return false };
         if let Some(document) = node.new_replica {
@@ -336,7 +337,7 @@ impl ReplicaTracker {
         self.replicas.get(&document).is_some_and(|nodes| !nodes.is_empty())
     }
 
-    /// Returns one of the `k` closest nodes that has no replica of `document`, if any.
+    /// Looks among the `k` nodes closest to `document` for a node that has no replica of it.
     fn lacking(&self, document: Document, k: usize) -> Option<NodeId> {
         let key = Id::from(document);
         let mut nodes: Vec<(u64, NodeId)> = (0..)

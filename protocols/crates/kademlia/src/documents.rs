@@ -95,8 +95,8 @@ impl Kademlia {
         }
     }
 
-    /// Sends a newly discovered node every document for which it is among the `k` closest nodes. To avoid duplicates,
-    /// only the node that was previously closest to a document sends it.
+    /// Sends a document to a newly discovered node if that node is among the `k` closest to the document. To avoid
+    /// duplicates, each document is sent only by the node that was previously closest to it.
     pub(super) fn hand_over(&mut self, cx: &mut Cx, newcomer: Contact) {
         for (&document, copy) in &self.copies {
             let key = Id::from(document);
@@ -112,12 +112,14 @@ impl Kademlia {
         }
     }
 
-    /// Caches a document at a peer's request. The peer's lookup found this to be the closest node that had no copy.
+    /// Caches a document at a peer's request. The peer chose this node because it was the closest node in the peer's
+    /// lookup that did not have a copy.
     pub(super) fn on_cache(&mut self, cx: &mut Cx, document: Document) {
         let key = Id::from(document);
         let is_closer = |peer: &&Contact| key.distance(peer.id) < key.distance(self.me.id);
         let closer = self.table.closest(key, self.config.k()).iter().filter(is_closer).count();
-        // Halve the lifetime for each closer node, because a copy far from the key is less useful.
+        // Halve the cache lifetime for each known node that is closer to the key, because a copy far from the key is
+        // less useful.
         let length = self.config.cache.as_nanos() >> closer.min(63);
         let until = cx.now().saturating_add(Duration::from_nanos(length));
         let copy = self.copies.entry(document).or_insert(DocumentCopy::Cached(until));

@@ -10,8 +10,8 @@ use super::wire::Message;
 use super::{Controller, Flaw, Kraft};
 
 impl Controller {
-    /// Called before a change is proposed. A correct controller does nothing here: it must not announce an uncommitted
-    /// change, because it may be deposed and its successor may decide differently.
+    /// Called before a change is proposed. A correct controller does nothing here. It must not announce an uncommitted
+    /// change, because it could lose its leadership and the next controller could decide differently.
     #[track_caller]
     pub(super) fn before_commit(&self, cx: &mut Context<Kraft>, proposed: &PartitionState) {
         if self.config.flaw == Some(Flaw::AnnouncesUncommitted) {
@@ -21,9 +21,9 @@ impl Controller {
 
     /// Returns the out-of-sync replicas that may still be elected leader once the in-sync set becomes `isr` (KIP-966).
     ///
-    /// While that set is smaller than `min_insync_replicas`, nothing is committed, so replicas that leave it still have
-    /// every committed record. Once it is large enough, records are committed without them, and they stop being
-    /// eligible.
+    /// While the in-sync set is smaller than `min_insync_replicas`, nothing is committed, so a replica that leaves the
+    /// set still has every committed record. Once the set is large enough again, new records are committed without that
+    /// replica, so it is no longer eligible.
     pub(super) fn eligible_replicas(&self, isr: &NodeSet) -> NodeSet {
         let PartitionState { state, eligible, .. } = &self.metadata().partition;
         let commits_are_blocked = isr.len() < self.config.min_insync_replicas.get();
@@ -36,8 +36,8 @@ impl Controller {
         left.filter(|_| miss_nothing).collect()
     }
 
-    /// A reassignment finishes when all new replicas are in sync, because any of them may become leader. It does not
-    /// wait for the old replicas, which may be dead.
+    /// Returns whether a reassignment to the replicas in `target` can finish. All new replicas must be in sync, because
+    /// any of them may become leader. The old replicas do not have to be in sync, because they may be dead.
     pub(super) fn may_finish(&self, target: &NodeSet) -> bool {
         let PartitionState { state, replicas, .. } = &self.metadata().partition;
         let are_in_sync = |brokers: &NodeSet| brokers.overlap(&state.isr) == brokers.len();

@@ -21,7 +21,7 @@ pub enum Request {
         /// The maximum time to wait, or `None` to wait forever.
         within: Option<Duration>,
     },
-    /// Releases a lock once. Locks are re-entrant, so each acquisition needs its own release.
+    /// Releases a lock. Locks are re-entrant, so a client must release a lock as many times as it acquired it.
     #[debug("release {key:?}")]
     Release {
         /// The key to unlock.
@@ -59,7 +59,8 @@ pub enum Reply {
     /// The client did not get the lock in time.
     #[debug("timed out")]
     TimedOut,
-    /// The request was refused because the lock's holder is waiting for this client, directly or indirectly.
+    /// The request was refused because it would deadlock: the lock's holder is already waiting for this client,
+    /// directly or indirectly.
     #[debug("deadlock")]
     Deadlock,
     /// The store wrote the key.

@@ -17,8 +17,8 @@ impl Config {
 }
 
 impl Primary {
-    /// Returns whether a commit request has already been decided. A retry must get the same outcome, or it would
-    /// conflict with its own writes.
+    /// Returns whether a commit request has already been decided. A retried request must get the original outcome. If
+    /// it were validated again, the transaction would conflict with its own writes.
     #[track_caller]
     pub(super) fn is_decided(&self, cx: &mut Context<Mvcc>, id: RequestId) -> bool {
         let is_past = self.outcomes.is_past(id);
@@ -28,8 +28,8 @@ impl Primary {
         is_past && !self.config.has_flaw(Flaw::ConflictsWithItself)
     }
 
-    /// Returns the oldest snapshot that a transaction may still read. Open transactions are ordered by client, not by
-    /// age, so all must be considered.
+    /// Returns the oldest snapshot that a transaction may still read. This must look at every open transaction, because
+    /// they are ordered by client rather than by age.
     pub(super) fn oldest_in_use(&self) -> Option<Timestamp> {
         let mut open = self.open().map(|(_, start)| start);
         if !self.config.has_flaw(Flaw::AsksTheFirstReader) { open.min() } else { open.next() }

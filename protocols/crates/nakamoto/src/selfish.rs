@@ -53,7 +53,8 @@ mod tests {
 
     #[test]
     fn a_selfish_miner_publishes_as_few_blocks_as_possible() {
-        // With a lead of one block, the miner publishes it to create a tie, which the next block decides.
+        // With a lead of one block, the miner publishes its withheld block to create a tie. The next block to be mined
+        // breaks the tie.
         let mut node = selfish(1);
         assert_eq!(left(&mut node, BlockId::GENESIS), 0);
         assert_ne!(node.mining_parent(), node.tree.tip());

@@ -5,14 +5,16 @@ use sim_protocol_parts::prelude::*;
 use super::Nakamoto;
 use super::block::{Block, BlockId, Coin};
 
-/// The initial difficulty: the work that 100% of the hash power does in one [`interval`](super::Config::interval).
+/// The initial difficulty. It equals the work that the network's entire hash power performs in one
+/// [`interval`](super::Config::interval).
 pub(super) const INITIAL_DIFFICULTY: u64 = 1_000;
 
 /// The maximum factor by which one adjustment changes the difficulty.
 const MAX_ADJUSTMENT: u128 = 4;
 
 impl Nakamoto {
-    /// Returns whether a block is valid and within this node's size limit. The node must already have seen its parent.
+    /// Returns whether a block is valid and within this node's size limit. The node must already have seen the block's
+    /// parent.
     pub(super) fn accepts(&self, block: &Block) -> bool {
         let header = block.header();
         let coins: Vec<Coin> = block.payments().iter().map(|payment| payment.coin).collect();

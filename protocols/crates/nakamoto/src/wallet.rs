@@ -1,4 +1,4 @@
-//! Payments, from a client's request until the goods are shipped.
+//! Tracks each payment from the client's request until it is confirmed and the payee ships the purchased goods.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,12 +6,13 @@ use super::block::{Coin, Payment};
 use super::wire::{Message, Record, Reply};
 use super::{MiningStrategy, Nakamoto};
 
-/// The payments that a node is waiting to see confirmed, and those for which it has shipped goods as the payee.
+/// Tracks the payments whose confirmation this node is waiting for. Also records the incoming payments for which the
+/// node has already shipped goods.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Wallet {
     /// Client requests whose payments are not confirmed yet.
     waiting: BTreeMap<RequestId, Payment>,
-    /// Payments to this node for which it has not shipped yet.
+    /// Payments to this node for which the goods have not been shipped yet.
     due: BTreeSet<Payment>,
     /// The coins in exchange for which this node has shipped goods.
     shipped: BTreeSet<Coin>,

@@ -38,7 +38,7 @@ impl AcceptanceTracker {
         Self { majority, last: Unordered::default(), by: BTreeMap::new() }
     }
 
-    /// Records the step, and returns the proposal that became chosen in it, if any.
+    /// Records a step. If the step gave a proposal its majority, returns that newly chosen proposal.
     fn newly_chosen(&mut self, step: &Step<'_, Paxos>) -> Option<Proposal> {
         let proposal = accepted(step)?;
         if self.last.insert(step.node, proposal) == Some(proposal) {
@@ -144,13 +144,13 @@ impl Invariant<Paxos> for NoBrokenPromises {
 
 /// `chosen_stays`: once a value is chosen, no other value is proposed in a higher ballot.
 ///
-/// See Paxos Made Simple, P2b. A proposer that breaks this is wrong even if no majority accepts its
+/// See Paxos Made Simple, P2b. Proposing another value is a violation even if no majority goes on to accept that
 /// proposal.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct ChosenValueStability {
     acceptances: AcceptanceTracker,
     proposed: BTreeMap<Ballot, Value>,
-    /// The chosen proposal, in the lowest ballot in which its value was chosen.
+    /// The chosen proposal. If the value was chosen in several ballots, this holds the lowest of them.
     chosen: Option<Proposal>,
 }
 
@@ -315,7 +315,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    /// Runs `check` on a step with the given effects, taken by a node that has accepted `accepted`.
+    /// Builds a step with the given effects and passes it to `check`. `accepted` is the proposal that the node has
+    /// accepted, if any.
     fn observe_step<I: Invariant<Paxos>>(
         check: &mut I,
         node: u32,

@@ -69,7 +69,7 @@ pub struct CheckpointVote {
     pub digest: Digest,
 }
 
-/// A batch with the primary's `PrePrepare`.
+/// A batch of requests, together with the `PrePrepare` vote in which the primary proposed it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 // Traces show only a digest for each vote, so the proposal also prints the batch that the digest stands for.
 #[debug("(view {}, seq {}: {} = {batch:?})", vote.view, vote.sequence, vote.digest)]
@@ -108,9 +108,10 @@ pub struct ViewChange<C> {
 pub struct NewView<C> {
     /// The view that is starting.
     pub view: View,
-    /// The view changes of a quorum.
+    /// The view-change messages from a quorum of replicas.
     pub changes: Vec<Rc<SignedStatement<ViewChange<C>>>>,
-    /// New proposals for the batches that may have been executed, according to `changes`.
+    /// Proposals that carry batches over into the new view. They cover every batch that, according to `changes`, may
+    /// already have been executed.
     pub proposals: Vec<Proposal<C>>,
 }
 

@@ -1,4 +1,4 @@
-//! The exchange, which stores task outputs.
+//! The exchange node, which stores the output of each task.
 
 use sim_protocol_parts::prelude::*;
 

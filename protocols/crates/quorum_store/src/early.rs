@@ -16,7 +16,7 @@ impl DurableProtocol for QuorumStore {
 }
 
 impl QuorumProtocol for QuorumStore {
-    /// The number of a client's request.
+    /// A round is identified by the ID of the client request that it serves.
     type Round = u32;
 
     fn exchange(message: &Message) -> Option<RoundMessageKind<Self::Round>> {

@@ -1,7 +1,7 @@
 //! Tracks the membership configurations in a log.
 //!
-//! The last configuration in the log is in force, committed or not. If it is truncated, the one
-//! before it is in force again (Raft §6, dissertation §4.1).
+//! A node always uses the last configuration in its log, whether or not that entry is committed. If the entry is
+//! truncated, the node falls back to the previous configuration (Raft §6, dissertation §4.1).
 
 use sim_protocol_parts::prelude::*;
 
@@ -36,8 +36,8 @@ impl MembershipHistory {
         &self.in_force(index).1
     }
 
-    /// Iterates over the configurations that could be the latest committed one, given that the commit index is at least
-    /// `committed`.
+    /// Iterates over the configuration in effect at index `committed` and all later configurations. Any of them could
+    /// be the latest committed configuration, because the actual commit index may be higher than `committed`.
     pub(super) fn undecided(&self, committed: Index) -> impl Iterator<Item = &Members> {
         let later = self.later.iter().filter(move |(at, _)| *at > committed);
         std::iter::once(self.at(committed)).chain(later.map(|(_, members)| members)).map(Rc::as_ref)
@@ -63,7 +63,8 @@ impl MembershipHistory {
         known.unwrap_or(&self.first)
     }
 
-    /// Replaces all configurations up to `upto` with the one from a snapshot.
+    /// Discards the configurations at or before index `upto`, and replaces them with `first`, which comes from a
+    /// snapshot.
     pub(super) fn begin_with(&mut self, first: (Index, Rc<Members>), upto: Index) {
         self.first = first;
         self.later.retain(|(index, _)| *index > upto);

@@ -38,7 +38,8 @@ pub const FLAWS: &[&str] = &[
 /// Looks up one of Raft's coverage points by name.
 ///
 /// # Panics
-/// If there is none. In a constant, that is a compile error.
+///
+/// Panics if no coverage point has this name. In a const context, the panic becomes a compile error.
 #[must_use]
 pub const fn point(name: &str) -> Point {
     let mut rest = POINTS;
@@ -53,7 +54,8 @@ pub const fn point(name: &str) -> Point {
     panic!("Raft has no coverage point of this name")
 }
 
-/// Lists the given coverage points, followed by those of an embedded Raft.
+/// Expands to a slice that contains the given coverage points, followed by the coverage points of an embedded Raft
+/// node.
 #[macro_export]
 macro_rules! with_raft_points {
     ($($point:expr),* $(,)?) => {
@@ -73,7 +75,8 @@ macro_rules! with_raft_points {
     };
 }
 
-/// Lists the given properties, followed by the invariants of an embedded Raft that replicates `$machine`.
+/// Expands to a slice that contains the given properties, followed by the invariants of an embedded Raft node.
+/// `$machine` is the state machine that Raft replicates.
 #[macro_export]
 macro_rules! with_raft_invariants {
     (@ $machine:ty; $($property:expr),*; $($invariant:ident),*) => {
@@ -82,8 +85,8 @@ macro_rules! with_raft_invariants {
             $(::sim_core::subject::Property::invariant::<
                 ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::$invariant, false>,
             >(),)*
-            // Unlike the invariants above, this one inspects the messages of every step, so it keeps message copying
-            // enabled.
+            // Unlike the invariants above, this invariant inspects the messages of every step, so those messages still
+            // have to be copied for it.
             ::sim_core::subject::Property::invariant::<
                 ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::NoStaleTermReplies>,
             >(),

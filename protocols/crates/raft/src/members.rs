@@ -8,8 +8,8 @@ use super::config::{Config, InitialRole};
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Members {
     voters: NodeSet,
-    /// In a joint configuration, the old voters: a decision needs a majority of both sets (joint
-    /// consensus, Raft §6). Otherwise empty.
+    /// The old voters if this is a joint configuration, and empty otherwise. In a joint configuration, a decision needs
+    /// a majority of both the old and the new voters (joint consensus, Raft §6).
     outgoing: NodeSet,
     /// The members that receive entries, but have no vote (dissertation §4.2.1).
     learners: NodeSet,
@@ -70,7 +70,8 @@ impl Members {
         Self { outgoing: self.voters.clone(), ..new }
     }
 
-    /// Returns the configuration that follows a joint one, in which only the new voters remain.
+    /// Returns the configuration that replaces this joint configuration once the transition is complete. Only the new
+    /// voters keep their votes.
     #[must_use]
     pub fn settled(&self) -> Self {
         Self { outgoing: NodeSet::new(), ..self.clone() }
@@ -88,7 +89,7 @@ impl Members {
         &self.voters
     }
 
-    /// The members that receive entries, but have no vote.
+    /// Returns the members that receive entries but cannot vote.
     #[must_use]
     pub const fn learners(&self) -> &NodeSet {
         &self.learners
@@ -100,7 +101,7 @@ impl Members {
         !self.outgoing.is_empty()
     }
 
-    /// Whether a node has a vote.
+    /// Returns whether `node` is a voter.
     #[must_use]
     pub fn has_voter(&self, node: NodeId) -> bool {
         self.voters.contains(node) || self.outgoing.contains(node)
@@ -112,8 +113,8 @@ impl Members {
         self.sets().all(|set| set.overlap(nodes) >= majority(set.len()))
     }
 
-    /// Returns the highest value, such as a match index, that a quorum has reached, or `None` if it does not exceed
-    /// `known`. A joint configuration needs a majority of both voter sets.
+    /// Returns the highest value, such as a match index, that a quorum has reached. Returns `None` if that value does
+    /// not exceed `known`. In a joint configuration, a quorum needs a majority of both voter sets.
     pub fn reached_beyond<T: Ord + Copy>(
         &self,
         known: T,
@@ -129,8 +130,9 @@ impl Members {
                     count += 1;
                     least = Some(least.map_or(mark, |least| mark.min(least)));
                 }
-                // `count` voters have a value of at least `least`. If they are a majority, `least` has been reached,
-                // and if they are more than a bare majority, a higher value may have been too.
+                // `count` voters have a value of `least` or higher. If they form a majority, a quorum has reached
+                // `least`. If they are more than a bare majority, keep searching, because a quorum may also have
+                // reached a higher value.
                 match least {
                     Some(mark) if count > enough => (reached, last) = (least, mark),
                     Some(_) if count == enough => return least,
@@ -142,7 +144,7 @@ impl Members {
         if self.is_joint() { Some(reached(&self.outgoing)?.min(mark)) } else { Some(mark) }
     }
 
-    /// Whether a node is a member, with or without a vote.
+    /// Returns whether `node` is a member, either as a voter or as a learner.
     #[must_use]
     pub fn has(&self, node: NodeId) -> bool {
         self.has_voter(node) || self.learners.contains(node)
@@ -173,7 +175,7 @@ impl Members {
         last(&self.voters).max(last(&self.outgoing)).max(last(&self.learners))
     }
 
-    /// Iterates over the voter sets that each need a majority.
+    /// Iterates over the voter sets. A quorum must include a majority of each set.
     fn sets(&self) -> impl Iterator<Item = &NodeSet> {
         let outgoing = self.is_joint().then_some(&self.outgoing);
         std::iter::once(&self.voters).chain(outgoing)

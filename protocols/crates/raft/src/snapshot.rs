@@ -9,7 +9,7 @@ use super::log::{EntryId, Index, Log, Term};
 use super::members::Members;
 use super::wire::{Message, Record, Timer};
 
-/// The state produced by a prefix of the log, which can replace that prefix.
+/// The state that results from applying a prefix of the log. A node that has the snapshot can discard that prefix.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("snapshot up to {last}")]
 pub struct Snapshot<M: Machine> {
@@ -20,8 +20,8 @@ pub struct Snapshot<M: Machine> {
     /// The configuration in force at `last`, with the index at which it took effect.
     members: (Index, Rc<Members>),
     machine: M,
-    /// The client sessions: without them, a retry of a request in the prefix would be applied again
-    /// (dissertation §6.3).
+    /// The client sessions. Without them, a request that the snapshot already includes would be applied again if the
+    /// client retried it (dissertation §6.3).
     sessions: Sessions<M::Output>,
 }
 
@@ -51,8 +51,8 @@ impl<M: Machine> Snapshot<M> {
 
 /// Taking and restoring snapshots.
 impl<M: Machine> Raft<M> {
-    /// Schedules a snapshot if enough entries have been applied since the last one. It is taken in a separate step, so
-    /// that it does not delay replies.
+    /// Schedules a snapshot if enough entries have been applied since the previous snapshot. The snapshot is taken in a
+    /// separate step so that it does not delay replies.
     pub(super) fn plan_snapshot(&self, cx: &mut Context<Self>) {
         let due = self.config.snapshot_after.is_some_and(|after| {
             let taken = self.snapshot.as_ref().map_or(Index(0), |snapshot| snapshot.last.index);
@@ -199,7 +199,8 @@ mod tests {
         node.apply_committed(&mut cx());
     }
 
-    /// Delivers the snapshot of `from` to `node`, and returns the effects that follow the election timer's reset.
+    /// Delivers the snapshot of node `from` to `node`. Returns the resulting effects, except for the first, which only
+    /// resets the election timer.
     fn receive_snapshot(node: &mut Raft<Kv>, from: &Raft<Kv>) -> Vec<String> {
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), from.install_snapshot());
@@ -257,7 +258,7 @@ mod tests {
         assert_eq!(cx.effects()[0], "reached restarted_from_snapshot");
     }
 
-    /// A leader of term 1 that has discarded its first two entries.
+    /// Creates a leader in term 1 that has discarded its first two log entries.
     fn compacted() -> Raft<Kv> {
         let mut node = with(2, 2);
         take_snapshot(&mut node);

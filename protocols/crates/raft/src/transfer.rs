@@ -38,7 +38,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Tells the successor to start an election, if its log is complete.
+    /// Tells the successor to start an election, provided that its log has caught up with the leader's.
     pub(super) fn hand_over(&mut self, cx: &mut Context<Self>) {
         let last = self.log.last().index;
         let Role::Leader(leadership) = &self.role else { return };
@@ -56,7 +56,8 @@ impl<M: Machine> Raft<M> {
 
     /// Aborts a transfer that took too long, and continues as leader.
     pub(super) fn abort_transfer(&mut self, cx: &mut Context<Self>) {
-        // A deposed leader remembers the transfer until it learns who won the election.
+        // Abort only if this node is still the leader. A deposed leader keeps its record of the transfer until it
+        // learns who won the election.
         if self.is_leader() && self.handover.take().is_some() {
             cx.reached("transfer_aborted");
         }

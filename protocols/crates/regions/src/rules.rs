@@ -13,8 +13,8 @@ use super::{
     Transaction, Version,
 };
 
-/// Returns the placement used to count replicas. It must match the real one, because a write that is stored twice in
-/// the same region is still lost with that region.
+/// Returns the assignment of nodes to regions that is used when counting replicas. It must match the actual assignment,
+/// because a write that is stored twice in the same region is still lost if that region fails.
 pub(super) fn placement(
     true_placement: &RegionMap,
     me: NodeId,
@@ -34,8 +34,8 @@ impl Server {
         self.flaw == Some(flaw)
     }
 
-    /// Returns the shard that owns `key`: the last shard of its region that starts at or before it. Earlier shards gave
-    /// up the row when they were split.
+    /// Returns the shard that owns `key`. Among the shards in the key's region, this is the last one that starts at or
+    /// before `key`. Earlier shards stopped owning the row when they were split.
     pub(super) fn shard(&self, key: Key) -> ShardId {
         let first = ShardId(self.placement.home_region(ShardId(key.0)));
         let shards = self.replicas.range(first..=ShardId(key.0)).rev().map(|(shard, _)| *shard);
@@ -90,14 +90,14 @@ pub(super) fn inherited_state(mut rows: ShardState, flaw: Option<Flaw>) -> Shard
 
 /// Rules for leases.
 impl Server {
-    /// Returns whether the leaseholder and `followers` other replicas form a majority, which rules out any other
-    /// leaseholder.
+    /// Returns whether the leaseholder, together with the given number of followers, forms a majority. If so, no other
+    /// node can hold the lease.
     pub(super) fn has_quorum(&self, shard: ShardId, followers: usize) -> bool {
         followers + 1 >= self.majority(shard) || self.has_flaw(Flaw::ReadsWithoutLease)
     }
 
-    /// Returns the start of a lease, which is the time of the request. The replica may have started its own timer that
-    /// early, however late its reply arrives.
+    /// Returns the time at which a lease starts, which is when it was requested. The replica that granted the lease may
+    /// have started its own timer that early, no matter how late its reply arrives.
     pub(super) fn lease_start(&self, cx: &Cx, asked: Time) -> Time {
         if !self.has_flaw(Flaw::LeaseFromAnswer) { asked } else { cx.now() }
     }
@@ -108,8 +108,8 @@ impl Server {
         replica.rows.version.epoch == replica.accepted || self.has_flaw(Flaw::ReadsAtOnce)
     }
 
-    /// Returns the epoch for a new claim. It is unique to this node and higher than any the node has seen, so replicas
-    /// can tell the new leaseholder from older ones.
+    /// Returns the epoch that this node uses for its next attempt to claim the lease. The epoch is unique to this node
+    /// and higher than any it has seen, so replicas can distinguish the new leaseholder from earlier leaseholders.
     pub(super) fn next_epoch(&self, shard: ShardId) -> Epoch {
         let replica = &self.replicas[&shard];
         let latest = replica.promised.max(replica.highest_epoch);
@@ -159,8 +159,8 @@ impl Server {
         self.has_flaw(Flaw::TrustsWallClocks).then(|| cx.wall())
     }
 
-    /// Returns the version that a replica needs in order to serve a client: at least what the client has written or
-    /// read.
+    /// Returns the version that a replica must have reached before it serves a client. That version must include
+    /// everything that the client has written or read.
     pub(super) fn required_version(&self, seen: Version) -> Version {
         if !self.has_flaw(Flaw::ForgetsSessions) { seen } else { Version::default() }
     }
@@ -187,7 +187,8 @@ impl Server {
 
 /// Rules for transactions.
 impl Server {
-    /// Returns whether a transaction has finished. A delayed duplicate must not restart it and overwrite later values.
+    /// Returns whether a transaction has finished. A delayed duplicate message must not restart a finished transaction,
+    /// because that could overwrite newer values.
     pub(super) fn is_over(&self, shard: ShardId, txn: &Transaction) -> bool {
         let is_over = self.replicas[&shard].rows.outcomes.contains_key(txn);
         is_over && !self.has_flaw(Flaw::RepeatsTransactions)

@@ -13,7 +13,8 @@ impl Broker {
         self.fetch(cx);
     }
 
-    /// Requests more records from the leader, which also acknowledges those already stored.
+    /// Requests more records from the leader. The request also acknowledges the records that this follower has already
+    /// stored.
     pub(super) fn fetch(&self, cx: &mut Context<ReplicatedLog>) {
         let Some(leader) = self.state.leader.filter(|leader| *leader != self.me) else { return };
         cx.send(leader, Message::Fetch { epoch: self.state.epoch, end: self.log.end() });
@@ -42,8 +43,8 @@ impl Broker {
         self.fetch(cx);
     }
 
-    /// Truncates the log to the end of the latest epoch that it shares with the leader (KIP-101). If the logs still
-    /// differ, the next fetch reveals that (KIP-279).
+    /// Truncates the log to the end of the latest epoch that it shares with the leader's log (KIP-101). If the two logs
+    /// still differ, the next fetch detects the remaining divergence (KIP-279).
     pub(super) fn on_diverged(
         &mut self,
         cx: &mut Context<ReplicatedLog>,
@@ -86,7 +87,7 @@ mod tests {
     use super::super::testing::{Node, end, node, record, registered};
     use super::*;
 
-    /// A broker that follows n1 in epoch 1, and has fetched two records, of which one is committed.
+    /// Creates a broker that follows n1 in epoch 1. It has fetched two records, and only the first is committed.
     fn follower(flaw: Option<Flaw>) -> Node {
         let mut node = node(2, flaw);
         node.deliver_message(0, Message::LeaderAndIsr(registered(1, 1, &[1, 2, 3])));

@@ -46,8 +46,8 @@ impl Subject for ReplicatedLogSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// Progress needs `min_insync_replicas` brokers. The controller is not counted, because a leader needs it only to
-    /// change the set of in-sync replicas.
+    /// Returns the number of brokers needed to make progress, which is `min_insync_replicas`. The controller is not
+    /// counted, because a leader needs it only to change the set of in-sync replicas.
     fn quorum(cluster: &Cluster<Config>) -> usize {
         let last = NodeId(cluster.size() - 1);
         cluster.config(last).min_insync_replicas.get()

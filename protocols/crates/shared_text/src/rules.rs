@@ -43,19 +43,20 @@ impl<C: NodeConfig> SharedText<C> {
         self.on_edits(cx, edits);
     }
 
-    /// Returns the author's version vector entry after a duplicate edit arrives. A duplicate must leave it unchanged.
+    /// Returns the new version vector entry for an edit's author when the edit arrives a second time. A duplicate must
+    /// leave the entry unchanged.
     pub(super) fn version_after_duplicate(&self, known: u32) -> u32 {
         if self.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
     }
 
-    /// Returns whether `number` is the next edit from its node. Edits must be applied in order, because a skipped edit
-    /// would never be resent.
+    /// Returns whether `number` is the next sequence number expected from the edit's author. Edits must be applied in
+    /// order, because a skipped edit would never be resent.
     pub(super) fn is_next(&self, number: u32, known: u32) -> bool {
         number == known + 1 || self.flaw == Some(Flaw::TakesTheLatest)
     }
 
-    /// Applies `edit` to the text if all letters that it refers to are known, and returns whether it did. The check is
-    /// needed because a deletion can arrive before its letter.
+    /// Applies `edit` to the text if this node knows all the letters that the edit refers to. Returns whether the edit
+    /// was applied. The check is needed because a deletion can arrive before the letter that it deletes.
     pub(super) fn change(&mut self, edit: &Edit) -> bool {
         if self.knows_letters_of(edit) {
             self.text.change(edit);
@@ -73,11 +74,12 @@ impl<C: NodeConfig> SharedText<C> {
     }
 }
 
-/// Returns an empty Logoot index if `flaw` orders letters by position identifiers. A correct node gets `None` and
-/// orders letters by the tree, which keeps each word together in a subtree.
+/// Returns an empty Logoot index if `flaw` is one of the bugs that order letters by position identifiers (paths), and
+/// `None` otherwise. A correct node instead arranges the letters in a tree, which keeps each word together in a
+/// subtree.
 ///
-/// With Logoot's paths, words typed at the same position interleave. If the paths omit node IDs, two letters can also
-/// share a path.
+/// With Logoot's paths, the letters of words typed concurrently at the same position can interleave. If the paths omit
+/// node IDs, two letters can also end up with the same path.
 pub(super) fn paths(flaw: Option<Flaw>) -> Option<LogootPositions> {
     if !matches!(flaw, Some(Flaw::PositionPaths | Flaw::NoSiteInPath)) {
         return None;
@@ -97,7 +99,8 @@ impl Text {
         }
     }
 
-    /// Returns a new letter's parent, which is one of its two neighbours, and the side on which it is attached.
+    /// Chooses where a new letter is attached in the tree. Returns its parent, which is one of its two neighbours in
+    /// the text, and the side of the parent on which it goes.
     pub(super) fn parent(
         &self,
         after: EditId,

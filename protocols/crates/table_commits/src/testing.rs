@@ -1,4 +1,4 @@
-//! Helpers for the tests of the table.
+//! Helpers for testing the table commit protocol.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
@@ -12,7 +12,8 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// Returns attempt `number` of the first query engine (node 2) to execute the first client request.
+/// Returns the ID of an attempt by the first query engine (node 2) to execute the first client request. `number` is the
+/// attempt number.
 pub(super) const fn attempt(number: u64) -> AttemptId {
     AttemptId { id: request(1), by: NodeId(2), number }
 }

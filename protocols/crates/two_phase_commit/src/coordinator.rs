@@ -12,8 +12,8 @@ use super::{Config, TwoPhaseCommit};
 pub struct Coordinator {
     config: Config,
     pub(super) flaw: Option<Flaw>,
-    /// Undecided transactions, and commits that are not fully acknowledged. Any other transaction has either aborted or
-    /// committed at all participants.
+    /// The transactions that are still undecided, or whose commit some participant has not yet acknowledged. A
+    /// transaction that is not listed here has either been aborted, or been committed by every participant.
     pub(super) transactions: SortedMap<RequestId, TransactionPhase>,
     /// The last reply to each client, for answering retries.
     answers: Sessions<Outcome>,
@@ -56,7 +56,7 @@ impl Coordinator {
         }
     }
 
-    /// Handles a participant's vote. A repeated yes vote is a query for the decision.
+    /// Handles a participant's vote. A participant also resends its yes vote as a way to ask for the decision.
     pub(super) fn on_vote(
         &mut self,
         cx: &mut Context<TwoPhaseCommit>,
@@ -86,7 +86,7 @@ impl Coordinator {
         self.decide(cx, id, self.outcome_without_vote());
     }
 
-    /// Logs the decision, which makes it final, and begins the second phase.
+    /// Makes the decision final by writing it to the log, and then begins the second phase.
     fn decide(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId, outcome: Outcome) {
         let Some(TransactionPhase::Voting { participants, .. }) = self.transactions.remove(&id)
         else {
@@ -114,7 +114,8 @@ impl Coordinator {
         self.log(cx, outcome, Record::Decided { id, outcome, participants });
     }
 
-    /// Answers a query about an unknown transaction with an abort, and ensures that it can never commit.
+    /// Handles a query about a transaction that the coordinator has no record of. Replies that the transaction was
+    /// aborted, and ensures that it can never commit later.
     fn presume_abort(&mut self, cx: &mut Context<TwoPhaseCommit>, from: NodeId, id: RequestId) {
         cx.reached("abort_presumed");
         let outcome = Outcome::Aborted;
@@ -168,7 +169,8 @@ impl Coordinator {
         }
     }
 
-    /// Resumes commits after a restart. Undecided transactions are forgotten.
+    /// Resends unacknowledged commit decisions after a restart. Transactions that were undecided before the restart are
+    /// forgotten.
     pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommit>) {
         for &id in self.transactions.keys() {
             cx.reached("commit_resumed");

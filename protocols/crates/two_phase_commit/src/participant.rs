@@ -11,8 +11,8 @@ use super::{COORDINATOR, Config, TwoPhaseCommit};
 pub struct Participant {
     config: Config,
     pub(super) flaw: Option<Flaw>,
-    /// The transactions on which this participant voted yes and awaits the decision. It must be ready for either
-    /// outcome.
+    /// The transactions for which this participant has voted yes but has not yet received the decision. The participant
+    /// must remain able to either commit or abort them.
     pub(super) in_doubt: BTreeSet<RequestId>,
     /// The outcomes of finished transactions.
     pub(super) settled: BTreeMap<RequestId, Outcome>,
@@ -23,7 +23,7 @@ impl Participant {
         Self { config, flaw, in_doubt: BTreeSet::new(), settled: BTreeMap::new() }
     }
 
-    /// Returns the transactions on which this participant voted yes and awaits the decision.
+    /// Returns the transactions for which this participant has voted yes but has not yet received the decision.
     #[must_use]
     pub const fn in_doubt(&self) -> &BTreeSet<RequestId> {
         &self.in_doubt
@@ -37,8 +37,8 @@ impl Participant {
     /// Votes on a transaction. A participant never changes its vote.
     pub(super) fn on_prepare(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         match self.settled.get(&id) {
-            // A delayed duplicate. After a commit it needs no reply, because the coordinator must have received the yes
-            // vote.
+            // The transaction has already finished, so this request is a delayed duplicate. If the transaction
+            // committed, no reply is needed, because the coordinator must have received our yes vote.
             Some(outcome) => {
                 cx.reached("asked_again");
                 if *outcome == Outcome::Aborted {
@@ -60,7 +60,8 @@ impl Participant {
         self.vote_yes(cx, id);
     }
 
-    /// Votes yes, and sets a timer to ask for the decision by voting again.
+    /// Votes yes and sets a timer. If no decision arrives before the timer fires, the participant asks for the decision
+    /// by resending its vote.
     pub(super) fn vote_yes(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.send(COORDINATOR, Message::Vote { id, yes: true });
         cx.set_timer(Timer::Doubt(id), self.config.retry);
@@ -82,8 +83,8 @@ impl Participant {
         if !self.settled.contains_key(&id) {
             cx.cancel_timer(Timer::Doubt(id));
             self.settle(cx, id, outcome);
-            // An abort needs no flush: if a crash loses it, the participant is in doubt again, and
-            // gets the same answer.
+            // Only a commit has to be flushed. If a crash loses the record of an abort, the participant asks the
+            // coordinator again and receives the same decision.
             if outcome == Outcome::Committed {
                 cx.flush();
             }
@@ -111,7 +112,7 @@ impl Participant {
         }
     }
 
-    /// Asks for the decision on each transaction that is in doubt after a restart.
+    /// Called after a restart. Asks the coordinator for the outcome of every transaction that is still in doubt.
     pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommit>) {
         for &id in &self.in_doubt {
             cx.reached("still_in_doubt");

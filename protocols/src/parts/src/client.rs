@@ -40,9 +40,10 @@ impl<P: Protocol<Request = C, Reply: PartialEq>, C: ReadWriteRequest> Session<P,
 
 /// A client that sends each write to a single node.
 ///
-/// Reads are retried on the next node. Writes are retried on the same node, because only that node knows whether it
-/// executed the write, and with which version. Another node would execute it again and overwrite newer writes by other
-/// clients. A refused request is not retried, and the next request goes to another node.
+/// Reads are retried on the next node. Writes are retried on the same node, because only that node knows whether it has
+/// executed the write and which version it assigned. A different node would execute the write again, overwriting newer
+/// writes by other clients. If a node refuses a request, the client does not retry that request, and sends its next
+/// request to another node.
 #[derive(Clone, Hash, Debug)]
 pub struct StickyClient<C, S = ()> {
     /// The node that gets the next request.
@@ -98,7 +99,8 @@ impl<P: Protocol, C: ReadWriteRequest, S: Session<P, C>> Client<P> for StickyCli
         cx.complete(match answer {
             Answer::Reply(reply) => Outcome::Ok(self.session.hear(&command, reply)),
             Answer::Redirect(_) => {
-                // The node did not execute the request, and may be about to leave the cluster.
+                // The node did not execute the request. Send the next request to another node, because this one may be
+                // about to leave the cluster.
                 self.target = NodeId((self.target.0 + 1) % cx.setup().nodes);
                 Outcome::Refused
             }

@@ -1,4 +1,5 @@
-//! A key-value store. The built-in consensus protocols replicate it, and their histories are checked against it.
+//! A key-value store. It is both the state machine that the built-in consensus protocols replicate and the model
+//! against which their histories are checked.
 //!
 //! Reads are commands too. Each protocol decides whether they may bypass the log.
 
@@ -14,7 +15,7 @@ use sim_core::history::{Access, GenericOperation, Value};
 use crate::client::ReadWriteRequest;
 use crate::operations::below;
 
-/// A key. Printed `x`, `y`, `z`, then `k3`, `k4` and so on.
+/// A key in the store. The first three keys are displayed as `x`, `y` and `z`, and the rest as `k3`, `k4` and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u32);
 
@@ -98,8 +99,8 @@ pub const fn linearizability<S: Subject>(
 }
 
 impl Kv {
-    /// Creates the [`linearizable`] checker for this store. Not being generic, it is compiled only once for all
-    /// protocols.
+    /// Creates the [`linearizable`] checker for this store. This function is not generic, so the checker is compiled
+    /// once instead of once per protocol.
     #[must_use]
     pub fn linearizable() -> Box<dyn HistoryChecker<Command, Output>> {
         linearizable::<Self>()
@@ -205,7 +206,8 @@ impl Command {
 /// value.
 ///
 /// # Panics
-/// If there is no such operation.
+///
+/// Panics if `operation` is out of range.
 #[must_use]
 pub fn draw(
     operation: usize,
@@ -227,7 +229,8 @@ pub fn draw(
     }
 }
 
-/// Returns a unique value that identifies the request that writes it, such as `3000017` for `c3#17`.
+/// Returns the value that a request writes. It is derived from the request ID, so it is unique. For example, request
+/// `c3#17` writes `3000017`.
 #[must_use]
 pub fn value_of(id: RequestId) -> u64 {
     (u64::from(id.client.0) + 1) * 1_000_000 + u64::from(id.number)
@@ -292,8 +295,8 @@ pub fn parse_value(text: &str) -> Result<u64, String> {
     text.parse().map_err(|_| format!("`{text}` is not a value: write a whole number"))
 }
 
-/// Describes a command and its result, if known, as reads and writes of a register. Deletions have no accesses, because
-/// [`Access`] cannot express them.
+/// Describes a command and its result, if known, as reads and writes of a register. No reads or writes are listed for a
+/// deletion, because [`Access`] cannot represent it.
 #[must_use]
 pub fn reading(command: &Command, output: Option<&Output>) -> GenericOperation {
     let object = Value::Name(format!("{:?}", command.key()));

@@ -8,8 +8,8 @@ use super::verdict::Explanation;
 use super::{Call, CallResult, Outcome, RecordedHistory};
 
 impl Explanation {
-    /// Explains a linearizability violation on one object. `proof` is a self-contained set of calls that proves it, if
-    /// one is known.
+    /// Explains a linearizability violation on one object. If present, `proof` lists a subset of the calls that is
+    /// enough to demonstrate the violation.
     pub(crate) fn of_object(
         history: &RecordedHistory,
         (model, name): (Model, Symbol),
@@ -35,7 +35,7 @@ impl Explanation {
         history.explanation("these operations fit in no order", name, indexes, stuck, because)
     }
 
-    /// Explains a read of a value that was never written, or only by a failed operation.
+    /// Explains a read that returned a value which was either never written, or written only by a failed operation.
     pub(crate) fn of_garbage(history: &RecordedHistory, index: usize, value: Symbol) -> Self {
         let call = &history.calls[index];
         let object = history.decode_single(call).map_or(Symbol::NIL, |single| single.object);
@@ -70,7 +70,7 @@ impl Explanation {
         history.explanation(anomaly, object, indexes, stuck, because)
     }
 
-    /// Explains a read of a set that lacks a previously added element.
+    /// Explains a violation in which a read of a set is missing an element that was added earlier.
     pub(crate) fn of_missing(history: &RecordedHistory, read: usize, add: usize) -> Self {
         let indexes = vec![add, read];
         let [added, found] = [add, read].map(|index| &history.calls[index]);
@@ -107,13 +107,13 @@ impl RecordedHistory {
         }
     }
 
-    /// Formats the location of a call's completion.
+    /// Formats the position in the history file at which the call returned.
     fn returned_at(&self, call: &Call) -> String {
         self.location(call.last_line())
     }
 
-    /// Describes the states that the object could have been in. For a long state, describes only how it differs from
-    /// the call's result.
+    /// Describes the states that the object could have been in. If a state is too long to print, describes only how it
+    /// differs from the call's result.
     fn possible_states(
         &self,
         call: &Call,
@@ -166,7 +166,8 @@ fn clipped(state: &str) -> String {
     format!("{}…", state.chars().take(LONG).collect::<String>())
 }
 
-/// Describes one element by which a set differs from what was read, or returns `None` if they are equal.
+/// Compares the elements that a read returned (`found`) with the set in `state`, and describes one missing or extra
+/// element. Returns `None` if the two are equal.
 fn difference(found: &[String], state: &str) -> Option<String> {
     let inner = state.trim_start_matches(['#', '{', '[']).trim_end_matches(['}', ']']);
     let there: Vec<&str> = inner.split([' ', ',']).filter(|word| !word.is_empty()).collect();

@@ -1,4 +1,5 @@
-//! Converts transactions and register operations for the transaction checker, and runs it.
+//! Converts recorded transactions and register operations to the transaction checker's input format, and runs the
+//! checker.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,7 @@ pub(crate) fn read(
     let emptied = set_initial_values(recorded, initial, &mut history)?;
     let mut accesses: Vec<Access> = Vec::new();
     let mut lists: Vec<u32> = Vec::new();
-    // For each access, the end of its range in `lists`.
+    // For each access, the index in `lists` at which its elements end.
     let mut ends: Vec<usize> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
@@ -57,8 +58,8 @@ pub(crate) fn read(
     Ok(history)
 }
 
-/// Tells the checker the known initial values. Returns the registers that are later cleared or rewritten with their
-/// initial value.
+/// Passes the known initial values to the checker. Returns the registers that the history later clears or sets back to
+/// their initial value.
 fn set_initial_values(
     recorded: &RecordedHistory,
     initial: &InitialValues,

@@ -15,7 +15,8 @@ use crate::calls::system::MEMORY;
 use crate::cpu::PROCESSORS;
 use crate::guest::{GuestOptions, USER};
 
-/// The mount point of the program's folder, so that a run does not depend on the folder's location on the host.
+/// The path at which the guest sees the program's folder. It is fixed so that a run does not depend on where the folder
+/// is on the host.
 pub(crate) const APP: &str = "app";
 
 /// The guest's home and working directory.
@@ -26,23 +27,25 @@ pub(crate) const HOME: &str = "data";
 pub struct HostImage {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
-    /// The program's folder or package on the host; `program` is relative to it. A relative folder stays relative, so
-    /// that a saved failure works in another checkout. Both are empty for an installed program.
+    /// The host path of the program's folder or package. `program` is relative to this path. A relative path is not
+    /// made absolute, so that a saved failure can be replayed in another checkout. Both fields are empty if the program
+    /// is installed on the system.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
-    /// The files and directories in `folder` that are fully visible.
+    /// The files and directories in `folder` that the guest can see in full, regardless of file extension.
     pub(crate) included: Vec<String>,
     /// Other files in `folder` are visible if they have one of these extensions.
     pub(crate) extensions: &'static [&'static str],
 }
 
-/// Returns `path` relative to `directory`, or `None` if it is outside. The result is empty for the directory itself.
+/// Returns `path` relative to `directory`, or `None` if `path` is outside that directory. Returns an empty string if
+/// the two are equal.
 fn below<'a>(directory: &str, path: &'a str) -> Option<&'a str> {
     let rest = path.strip_prefix(directory)?;
     if directory.is_empty() || rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
 }
 
-/// The names in a directory of the host.
+/// Lists the names of the entries in a host directory.
 pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().into_string().ok())
@@ -97,8 +100,8 @@ impl HostImage {
         })
     }
 
-    /// Returns whether an entry in the program's folder appears in listings. Directories without source files are
-    /// hidden, so that creating one such as `results` does not change a run.
+    /// Returns whether an entry in the program's folder appears in directory listings. Directories without source files
+    /// are hidden, so that creating an output directory such as `results` does not change how a run behaves.
     fn is_listed(&self, path: &str) -> bool {
         self.is_included(path)
             || self.is_source(path)

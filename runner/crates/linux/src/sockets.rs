@@ -1,4 +1,4 @@
-//! The sockets of a guest, with the states and errors that Linux gives them.
+//! Simulates a guest's sockets, with the same states and error codes as on Linux.
 //!
 //! TCP and UDP use the node's [`Network`], and connected Unix sockets are pairs of pipes in the [`Machine`]. An
 //! operation that would block fails with `EAGAIN` or `EINPROGRESS`.
@@ -44,7 +44,7 @@ pub(crate) struct Socket {
     pub(crate) peer: Option<SocketAddress>,
     pub(crate) options: SocketOptions,
     state: SocketState,
-    /// The process that created the socket or, for a connected Unix socket, the peer's process.
+    /// The process that created the socket. For a connected Unix socket, this is the process at the other end instead.
     process: Tid,
     /// Whether `connect` has yet to report the result of the handshake.
     is_connecting: bool,
@@ -137,7 +137,8 @@ impl SocketTable {
         self.open.get_mut(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
-    /// Changes a socket's state, and closes the network socket of its previous state.
+    /// Changes a socket's state. If the previous state held a socket in the network stack, that underlying socket is
+    /// closed.
     fn set_state(&mut self, handle: FileHandle, state: SocketState) -> SyscallResult<()> {
         self.handles.extend(state.in_network().map(|socket| (socket, handle)));
         let old = std::mem::replace(&mut self.change(handle)?.state, state);
@@ -177,7 +178,8 @@ impl SocketTable {
             match event {
                 Event::Send(to, packet) => self.outgoing.push((to, packet)),
                 Event::Readable(socket) => self.changed.extend(edge(socket, Readiness::READ)),
-                // Linux only wakes a writer when the buffer had been full, not at each acknowledgement.
+                // Do not force a new edge-triggered notification. Linux wakes a writer only if the send buffer was
+                // full, not on every acknowledgement.
                 Event::Writable(socket) => self.changed.extend(edge(socket, Readiness::NONE)),
                 Event::Gone(_) => {}
             }

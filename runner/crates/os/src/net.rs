@@ -1,11 +1,11 @@
 //! The TCP and UDP stack of a node, and its Unix stream sockets.
 //!
-//! A [`Network`] performs no I/O and never blocks. The front end sets its clock, delivers incoming packets, and fires
-//! its timer. An operation that would block fails with [`Errno::Again`]. After each call, the front end collects the
-//! [`Event`]s: packets to send, and sockets that may have become ready.
+//! A [`Network`] performs no I/O and never blocks. The caller is responsible for setting its clock, delivering incoming
+//! packets and firing its timer. An operation that would block fails with [`Errno::Again`]. After each operation, the
+//! caller collects the resulting [`Event`]s: packets to send, and sockets that may have become ready.
 //!
-//! A socket is identified by a small value that is valid until the socket is closed. Methods panic if given an invalid
-//! one.
+//! A socket is identified by a lightweight handle that is valid until the socket is closed. Methods panic if given an
+//! invalid handle.
 
 mod addresses;
 mod connection;
@@ -65,7 +65,7 @@ pub enum Event {
     Gone(Socket),
 }
 
-/// One node's network stack, which lasts until the node crashes.
+/// The network stack of one node. Its state is lost when the node crashes.
 pub struct Network {
     interface: NetworkInterface,
     nodes: u32,
@@ -122,7 +122,8 @@ impl NetworkInterface {
 
 /// The interface to the simulation.
 impl Network {
-    /// Creates the network stack of node `me` in a cluster of `nodes` nodes. `hosts` lists their names in order.
+    /// Creates the network stack for node `me`. `nodes` is the size of the cluster, and `hosts` lists the host names in
+    /// order of node ID.
     #[must_use]
     pub fn new(me: NodeId, nodes: u32, hosts: &[&str], salt: u64) -> Self {
         Self {
@@ -150,8 +151,8 @@ impl Network {
     /// Enables fast recovery: once a retransmission is acknowledged, all other outstanding segments are resent, much as
     /// on Linux.
     ///
-    /// By default, each lost segment waits for its own timeout. That default is kept so that failures of tokio services
-    /// saved by earlier versions still replay.
+    /// By default, each lost segment is resent only after a separate timeout. This remains the default so that failing
+    /// runs of tokio services can still be replayed if an earlier version of the simulator saved them.
     #[must_use]
     pub const fn with_fast_recovery(mut self) -> Self {
         self.interface.recovers_fast = true;
@@ -184,20 +185,21 @@ impl Network {
         }
     }
 
-    /// Whether a packet from the node to itself is waiting.
+    /// Returns whether a loopback packet is waiting to be delivered.
     #[must_use]
     pub fn has_local_packet(&self) -> bool {
         !self.interface.loopback.is_empty()
     }
 
-    /// Handles the next packet from the node to itself, and returns whether there was one.
+    /// Delivers the next loopback packet. Returns `false` if no packet was waiting.
     pub fn deliver_local_packet(&mut self) -> bool {
         let sent = self.interface.loopback.pop_front();
         sent.map(|(from, packet)| self.on_packet(from, packet)).is_some()
     }
 
-    /// Returns whether a connection has received a packet since the last [`plan_timer`](Self::plan_timer). If so, let
-    /// the program run first, because its reply can carry the acknowledgement.
+    /// Returns whether any connection has received a packet since the last call to [`plan_timer`](Self::plan_timer). If
+    /// so, the caller should run the simulated program before scheduling acknowledgements, because they can be
+    /// piggybacked on the program's replies.
     #[must_use]
     pub const fn has_pending_acks(&self) -> bool {
         !self.pending_acks.is_empty()

@@ -1,5 +1,5 @@
-//! Properties of the internal state that programs publish by sending it to the special node `sim`. They are checked
-//! whenever a node publishes its state.
+//! Checks properties of a program's internal state. A program publishes its state by sending it to the special node
+//! `sim`, and the properties are checked each time it does so.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -13,7 +13,7 @@ use crate::config::Config;
 use crate::node::Node;
 use crate::published::{LEADER, PUBLISHED, PublishedState};
 
-/// Returns the node's name and state, if it published one in this step.
+/// Returns the node's name and state if the node published its state in this step.
 fn published<'a>(step: &Step<'a, Node>) -> Option<(&'a str, &'a PublishedState)> {
     let is_publication =
         |effect: &Effect<Node>| matches!(effect, Effect::Reached { point } if *point == PUBLISHED);
@@ -120,7 +120,7 @@ impl Invariant<Node> for Monotonicity {
 #[derive(Clone, Hash)]
 pub(crate) struct Agreement {
     fields: CheckedFields,
-    /// The first value of each path, and the node that published it.
+    /// For each field path, the first value that was published and the node that published it.
     decided: BTreeMap<String, (Value, String)>,
 }
 
@@ -171,7 +171,8 @@ impl Invariant<Node> for ElectionSafety {
     }
 }
 
-/// Checks that eventually exactly one running node is the leader, and stays so until the run ends.
+/// Checks that eventually exactly one running node is the leader, and that it remains the only leader until the run
+/// ends.
 #[derive(Default)]
 pub(crate) struct StableLeader {
     /// The current leaders, each with its name and the time at which it became leader.
@@ -218,7 +219,7 @@ impl LivenessChecker<Node> for StableLeader {
     }
 }
 
-/// Checks that all running programs eventually publish the same values, and stay equal until the run ends.
+/// Checks that all running programs eventually publish the same values, and that they keep agreeing until the run ends.
 pub(crate) struct ReplicaConvergence {
     fields: CheckedFields,
     /// Each running node's name, with its formatted values or the reason why they are missing.

@@ -1,8 +1,8 @@
 //! The additional per-seed randomisation that `swarm: all` applies on top of the ranges in a [`Swarm`].
 //!
-//! Uniform ranges give every run about the same density of faults, at times unrelated to what the protocol is doing.
-//! Bugs that need several coinciding events are found sooner if some runs have very dense faults, and if faults are
-//! triggered by protocol steps. Each seed makes these choices independently.
+//! Sampling uniformly from the ranges would give every run about the same density of faults, at times unrelated to what
+//! the protocol is doing. Bugs that need several events to coincide are found sooner if some runs have very frequent
+//! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::engine::ProtocolMetadata;
@@ -25,11 +25,11 @@ use crate::swarm_all::{at, percent, weight};
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
 /// length.
 const LENGTHS: [u64; 4] = [100, 50, 50, 25];
-/// The percentages from which a run picks one to scale the configured intervals between faults.
+/// Scale factors, in percent, for the configured intervals between faults. Each run picks from them at random.
 const INTERVALS: [u64; 4] = [100, 100, 30, 10];
-/// The percentages from which a run picks one to scale the configured durations of faults.
+/// Scale factors, in percent, for the configured durations of faults. Each run picks from them at random.
 const DURATIONS: [u64; 4] = [100, 100, 20, 2];
-/// The percentages from which a run picks one to scale the clients' pauses between requests.
+/// Scale factors, in percent, for the time that clients wait between requests. Each run picks from them at random.
 const THINK_TIMES: [u64; 3] = [100, 100, 20];
 
 /// Generates a different mix of fault density, triggered faults and workload for each seed of a `swarm: all` scenario.
@@ -42,20 +42,22 @@ pub(crate) struct RunRandomiser {
     deaths: PermanentFailures,
     /// The number of message types.
     messages: usize,
-    /// The number of message types, including those of any protocols that this one is built on. Their messages can
-    /// trigger a fault when they are sent, but not when they are handled.
+    /// The number of message types, including the message types of embedded protocols. An embedded protocol's message
+    /// can trigger a fault when it is sent, but not when it is handled.
     all_messages: usize,
     /// Triggers for role changes and coverage points, which occur much less often than messages.
     milestones: Vec<Trigger>,
-    /// The index and weight of each operation that may never get a reply. Only runs without liveness checks send them.
+    /// The index and weight of each operation that might never get a reply. Clients send these operations only in runs
+    /// that do not check liveness.
     unanswered: Vec<(usize, u32)>,
     /// Whether a run has something to check besides liveness.
     checks_safety: bool,
     /// Whether a run may be shortened, which is only safe if the scenario schedules nothing for a fixed time.
     may_end_early: bool,
-    /// Whether triggered faults are allowed. They can affect any node, so they are disabled if some nodes are exempt.
+    /// Whether triggered faults are allowed. They can affect any node, so they are disabled if the scenario exempts
+    /// some nodes from faults.
     may_trap_nodes: bool,
-    /// Whether the clients may stop before the faults do.
+    /// Whether clients may stop sending requests while faults are still being injected.
     may_silence_clients: bool,
 }
 
@@ -154,7 +156,8 @@ impl RunRandomiser {
     }
 
     /// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
-    /// Otherwise a slow node might never serve a request, and so would have no data to lose.
+    /// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
+    /// data.
     fn leave_time_to_start(&self, written: &World, world: &mut World) {
         if self.startup.is_zero() {
             return;
@@ -188,8 +191,8 @@ impl RunRandomiser {
             let (when, chance) = self.trigger(draw);
             let longest = percent(self.latency, pick(&[5, 50, 400, 1_500], draw));
             let lasting = Some(Delay::Uniform { from: percent(longest, 10), to: longest });
-            // Wait between repetitions of the fault, so that the protocol can make progress for the next one to
-            // disrupt.
+            // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
+            // next fault has something to disrupt.
             let rest = longest.saturating_add(percent(self.latency, pick(&[0, 300], draw)));
             let trap = Trap::set(when, random_action(world.nodes, draw), world.chaos);
             world.traps.push(Trap { chance, rest, lasting, ..trap });
@@ -235,7 +238,7 @@ impl RunRandomiser {
         }
     }
 
-    /// In a quarter of the runs, one of the nodes without a special role crashes and never restarts.
+    /// In a quarter of the runs, permanently crashes one node, chosen from the nodes that have no special role.
     fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut KeyedRng) {
         let PermanentFailures::OneAfter(special) = self.deaths else { return };
         let ordinary = world.nodes.saturating_sub(special);
@@ -249,8 +252,8 @@ impl RunRandomiser {
         world.faults.insert(place, Fault { at, until: None, kind });
     }
 
-    /// In a quarter of the runs that check liveness, the clients stop before the faults do. The protocol must then
-    /// recover without the help of further requests.
+    /// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
+    /// then recover without being prompted by further requests.
     fn silence_clients(&self, world: &mut World, draw: &mut KeyedRng) {
         if self.may_silence_clients && !world.safety_only && draw.below(4) == 0 {
             let chaos = world.chaos.since(Time::ZERO);
@@ -262,18 +265,18 @@ impl RunRandomiser {
 /// The smallest non-zero duration.
 const INSTANT: Duration = Duration::from_nanos(1);
 
-/// Returns `n` such that every `n`th seed checks liveness.
+/// Returns how often liveness is checked: a result of `n` means on every `n`th seed.
 ///
-/// Checking liveness needs a long fault-free phase, which is expensive and finds few safety bugs, so `n` grows from 8
-/// to 32 with the length of that phase. Using a fixed period ensures that a short sweep cannot miss these checks by
-/// chance.
+/// Checking liveness needs a long fault-free phase, which is expensive to simulate and finds few safety bugs. `n`
+/// therefore ranges from 8 to 32, and is larger the longer that phase is. The seeds are evenly spaced rather than
+/// chosen at random, so that a short sweep cannot miss the liveness checks by chance.
 fn liveness_period(world: &World) -> u64 {
     let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
 }
 
-/// In half of the runs, considers only the smaller half of the cluster sizes. Large clusters are slower to simulate,
-/// and few bugs need them.
+/// In half of the runs, removes the larger half of the candidate cluster sizes. Large clusters are slower to simulate,
+/// and most bugs also occur in small clusters.
 fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut KeyedRng) {
     if draw.below(2) == 0 {
         swarm.node_count.sort_unstable();

@@ -1,7 +1,9 @@
-//! Implements `sim zoo`, which measures how reliably sweeps find bugs. It searches for each flaw (a known bug that can
-//! be switched on) several times from different seeds, and runs the correct protocol on the same seeds.
+//! Implements `sim zoo`, which measures how reliably the simulator finds flaws (known bugs that can be switched on). It
+//! searches for each flaw several times, using a different range of seeds each time. It also runs the correct protocol
+//! with the same seeds.
 //!
-//! A search runs on one thread and does not depend on any other, so the results do not depend on the number of threads.
+//! Each search runs on a single thread and is independent of the other searches, so the results do not depend on the
+//! number of threads.
 
 mod replies;
 mod search;
@@ -28,9 +30,10 @@ pub use strategy::SearchStrategy;
 
 /// The options of `sim zoo`: how many times to search for each known bug, and how many seeds to try.
 pub struct FlawSearchOptions<'a> {
-    /// The number of searches per bug with the scenario that was written to expose it.
+    /// How many times to search for each bug using the scenario that was written to expose it.
     pub searches: u64,
-    /// The number of searches per bug and strategy with a generic random-fault scenario.
+    /// How many times to search for each bug using a generic random-fault scenario. This count applies to each search
+    /// strategy.
     pub swarm_searches: u64,
     /// The maximum number of seeds in a search with the bug's dedicated scenario.
     pub most: u64,
@@ -167,7 +170,7 @@ impl<'a> FlawSearcher<'a> {
         Self { targets, options, tasks, done: Mutex::default(), progress: Mutex::new(progress) }
     }
 
-    /// Runs all planned searches. One that is interrupted produces no result.
+    /// Runs all planned searches. An interrupted search produces no result.
     pub fn run(&self) {
         let search = |number: usize| {
             let task @ (place, strategy, nth) = self.tasks[number];
@@ -180,7 +183,8 @@ impl<'a> FlawSearcher<'a> {
         in_parallel(self.options.jobs, self.tasks.len(), || search, |()| false);
     }
 
-    /// Returns the results so far in flaw order, omitting flaws for which no search has finished.
+    /// Returns the results collected so far, in the same order as the targets. Flaws for which no search has finished
+    /// are omitted.
     pub fn results(&self) -> Vec<FlawSearchResults> {
         locked(&self.progress).over();
         let mut done = locked(&self.done).clone();
@@ -234,9 +238,11 @@ impl FlawSearchResults {
         self.hunts.iter().filter_map(|search| search.found.as_ref())
     }
 
-    /// The number of searches that found a violation of the property that the bug is declared to violate.
+    /// Counts the searches that found the expected violation. Each bug declares which property it is expected to
+    /// violate.
     pub fn as_named(&self) -> usize {
-        // Also count the early-warning invariants, which end a run before the declared property can be violated.
+        // Also count violations of the early-warning invariants. These invariants detect a bug sooner, and end the run
+        // before the expected property can be violated.
         let is_named =
             |property| property == self.flaw.breaks || EARLY_WARNINGS.contains(&property);
         self.finds().filter(|found| is_named(found.property)).count()

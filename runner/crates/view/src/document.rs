@@ -1,5 +1,5 @@
-//! A self-contained HTML file: styles, data as JSON, and the scripts that draw that data. It needs no network, and its
-//! content security policy forbids using one.
+//! Writes a self-contained HTML file that holds styles, JSON data and the scripts that render the data. The page works
+//! offline, and its content security policy forbids network access.
 //!
 //! The scripts insert the data as text only, so nothing that a user wrote is ever parsed as HTML.
 

@@ -1,17 +1,17 @@
-//! Suggested edits for YAML syntax errors. There is no parse tree at this point, so they work on lines of text. They
-//! only need to be correct for a file with a single error.
+//! Suggests edits that fix YAML syntax errors. Invalid YAML has no parse tree, so these functions work on lines of
+//! text. A suggestion only needs to be correct if the file has a single error.
 
 use std::ops::Range;
 
 use crate::read::TextEdit;
 
-/// The line that contains the beginning of a span, without its line break.
+/// Returns the byte range of the line on which `span` starts, excluding the line break.
 fn line_at(text: &str, span: &Range<usize>) -> Range<usize> {
     let start = text[..span.start].rfind('\n').map_or(0, |newline| newline + 1);
     start..text[start..].find('\n').map_or(text.len(), |newline| start + newline)
 }
 
-/// The nearest non-blank line above `line`.
+/// Returns the byte range of the nearest non-blank line above `line`.
 fn line_above(text: &str, line: &Range<usize>) -> Option<Range<usize>> {
     let end = text[..line.start].trim_end().len();
     (end > 0).then(|| line_at(text, &(end - 1..end)))
@@ -130,7 +130,8 @@ pub(crate) fn with_closed_brackets(text: &str, _: &Range<usize>) -> Vec<TextEdit
     vec![(end..end, closing(&open_brackets(text)))]
 }
 
-/// Closes the brackets that are open before `span`, at the end of the line where the first one was opened.
+/// Closes the brackets that are still open at the start of `span`. The closing brackets go at the end of the line that
+/// contains the first unclosed bracket.
 pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let open = open_brackets(&text[..span.start]);
     let Some((_, number)) = open.first() else { return Vec::new() };
@@ -139,7 +140,7 @@ pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<TextEdit>
     vec![(end..end, closing(&open))]
 }
 
-/// Adds a closing quote to the nearest line, at or above `span`, that has an unmatched one.
+/// Finds the nearest line at or above `span` that has an unmatched quote, and adds the closing quote.
 pub(crate) fn with_closed_quote(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let mut line = Some(line_at(text, span));
     while let Some(at) = line {

@@ -14,7 +14,8 @@ use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
-/// The number of runs per protocol in which a client is given a wrong reply, to test that the checkers notice.
+/// How many runs of each protocol deliberately give a client a wrong reply. These runs test whether the checkers detect
+/// wrong replies.
 const SWAPS: u64 = 200;
 
 pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> anyhow::Result<u8> {
@@ -51,7 +52,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> an
     show()
 }
 
-/// Prints the results, and writes them to a file if they are complete; returns the exit code.
+/// Prints the results and returns the exit code. If the results are complete, also writes them to a file.
 fn show(
     results: &[FlawSearchResults],
     swapped: &[ReplySwapResult],

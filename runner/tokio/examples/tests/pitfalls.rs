@@ -1,4 +1,5 @@
-//! Tests the verdicts for services that escape the simulation or have races between tasks.
+//! Tests what the simulator reports for services that bypass the simulated environment or have races between their
+//! tasks.
 
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 

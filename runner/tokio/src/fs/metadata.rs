@@ -64,7 +64,7 @@ pub async fn try_exists(path: impl AsRef<Path>) -> io::Result<bool> {
     }
 }
 
-/// Only checks that the path exists, because file permissions are not simulated.
+/// Checks that the path exists, but does not change its permissions, because file permissions are not simulated.
 ///
 /// # Errors
 /// Returns `NotFound` if the path does not exist.

@@ -67,7 +67,8 @@ impl UdpSocket {
         cx: &Context<'_>,
         operation: impl FnOnce(&mut Network, PortBinding) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
-        // Unlike a TCP read, this sends no packet and sets no timer, so it can bypass `Kernel::poll_net`.
+        // Unlike a TCP read, a UDP read sends no packet and sets no timer, so it does not need to go through
+        // `Kernel::poll_net`.
         self.handle.with(|kernel, _| {
             match operation(&mut kernel.driver.network.borrow_mut(), self.binding) {
                 Err(Error::Errno(Errno::Again)) => {
@@ -127,8 +128,9 @@ impl UdpSocket {
     /// Sends a datagram to the connected peer.
     ///
     /// # Errors
-    /// Returns `NotConnected`, `ConnectionRefused` if an earlier datagram reached a closed port, or an error from
-    /// [`send_to`](Self::send_to).
+    ///
+    /// Returns `NotConnected` if the socket has no peer, and `ConnectionRefused` if an earlier datagram reached a
+    /// closed port. Can also fail for the same reasons as [`send_to`](Self::send_to).
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn send(&self, bytes: &[u8]) -> io::Result<usize> {
         self.try_send(bytes)
@@ -303,7 +305,7 @@ impl UdpSocket {
         self.try_peek_from(into).map(|(length, _)| length)
     }
 
-    /// Returns the sender of the next datagram, without removing it from the queue.
+    /// Returns the sender of the next datagram. The datagram stays in the queue.
     ///
     /// # Errors
     /// See [`recv_from`](Self::recv_from).
@@ -311,7 +313,7 @@ impl UdpSocket {
         self.peek_from(&mut []).await.map(|(_, from)| from)
     }
 
-    /// Returns the sender of the next datagram, without waiting or removing it from the queue.
+    /// Returns the sender of the next datagram without waiting. The datagram stays in the queue.
     ///
     /// # Errors
     /// Returns `WouldBlock` if the socket is not ready.
@@ -412,7 +414,7 @@ impl UdpSocket {
         Ok(self.call(Network::take_udp_error).err().map(io_error))
     }
 
-    /// Polls for the sender of the next datagram, without removing it from the queue.
+    /// Polls for the sender of the next datagram. The datagram stays in the queue.
     pub fn poll_peek_sender(&self, cx: &mut Context<'_>) -> Poll<io::Result<SocketAddr>> {
         self.poll_peek_from(cx, &mut ReadBuf::new(&mut []))
     }

@@ -1,4 +1,4 @@
-//! The workloads that every simulator runs, and the command line that measures them.
+//! Defines the benchmark workloads that every simulator runs, and the command-line interface for measuring them.
 //!
 //! All times are nanoseconds of simulated time.
 
@@ -111,7 +111,7 @@ pub fn other_node(rng: &mut impl Rng, me: usize, nodes: usize) -> usize {
     index + usize::from(index >= me)
 }
 
-/// The numbers of events in a simulation. Comparing them shows whether two simulators did the same work.
+/// Counts of the events in a simulation. Comparing the counts shows whether two simulators did the same amount of work.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct EventCounts {
     /// Messages that reached a handler.
@@ -133,7 +133,7 @@ impl std::ops::AddAssign for EventCounts {
     }
 }
 
-/// The benchmark workloads that inject no faults. Each is run with a size, whose unit depends on the workload.
+/// The benchmark workloads that inject no faults. Each takes a size parameter, whose unit depends on the workload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Workload {
     /// The ping-pong workload, [`w1`]. Its size is the number of messages to deliver.

@@ -6,8 +6,8 @@
 //!
 //! A heuristic first tries to follow the order in which the transactions returned. Most databases commit in roughly
 //! that order, so a dead end can usually be fixed by moving a few transactions. If that fails, an exhaustive search
-//! tries all orders. It only branches on writers of the same object whose order no read reveals, and schedules all
-//! other vertices greedily.
+//! tries all orders. The search branches only when several transactions write the same object and no read reveals their
+//! order. It schedules all other vertices of the dependency graph greedily.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -18,7 +18,8 @@ use super::reads::VersionHistory;
 use super::table::MultiMap;
 use super::{Finding, Transaction, Verdict};
 
-/// Whether the heuristic finds a valid order close to the order in which the transactions returned.
+/// Searches heuristically for a valid order that is close to the order in which the transactions returned. Returns
+/// `true` if it finds one.
 pub(super) fn follows_return_order(
     transactions: &[Transaction],
     versions: &VersionHistory,
@@ -41,7 +42,7 @@ pub(super) fn search(
     }
 }
 
-/// The minimum number of vertices to undo when the heuristic is stuck.
+/// The minimum number of vertices to unschedule when the heuristic reaches a dead end and backtracks.
 const MIN_BACKTRACK: usize = 32;
 
 /// Identifies a version. The versions of all objects share one index space.
@@ -122,7 +123,8 @@ impl ReverseIndex {
         Self { graph: edges.graph_back(|_| true), writers, readers }
     }
 
-    /// Finds a cycle of vertices that wait for each other, and returns a repair that breaks it.
+    /// Finds a cycle of vertices that wait for each other, and returns a change to the ordering constraints that breaks
+    /// the cycle.
     fn find_repair(
         &self,
         schedule: &OrderSearch<'_>,
@@ -130,7 +132,7 @@ impl ReverseIndex {
     ) -> Option<ConstraintChange> {
         let layout = schedule.edges.layout;
         let mut seen: BTreeMap<Vertex, usize> = BTreeMap::new();
-        // For each vertex on the path, the repair that would stop it from waiting for the next.
+        // For each vertex on the path, the constraint change that would stop it from waiting for the next vertex.
         let mut choices: Vec<Option<ConstraintChange>> = Vec::new();
         let mut vertex = *schedule.open.first()?;
         let begins = loop {
@@ -174,7 +176,7 @@ impl ReverseIndex {
             vertex = next;
         };
         let choices = || choices[begins..].iter().flatten();
-        // Prefer the untried reversal that needs the least backtracking.
+        // Among the swaps that have not been tried yet, prefer the one that needs the least backtracking.
         let new = choices().filter(|repair| {
             matches!(repair, ConstraintChange::Swap(earlier, later)
                 if schedule.is_scheduled[*later as usize] && !schedule.tried.contains(&(*earlier, *later)))
@@ -295,7 +297,8 @@ impl<'a> OrderSearch<'a> {
         None
     }
 
-    /// Schedules an unblocked vertex. Returns the versions that it replaced, so that it can be undone.
+    /// Schedules an unblocked vertex. Returns the versions that the vertex overwrote, so that the caller can undo this
+    /// step.
     fn append(&mut self, vertex: Vertex) -> Vec<Version> {
         let mut before = Vec::new();
         self.is_scheduled[vertex as usize] = true;
@@ -361,9 +364,9 @@ impl<'a> OrderSearch<'a> {
 
     /// Tries to schedule all transactions in roughly the order in which they returned.
     ///
-    /// At a dead end, some vertices wait for each other in a cycle. Some of these waits are avoidable: a writer that
-    /// waits for the previous version to be read could instead have gone before that version. The search then
-    /// backtracks and imposes that order.
+    /// At a dead end, some vertices wait for each other in a cycle. Some of these waits are avoidable. If a writer is
+    /// waiting for the previous version to be read, it could instead have been scheduled before that version was
+    /// written. In that case, the search backtracks and schedules the waiting writer first.
     fn try_return_order(
         &mut self,
         transactions: &[Transaction],
@@ -413,7 +416,8 @@ impl<'a> OrderSearch<'a> {
             }
             let back = back.get_or_insert_with(|| ReverseIndex::new(self));
             let Some(repair) = back.find_repair(self, &mut effort) else {
-                // Every repair for this cycle has failed. Backtrack, and reschedule that stretch in a shuffled order.
+                // Every attempt to break this cycle has failed. Backtrack, and schedule the removed vertices again in a
+                // shuffled order.
                 restarts += 1;
                 until = until.max(self.scheduled + MIN_BACKTRACK);
                 self.earlier.clear();
@@ -483,7 +487,8 @@ impl<'a> OrderSearch<'a> {
     /// Returns whether any valid order exists, or `None` if the budget runs out.
     fn exists(&mut self, effort: &mut WorkBudget<'_>) -> Option<bool> {
         let mut seen = BTreeSet::new();
-        // The scheduled vertices with the versions they replaced, and the untried alternatives at each branch.
+        // `scheduled` holds each scheduled vertex with the versions that it overwrote. `choices` holds the untried
+        // alternatives at each branch point.
         let mut scheduled: Vec<(Vertex, Vec<Version>)> = Vec::new();
         let mut choices: Vec<(usize, Vec<Vertex>)> = Vec::new();
         while !self.is_complete() {
@@ -526,11 +531,13 @@ impl<'a> OrderSearch<'a> {
         Some(true)
     }
 
-    /// Whether scheduling this unblocked vertex next could rule out a valid order. If not, any valid order stays valid
-    /// when the vertex is moved to the front.
+    /// Returns whether scheduling this unblocked vertex next could rule out a valid order. If it cannot, the search
+    /// does not need to branch, because any valid order of the remaining vertices stays valid when this vertex is moved
+    /// to the front.
     fn leaves_a_choice(&self, vertex: Vertex) -> bool {
         let layout = self.edges.layout;
-        // Conflicting writers have been blocked since the transaction started, so a commit never rules out an order.
+        // Only the start of a transaction matters here. Scheduling its commit never rules out an order, because
+        // conflicting writers have been blocked since it started.
         let starts = |transaction: &u32| vertex == layout.start(*transaction);
         let Some(transaction) = self.edges.transaction(vertex).filter(starts) else { return false };
         let (reads, writes) = (self.reads.of(transaction), self.writes.of(transaction));

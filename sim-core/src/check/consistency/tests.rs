@@ -1,4 +1,5 @@
-//! Compares the checker with brute-force definitions on small histories, and bounds its work on long ones.
+//! Tests that the checker agrees with brute-force implementations on small histories, and that it does a bounded amount
+//! of work on long histories.
 
 use super::*;
 use crate::values::rng::{Key, KeyedRng};
@@ -23,7 +24,8 @@ enum Operation {
 type State = Vec<Vec<u32>>;
 
 impl TestTransaction {
-    /// Applies the transaction to `state`. Returns `false` if it committed and one of its reads does not match.
+    /// Applies the transaction to `state`. Returns `false` if the transaction committed but read a value that does not
+    /// match `state`.
     fn runs(&self, state: &mut State) -> bool {
         self.operations.iter().all(|operation| match operation {
             Operation::Read(object, value) => {
@@ -44,7 +46,7 @@ impl TestTransaction {
         })
     }
 
-    /// Returns a copy whose reads are not checked.
+    /// Returns a copy of the transaction with an unknown outcome, so that its reads are not checked.
     fn unread(&self) -> Self {
         Self { fate: CommitStatus::Unknown, ..self.clone() }
     }
@@ -74,7 +76,8 @@ fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     all
 }
 
-/// Whether `order` respects session order or real-time order, as required.
+/// Returns whether `order` respects the ordering that `required_order` asks for, such as session order or real-time
+/// order.
 fn respects_order(
     order: &[usize],
     samples: &[TestTransaction],
@@ -131,7 +134,7 @@ fn is_snapshot(
         let starts = left.iter().any(|&next| {
             let sample = &samples[next];
             let rest: Vec<usize> = left.iter().copied().filter(|other| *other != next).collect();
-            // Whether a transaction that must come first has not committed.
+            // `next` has to wait if a transaction that must precede it has not committed yet.
             let waits = [&rest[..], running]
                 .concat()
                 .into_iter()
@@ -205,7 +208,7 @@ fn sources(
         if repeatable && found.iter().any(|(it, before)| it.object == object && *before != value) {
             return None;
         }
-        // Whether this value is another transaction's final write to the object.
+        // Tests whether `writer` is another transaction whose final write to the object produced this value.
         let left_it = |writer: &&usize| {
             let mut left = vec![Vec::new(); 4];
             samples[**writer].unread().runs(&mut left);
@@ -259,7 +262,8 @@ fn satisfies_weak_model(
             }
         }
     }
-    // Whatever the order of the writes, there must be an order in which each value is written before it is read.
+    // No matter how the writes are ordered, there must be some order of the transactions in which each value is written
+    // before it is read.
     let is_late = |order: &&Vec<usize>| {
         let index = |transaction: usize| order.iter().position(|it| *it == transaction);
         respects_order(order, samples, RequiredOrder::Sessions)
@@ -321,7 +325,7 @@ fn satisfies_session_guarantee(
         orders(&writers).iter().any(|order| {
             let index = |writer: usize| order.iter().position(|it| *it == writer);
             let mut fits = true;
-            // Each transaction is compared with the earlier ones of its session.
+            // Compare each transaction with the earlier transactions in the same session.
             for &one in present {
                 let earlier = |other: usize| {
                     other < one
@@ -440,7 +444,8 @@ fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
             operations,
         });
     }
-    // Each read returns an intermediate state of one serial execution, plus its own transaction's writes.
+    // Pick a serial execution. Each read sees some intermediate state of that execution, with the reading transaction's
+    // own writes applied on top.
     let indexes: Vec<usize> = (0..samples.len()).collect();
     let all = orders(&indexes);
     let order = &all[usize::try_from(rng.below(all.len() as u64)).unwrap()];
@@ -543,8 +548,8 @@ fn verdicts_match_the_definitions() {
     assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
 }
 
-/// Runs the exhaustive search on its own. The heuristics normally find most valid orders first, which would hide a bug
-/// in it.
+/// Tests the exhaustive search with the heuristics disabled. They normally find most valid orders before the search
+/// runs, which would hide any bug in the search.
 #[test]
 fn the_exhaustive_search_is_correct_without_heuristics() {
     let mut rng = Key::new(11).draw();
@@ -573,8 +578,9 @@ fn the_exhaustive_search_is_correct_without_heuristics() {
     assert!(counts.iter().all(|count| *count > 1_000), "{counts:?}");
 }
 
-/// Extracts the given transactions as a history of their own. List reads keep only the values that they appended. Any
-/// other register value that they read gets a concurrent placeholder writer.
+/// Builds a standalone history from the transactions in `among`. Each list read keeps only the values that these
+/// transactions appended. If a register read returned a value that none of them wrote, a concurrent placeholder
+/// transaction is added to write that value.
 fn alone(samples: &[TestTransaction], among: &[u32]) -> Vec<TestTransaction> {
     let mut part: Vec<TestTransaction> =
         among.iter().map(|&index| samples[index as usize].clone()).collect();
@@ -616,7 +622,7 @@ fn a_proof_suffices_by_itself() {
         for (level, included) in levels() {
             let verdict = history.judge_keeping(level, included, 1_000_000);
             let Verdict::Violated(found) = verdict else { continue };
-            // An invalid read needs no further proof.
+            // Skip anomalies that consist of an invalid read, because the read itself proves the violation.
             if found.cycle.is_empty() && found.anomaly != Anomaly::NoOrder {
                 continue;
             }

@@ -1,7 +1,7 @@
 //! A side channel between a service's async runtime and the code that runs the simulation.
 //!
-//! This bypasses the effects of a step, because output and warnings must not change a run's fingerprint. It is internal to
-//! `sim-tokio` and the runner, and not part of the stable API.
+//! Output and warnings use this channel instead of being recorded as effects of a step, because they must not change
+//! the run's fingerprint. The channel is internal to `sim-tokio` and the runner, and is not part of the stable API.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -28,7 +28,7 @@ pub struct Host {
     pub delays_tasks: bool,
     /// Whether to capture the service's standard output and standard error instead of passing them through.
     pub captures_output: bool,
-    /// Adds a line to the trace, if the run has one.
+    /// A callback that adds a line to the trace, if the run is being traced.
     pub note: Option<fn(fmt::Arguments<'_>)>,
     /// Warnings about anything the service did that bypassed the simulation.
     pub caveats: RefCell<Vec<Caveat>>,
@@ -46,7 +46,8 @@ pub struct Host {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Caveat {
-    /// The message, in the form `SUBJECT: DETAILS`. A sweep reports only the first caveat with each subject.
+    /// The message, in the form `SUBJECT: DETAILS`. When several caveats in a sweep have the same subject, only the
+    /// first is reported.
     pub text: String,
     /// Whether the problem could make an incorrect service pass.
     pub can_hide_violation: bool,

@@ -52,7 +52,8 @@ impl<T> Mailbox<T> {
 }
 
 impl<T> MailboxState<T> {
-    /// Dequeues the oldest waiter if an item is available. The caller must release the borrow before waking it.
+    /// If an item is available, dequeues the oldest waiter and returns its waker. The caller must release its borrow of
+    /// the mailbox before calling the waker.
     fn next_in_line(&mut self) -> Option<Waker> {
         if self.items.is_empty() {
             return None;

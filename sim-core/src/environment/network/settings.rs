@@ -62,8 +62,7 @@ pub struct LinkSettings {
     /// The probability that a message between nodes is duplicated. Client traffic is assumed to use connections, and is
     /// never duplicated.
     pub duplicate: Chance,
-    /// The probability that a message takes ten times its latency, so that later messages overtake
-    /// it.
+    /// The probability that a message takes ten times as long as usual to arrive, so that later messages overtake it.
     pub reorder: Chance,
 }
 
@@ -99,6 +98,6 @@ impl Default for LinkSettings {
 pub struct Regions {
     /// The region of each machine. Machines past the end of the vector have no region.
     pub of: Vec<Option<u16>>,
-    /// The latency from one region to another, or within one.
+    /// The latency between each pair of regions. Pairing a region with itself gives the latency within that region.
     pub latency: BTreeMap<(u16, u16), Delay>,
 }

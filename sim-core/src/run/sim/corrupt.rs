@@ -20,7 +20,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// # Panics
     ///
-    /// If there is no such machine.
+    /// Panics if the machine does not exist.
     pub fn corrupt(&mut self, seat: MachineId, adversary: Box<dyn Adversary<P>>) {
         self.add_adversary(seat, None, adversary, 0);
         self.mark_byzantine(self.state.world.identity(seat));
@@ -83,8 +83,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | ByzantineBehaviour::Parrot
             | ByzantineBehaviour::Forge(_) => {
                 let forge = self.forgery(attack.how);
-                // The key depends on the behaviour and the time rather than the fault's index, so that removing another
-                // fault does not change it.
+                // Derive the random key from the behaviour and the current time rather than from the fault's index.
+                // That way, removing another fault from the schedule does not change the key.
                 let about = Key::new(attack.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
                     seat,
@@ -122,7 +122,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Looks up the protocol's message forger for a behaviour. Equivocation uses the first one.
+    /// Looks up the function that the protocol provides to forge messages for the given behaviour. Equivocation uses
+    /// the protocol's first forging function.
     fn forgery(
         &self,
         how: ByzantineBehaviour,
@@ -151,7 +152,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: MachineId) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
-            // Detach the run's `Decider`, which may only override the choices of correct processes.
+            // Detach the run's `Decider` before the adversary runs. The decider is only allowed to override the random
+            // choices of non-Byzantine processes.
             cx.choices_mut().decided_by(None, seat);
             cx.choices_mut().draw_from(corruption.choices);
             corruption.adversary.rewrite(cx);
@@ -172,7 +174,7 @@ fn twin(world: &World, node: NodeId) -> Option<MachineId> {
     world.seats_of(node).nth(1)
 }
 
-/// The source and destination endpoints of the links from a Byzantine node to its targets.
+/// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
 fn links(world: &World, node: NodeId, attack: &Attack) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &attack.towards {

@@ -20,7 +20,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// # Panics
     ///
-    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`.
+    /// Panics if the number of configs in the cluster differs from the number of nodes in `setup.world`.
     #[must_use]
     pub fn new(mut setup: Setup<P, C>) -> Self {
         let reseeds = take(&mut setup.reseeds);
@@ -47,8 +47,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// # Panics
     ///
-    /// If the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the network
-    /// settings name an unknown scheduler.
+    /// Panics if the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the
+    /// network settings name an unknown scheduler.
     pub fn restart(&mut self, mut setup: Setup<P, C>) {
         let reseeds = take(&mut setup.reseeds);
         let mut next = Self::without_buffers(setup);
@@ -88,8 +88,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Takes over the buffers of an earlier run, unless it panicked (rule 12 in the crate docs).
-    /// [`prepare`](Self::prepare) empties them.
+    /// Moves the buffers of an earlier run into this simulation, unless that run panicked (rule 12 in the crate docs).
+    /// The buffers are cleared later, by [`prepare`](Self::prepare).
     fn reuse_buffers(&mut self, last: &mut Self) {
         if last.state.poisoned {
             return;
@@ -129,15 +129,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.network.limit(traffic);
     }
 
-    /// Makes a request that arrives at a busy client wait until the client is free, and measures its latency from then.
-    /// The first release behaved this way, so this is needed to replay the runs that it recorded.
+    /// Delays the start of a request until its client is no longer busy, so that the waiting time does not count
+    /// towards the request's latency. The simulator's first release behaved this way, and runs recorded by that release
+    /// need this setting to replay.
     pub const fn begin_when_free(&mut self) {
         self.state.begins_when_free = true;
     }
 
-    /// Replaces one reply in this run with a different reply that was given earlier to the same kind of request. The
-    /// node still counts as correct, so some property should report a violation. If none does, replies of that kind are
-    /// not being checked.
+    /// Corrupts one reply in this run, to test whether replies are checked. The reply is replaced with a different one
+    /// that was given earlier to the same kind of request. The node is not marked as faulty, so some property should
+    /// report a violation. If no property does, replies of that kind are not being checked.
     ///
     /// ```
     /// use sim_core::Simulation;
@@ -166,7 +167,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.update_hooks();
     }
 
-    /// Recomputes the flags that let steps and messages skip the hooks that nothing uses.
+    /// Recomputes the flags that record which hooks are in use, so that unused hooks can be skipped when processing
+    /// steps and messages.
     pub(super) fn update_hooks(&mut self) {
         let Self { state, properties, .. } = self;
         let (traced, decided) = (self.trace.is_some(), state.decider.is_some());

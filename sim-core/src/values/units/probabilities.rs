@@ -33,7 +33,8 @@ impl FromStr for Chance {
 }
 
 fn bare_chance(number: &str) -> UnitError {
-    // Guess that a number with a decimal point, such as 0.02, is a fraction, and that any other is a percentage.
+    // Assume that a number with a decimal point, such as 0.02, was meant as a fraction. Treat any other number as a
+    // percentage.
     let percent = match scaled(number, Chance::CERTAIN_PPM) {
         Ok(ppm) if number.contains('.') && ppm <= Chance::CERTAIN_PPM => percentage(ppm),
         _ => format!("{number}%"),

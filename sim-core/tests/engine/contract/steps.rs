@@ -104,11 +104,12 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
         assert!(log.has(&format!("s0! crashes after {} of 4", arrived.len())), "{log:?}");
         seen[arrived.len()] += 1;
     }
-    // Each of the five crash points should occur 100 times, with σ = 9. Allow 5σ.
+    // Each of the five crash points is expected to occur 100 times, with a standard deviation of 9. Allow five standard
+    // deviations either way.
     assert!(seen.iter().all(|count| (55..=145).contains(count)), "of 500 seeds: {seen:?}");
 }
 
-/// n0 writes a record between two messages, and waits until it is durable.
+/// Makes n0 send a message, write a record, wait until the record is durable, and then send a second message.
 fn persists(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if cx.me() == N0 => {
@@ -234,7 +235,7 @@ fn rule_3_the_disk_works_on_while_the_process_is_paused() {
     assert_eq!(before_it.when("s0 <- s1 1"), [50_000]);
 }
 
-/// Writes three records without waiting, and syncs the first only.
+/// Writes three records without waiting for the disk. Only the first record is synced.
 fn writes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if me.found.is_empty() => {
@@ -277,7 +278,8 @@ fn rule_3_a_crash_may_lose_tear_or_keep_unsynced_writes() {
     assert_eq!(seen, possible.map(String::from).into(), "the synced one is always there");
 }
 
-/// Sets a timer, changes its memory, and writes; after a restart it does nothing.
+/// On the first start, sets a timer, changes the node's in-memory state and writes to disk. Does nothing after a
+/// restart.
 fn lives_once(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if me.found.is_empty() => {
@@ -359,8 +361,8 @@ fn rule_5_timers_of_one_instant_fire_in_the_order_in_which_they_were_last_set() 
                 cx.set_timer(3, ms(10));
                 cx.set_timer(9, ms(5));
             }
-            // Timers 3 and 2 are set again for the same instant: both move to the end, in this
-            // order.
+            // Reset timers 3 and 2 without changing their deadline. They now fire after the other timers with that
+            // deadline, with timer 3 before timer 2.
             Input::Timer(9) => {
                 cx.set_timer(3, ms(5));
                 cx.set_timer(2, ms(5));

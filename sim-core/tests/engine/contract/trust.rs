@@ -113,7 +113,7 @@ fn rule_9_a_scheduler_delays_messages_and_does_nothing_else() {
     assert_eq!(run.counters().lost, 0);
 }
 
-/// Replaces every outgoing message with a signed number that pretends to come from n3.
+/// An adversary that replaces every outgoing message with a signed number, in an attempt to impersonate n3.
 struct Forger;
 
 impl Adversary<Broadcaster> for Forger {

@@ -1,5 +1,5 @@
-//! Resolves what workload histories leave unspecified: a bank's total, which reads are final, and whether an apparently
-//! lost element was ever looked for.
+//! Infers facts that the checkers need but that a recorded history does not state: a bank's total balance, which reads
+//! observe the final state, and whether any client tried to read an element that appears to be lost.
 
 use std::collections::BTreeMap;
 
@@ -164,8 +164,9 @@ fn counter(
     Ok(history.with_calls(Some(calls), run)?.assuming("final_reads", text))
 }
 
-/// Returns each process's last operation, if that is a successful read. A read that started before the last addition
-/// ended is not final, since its process merely stopped early.
+/// Returns the index of each process's last operation, if that operation is a successful read. Excludes reads that
+/// started before the last addition finished. Such a read need not show the final state, since its process simply
+/// stopped early.
 fn last_reads(history: &RecordedHistory) -> Vec<usize> {
     let mut last: BTreeMap<(Symbol, u32), Option<usize>> = BTreeMap::new();
     let mut added: BTreeMap<Symbol, u64> = BTreeMap::new();
@@ -188,7 +189,7 @@ fn last_reads(history: &RecordedHistory) -> Vec<usize> {
     late
 }
 
-/// Drops the violations that the history cannot prove. The verdict is unknown unless others remain.
+/// Drops the violations that the history cannot prove. If no violations are left after that, the verdict is unknown.
 fn without_unproven(
     mut findings: WorkloadFindings,
     is_unproven: fn(&Anomaly) -> bool,

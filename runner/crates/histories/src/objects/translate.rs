@@ -41,7 +41,7 @@ pub(crate) fn history(
     Ok(translated.in_order(calls))
 }
 
-/// Attaches to each string operation the values that reads of its key returned.
+/// Collects the strings that reads returned for each key, and attaches them to every string operation on that key.
 fn attach_reads(translated: &mut [(Invocation, Option<Response>)]) {
     let mut read: BTreeMap<ObjectKey, Vec<Rc<str>>> = BTreeMap::new();
     for (invocation, response) in translated.iter() {
@@ -70,8 +70,8 @@ struct CallTranslator<'a> {
 }
 
 impl CallTranslator<'_> {
-    /// Translates a call into model operations. A call that cannot affect the verdict, such as a failed one, produces
-    /// none.
+    /// Translates a call into model operations. Produces no operations for a call that cannot affect the verdict, such
+    /// as a call that failed.
     fn operations(
         &self,
         call: &Call,
@@ -219,5 +219,5 @@ impl CallTranslator<'_> {
     }
 }
 
-/// The functions that return either nothing or their own argument.
+/// The names of the write operations. Their recorded result is either empty or a copy of their argument.
 const WRITE: [&str; 7] = ["write", "cas", "put", "append", "add", "remove", "enqueue"];

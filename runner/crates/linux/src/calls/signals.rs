@@ -16,7 +16,7 @@ const fn bit(signal: i32) -> u64 {
     1 << (signal - 1)
 }
 
-/// Returns the signal in a set that is delivered first.
+/// Returns the lowest-numbered signal in `set`, which is the first to be delivered.
 pub(super) const fn first(set: u64) -> Option<i32> {
     if set == 0 { None } else { Some(set.trailing_zeros().cast_signed() + 1) }
 }
@@ -30,8 +30,8 @@ pub(super) const FIRST_REAL_TIME: i32 = 32;
 const DEFAULT: u64 = 0;
 const IGNORE: u64 = 1;
 
-/// The layout of the kernel's `rt_sigframe`: a return address, a `ucontext` whose registers and
-/// mask are at these offsets, and a `siginfo`. The legacy floating-point area follows it.
+/// Offsets into the kernel's `rt_sigframe`. The frame holds a return address, a `ucontext` (which contains the
+/// registers and the signal mask) and a `siginfo`. It is followed by the legacy floating-point area.
 const CONTEXT: usize = 8;
 const REGISTERS: usize = CONTEXT + 40;
 const MASK: usize = CONTEXT + 296;
@@ -146,7 +146,7 @@ impl ProcessSignals {
 pub(crate) struct ThreadSignals {
     pub(crate) mask: u64,
     pending: u64,
-    /// The mask to restore after a call with a temporary mask, such as `ppoll`.
+    /// The signal mask to restore after a system call that temporarily replaces it, such as `ppoll`.
     mask_after_call: Option<u64>,
     /// The start and size of the alternate signal stack.
     stack: Option<(u64, u64)>,
@@ -214,7 +214,7 @@ impl Guest {
         self.threads.get(&tid).map_or(0, |it| it.signals.pending | self.shared_signals(it).pending)
     }
 
-    /// The signals that the current thread must act on before it continues.
+    /// Returns the signals that the current thread must handle before it continues.
     pub(crate) fn due_signals(&self) -> u64 {
         self.due_signals_of(self.current, self.thread())
     }
@@ -237,7 +237,7 @@ impl Guest {
         Some(self.process.signals.action(signal).has(libc::SA_RESTART))
     }
 
-    /// Makes the current thread enter the handlers of all signals that are due.
+    /// Delivers the current thread's pending, unblocked signals by making the thread enter their handlers.
     pub(crate) fn deliver_signals(&mut self) -> Result<(), Termination> {
         let unblocked = self.pending_signals(self.current) & !self.thread().signals.mask;
         self.discard_signals(self.process.signals.ignored(unblocked), Some(self.current));
@@ -251,7 +251,7 @@ impl Guest {
         Ok(())
     }
 
-    /// Handles a fault of the current thread, which cannot be blocked or ignored.
+    /// Delivers the signal for a CPU fault in the current thread. Such a signal cannot be blocked or ignored.
     pub(crate) fn deliver_fault(
         &mut self,
         signal: i32,
@@ -275,8 +275,8 @@ impl Guest {
         self.process.signals.infos.remove(&signal).expect("a pending signal has a description")
     }
 
-    /// Discards the pending signals in `set` from the current process, and from thread `only` or, if that is `None`,
-    /// from all its threads.
+    /// Discards the signals in `set` that are pending for the current process. Also discards them for the thread given
+    /// by `only`, or for every thread of the process if `only` is `None`.
     fn discard_signals(&mut self, set: u64, only: Option<Tid>) {
         if set == 0 {
             return;
@@ -308,7 +308,7 @@ impl Guest {
             }
             _ => registers.rsp.wrapping_sub(RED_ZONE),
         };
-        // A function expects the stack to be aligned to 16 bytes before its return address was pushed.
+        // The ABI requires the stack to be 16-byte aligned just before the return address is pushed.
         let address = (top.wrapping_sub(FRAME_SIZE as u64) & !15).wrapping_sub(8);
         let frame = StructBuilder::default().words([action.restorer, 0, 0]);
         let frame = frame.words(signals.describe_stack(registers.rsp));
@@ -342,8 +342,8 @@ impl Guest {
         Ok(())
     }
 
-    /// Restores the mask after a call with a temporary one. If a signal interrupted the call, this is deferred until
-    /// the handler has run.
+    /// Restores the signal mask after a system call that temporarily replaced it. If a signal interrupted the call, the
+    /// mask is not restored until the handler has run.
     pub(crate) fn restore_mask_unless_interrupted(&mut self) {
         let was_interrupted = self.thread().registers.rax.cast_signed() == (-libc::EINTR).into();
         if !was_interrupted || self.due_signals() == 0 {
@@ -353,7 +353,8 @@ impl Guest {
     }
 }
 
-/// The start of a `siginfo`, up to the fields that depend on the code.
+/// Builds the common header of a `siginfo`. The remaining fields depend on `code`, and are left for the caller to
+/// append.
 pub(crate) fn signal_info(signal: i32, code: i32) -> StructBuilder {
     StructBuilder::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
 }

@@ -14,7 +14,7 @@ use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 
 const SO_INCOMING_NAPI_ID: i32 = 56;
 
-/// The level and the number of an option.
+/// Identifies a socket option by its protocol level and option number.
 type OptionName = [i32; 2];
 
 /// The type of an option's value.
@@ -24,7 +24,7 @@ enum OptionType {
     Switch,
     /// An `int` with a default and a minimum.
     Number { default: u64, minimum: i32 },
-    /// The size of a buffer, which Linux doubles.
+    /// A buffer size. Linux stores twice the value that the program requests.
     Size,
     /// A `timeval`, which is stored as nanoseconds.
     Time,
@@ -77,7 +77,8 @@ impl SocketOptions {
         self.value([SOL_SOCKET, option]) != 0
     }
 
-    /// `SO_RCVTIMEO` or `SO_SNDTIMEO` in nanoseconds, if it is set.
+    /// Returns the value of the given timeout option (`SO_RCVTIMEO` or `SO_SNDTIMEO`) in nanoseconds, or `None` if it
+    /// is not set.
     pub(crate) fn timeout(&self, option: i32) -> Option<u64> {
         self.is_on(option).then(|| self.value([SOL_SOCKET, option]))
     }
@@ -113,7 +114,8 @@ impl SocketTable {
             ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Tcp) => IPPROTO_TCP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Udp) => libc::IPPROTO_UDP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], _) => 0,
-            // Java queries which receive queue of the network card a socket uses. 0 means none.
+            // Java uses this option to ask which of the network card's receive queues serves the socket. Return 0,
+            // which means no queue.
             ([SOL_SOCKET, SO_INCOMING_NAPI_ID], _) => 0,
             ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
                 matches!(socket.state, SocketState::Listener(_) | SocketState::UnixListener { .. })

@@ -7,7 +7,8 @@ use sim_core::{Cluster, Context, NodeId, Protocol};
 use super::Config;
 use crate::node::Request;
 
-/// Uninhabited, because every scenario is refused on this platform.
+/// A placeholder for the server node. It can never be constructed, because scenarios that need it are rejected on this
+/// platform.
 #[derive(Debug)]
 pub(crate) enum Server {}
 

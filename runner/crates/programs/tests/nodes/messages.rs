@@ -13,7 +13,7 @@ expect: { always: [well_formed] }";
 
 #[test]
 fn a_request_waits_for_the_replies_to_init_and_topology() {
-    // The reply to `init` needs a round trip to n1, and the request arrives meanwhile.
+    // The node replies to `init` only after a round trip to n1. The client's request arrives during that round trip.
     let topology_ok = to("c0", json!({ "type": "topology_ok", "in_reply_to": 2 }));
     let greeting = |node| to(node, json!({ "type": "hello" }));
     let late = [

@@ -25,7 +25,8 @@ impl Catalogue {
         Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltInScenarios::NONE }
     }
 
-    /// Adds a protocol. The engine is instantiated for it in the calling crate.
+    /// Adds a protocol. The generic simulation engine is instantiated for this protocol, and compiled as part of the
+    /// calling crate.
     #[must_use]
     pub fn with<S: RunnableSubject>(self) -> Self {
         self.with_engine(engine::of::<S>())
@@ -58,7 +59,8 @@ impl Catalogue {
         sim_scenario::released::shipped_or(self.scenarios)
     }
 
-    /// Reads a scenario from a file, or else takes the built-in scenario of that name.
+    /// Reads a scenario from the file at `path`. If there is no such file, looks for a built-in scenario with that
+    /// name.
     #[doc(hidden)]
     pub fn read(&self, path: impl AsRef<Path>) -> Result<Source, ScenarioErrors> {
         Source::find(path, self.scenarios())
@@ -70,7 +72,7 @@ impl Catalogue {
         &self.models
     }
 
-    /// Every protocol, in the order in which it was added.
+    /// Iterates over the protocols in the order in which they were added.
     pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
         self.entries.iter().map(|entry| entry as &dyn CatalogueEntry)
     }
@@ -81,7 +83,8 @@ impl Catalogue {
         self.entries().find(|entry| entry.name() == scenario.protocol())
     }
 
-    /// The flaw (a known bug that can be switched on) that the scenario's source text enables, if any.
+    /// Returns the flaw that the scenario enables, if any. A flaw is a known bug that can be switched on. `text` is the
+    /// scenario's source text.
     #[doc(hidden)]
     pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
@@ -140,7 +143,7 @@ pub trait CatalogueEntry: Send + Sync {
     fn schedulers(&self) -> Vec<[&'static str; 2]>;
     /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
-    /// The request types whose replies no property can check, each with the reason.
+    /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
     fn unjudged(&self) -> &'static [Point] {
         &[]
     }

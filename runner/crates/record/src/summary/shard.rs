@@ -1,7 +1,9 @@
-//! Serializes the summary of a shard, and merges it into the summary of the preceding shards.
+//! Serializes the summary of a shard (one part of a sweep's seed range), and merges it into the summary of the
+//! preceding shards.
 //!
-//! Integer totals, the lowest seeds and the shortest failures can be merged shard by shard. The sweep's fingerprint and
-//! floating-point sums depend on the order of all runs, so they are recomputed from each run's [`OrderedRunData`].
+//! Integer totals, the lowest seeds and the shortest failures can be merged directly from the shard summaries. The
+//! sweep's fingerprint and its floating-point sums cannot, because they depend on the order in which runs are added.
+//! They are recomputed from each run's [`OrderedRunData`] instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -55,11 +57,13 @@ pub struct OrderedRunData {
     pub(crate) terms: Vec<[f64; 2]>,
 }
 
-/// An interned name, such as that of a property. Files contain few distinct names, so leaking them is harmless.
+/// An interned name, such as a property name. The string is leaked, which is harmless because shard files contain few
+/// distinct names.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct InternedName(&'static str);
 
-/// A mirror of [`Counters`] that lets serde serialize that type, which is defined in another crate.
+/// A copy of the definition of [`Counters`]. Serde needs it in order to serialize `Counters`, which is defined in
+/// another crate.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Counters")]
 struct SerdeCounters {

@@ -13,9 +13,9 @@ pub(crate) struct EventBlock {
     pub(crate) time: Time,
     /// The number of the engine event that produced this block.
     pub(crate) event: u64,
-    /// The node or client that acts; `None` for a fault.
+    /// The node or client at which the event occurs, or `None` if the event is a fault.
     pub(crate) actor: Option<Endpoint>,
-    /// The role of the node before the event; empty if the protocol has no name for it.
+    /// The node's role before the event. Empty if the protocol does not name that role.
     pub(crate) role: &'static str,
     /// The nodes and clients that act, send or receive in this block.
     pub(crate) involved: BTreeSet<Endpoint>,
@@ -26,10 +26,10 @@ pub(crate) struct EventBlock {
 }
 
 impl EventBlock {
-    /// A state and its changes take about as much memory as this many lines.
+    /// The approximate memory used by a node's state and its changes, expressed as a number of trace lines.
     pub(super) const STATE_LINES: usize = 8;
 
-    /// The block's approximate memory use, measured in lines.
+    /// Returns the block's approximate memory use, expressed as a number of trace lines.
     pub(super) const fn size(&self) -> usize {
         let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
         self.lines.len() + state

@@ -15,11 +15,11 @@ pub(super) struct CandidateScenario {
     pub(super) seed: u64,
 }
 
-/// An internal key that records how long a pause must precede a scripted request. It is omitted from the scenario's
-/// text.
+/// An internal YAML key that stores the length of the pause required before a scripted request. The key is left out
+/// when the scenario is serialised.
 pub(super) const PAUSE: &str = "needs_pause";
 
-/// The path to a value: keys, and indices of lists.
+/// The path to a YAML value, as a sequence of map keys and list indices.
 pub(super) type YamlPath = Vec<PathSegment>;
 
 /// One segment of a path: a map key or a list index.
@@ -68,19 +68,20 @@ impl CandidateScenario {
         self.get(key).is_some()
     }
 
-    /// Returns a copy with a top-level key set to `value`, or removed if that is `None`.
+    /// Returns a copy in which the top-level `key` is set to `value`. If `value` is `None`, the key is removed.
     pub(super) fn with(&self, key: &str, value: Option<Node>) -> Self {
         let mut draft = self.clone();
         draft.tree.set(key, value);
         draft
     }
 
-    /// Returns the entries of a top-level list, which are empty if the key is missing.
+    /// Returns the items of the list under a top-level key, or an empty slice if the key is missing.
     pub(super) fn list(&self, key: &str) -> &[Node] {
         self.get(key).map_or(&[], Node::items)
     }
 
-    /// Returns a copy with a top-level list replaced. An empty list is removed.
+    /// Returns a copy in which the list under a top-level key is replaced with `items`. If `items` is empty, the key is
+    /// removed.
     pub(super) fn with_list(&self, key: &str, items: Vec<Node>) -> Self {
         self.with(key, (!items.is_empty()).then(|| list(items)))
     }
@@ -230,8 +231,8 @@ impl CandidateScenario {
     }
 }
 
-/// Whether a script line holds the inputs of a random request generator rather than a literal request. The text of such
-/// a line must not be edited.
+/// Returns whether a script line describes a randomly generated request. Such a line holds the generator's inputs
+/// instead of a literal request, so its text must not be edited.
 pub(super) fn is_generated(request: &str) -> bool {
     request.contains(" [drawn ")
 }

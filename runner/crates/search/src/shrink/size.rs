@@ -16,7 +16,7 @@ pub struct CounterexampleSize {
     /// The number of requests before the failure.
     pub(crate) requests: u64,
     pub(crate) nodes: u64,
-    /// The number of scheduled decisions, excluding crashes.
+    /// The number of otherwise random decisions that the scenario's schedule fixes, not counting crashes.
     pub(crate) decisions: u64,
     /// The simulated time until the failure.
     pub(crate) time: Duration,
@@ -43,17 +43,18 @@ impl CounterexampleSize {
         self.faults <= 2 && self.requests <= 3 && self.decisions <= 3 && self.nodes <= 5
     }
 
-    /// Whether this run has no more faults or requests than `other`, and not many more decisions.
+    /// Returns whether this run has no more faults or requests than `other`, and at most `MAX_DECISIONS` more scheduled
+    /// decisions.
     pub(super) const fn is_within(&self, other: &Self) -> bool {
-        /// The maximum number of decisions that shrinking may add. A longer schedule is unreadable, and would stop
-        /// matching the run once the bug is fixed.
+        /// The maximum number of decisions that shrinking may add to the schedule. A longer schedule would be too hard
+        /// to read, and would no longer match the run once the bug is fixed.
         const MAX_DECISIONS: u64 = 50;
         self.faults <= other.faults
             && self.requests <= other.requests
             && self.decisions <= other.decisions + MAX_DECISIONS
     }
 
-    /// Estimates how hard the run is to follow. The scenario with the lowest weight wins.
+    /// Returns a score for how hard the run is to follow. The shrinker prefers the scenario with the lowest score.
     pub(super) const fn weight(&self) -> u64 {
         let (actions, drawn) = (self.faults + self.requests, self.decisions);
         1_000 * (4 * actions + 2 * drawn + self.nodes) + self.events

@@ -56,7 +56,7 @@ impl CheckedTrace {
         Checklist::of_results(results).conclusion().exit_code()
     }
 
-    /// The report for the terminal.
+    /// Formats the report as text for the terminal.
     pub fn text(&self) -> String {
         let Self { files, protocol, nodes, events, found } = self;
         let (events, nodes) = (many(*events, "event"), many(*nodes as u64, "node"));
@@ -83,7 +83,7 @@ impl CheckedTrace {
         lines.iter().map(|line| format!("{line}\n")).collect()
     }
 
-    /// The report as a JSON object.
+    /// Returns the report as a JSON object.
     pub fn json(&self) -> Json {
         let Self { files, protocol, nodes, events, found } = self;
         let verdict = ["holds", "violated", "", "unknown"][usize::from(self.exit_code())];

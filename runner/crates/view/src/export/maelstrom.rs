@@ -1,7 +1,7 @@
-//! The operations of Maelstrom's workloads, in the form in which Maelstrom records them.
+//! Exports the operations of Maelstrom workloads in Maelstrom's own history format.
 //!
-//! Programs reply with arbitrary JSON, so each operation's `reading` holds the `:value` of its invocation and
-//! completion as JSON strings. These are produced by `sim-programs`.
+//! Programs can reply with arbitrary JSON. The `sim-programs` crate therefore stores two JSON strings in each
+//! operation's `reading` field: the `:value` of the invocation and the `:value` of the completion.
 
 use std::collections::BTreeSet;
 
@@ -80,7 +80,8 @@ pub(super) fn text(mut history: Vec<Operation>) -> String {
     let mut registers = BTreeSet::new();
     for operation in &mut history {
         let MaelstromOperation { key, returned, .. } = call(operation);
-        // A malformed reply does not show whether the operation took effect.
+        // Mark the outcome as unknown if the reply is malformed, because such a reply does not show whether the
+        // operation took effect.
         if operation.how == OperationStatus::Ok && returned.is_none() {
             operation.how = OperationStatus::Unknown;
         }
@@ -128,7 +129,7 @@ mod tests {
 
     use super::*;
 
-    /// Exports one operation, and returns its completion line from `:type` onwards.
+    /// Exports one operation, and returns the line that records its completion, starting at the `:type` key.
     fn completion(
         function: &'static str,
         given: &str,

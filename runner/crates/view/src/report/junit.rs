@@ -35,7 +35,8 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     )
 }
 
-/// The XML element for a verdict. An inconclusive sweep is an error rather than a failed assertion.
+/// Returns the name of the XML element that reports a verdict. An inconclusive result is reported as an `error` rather
+/// than a `failure`, because no assertion failed.
 const fn element(word: VerdictKind) -> Option<&'static str> {
     match word {
         VerdictKind::Passed => None,

@@ -25,7 +25,8 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, HistoryEr
     })
 }
 
-/// Accepts any name, because custom models are not known while parsing. The help lists the built-in ones.
+/// Parses the value of `--model`. It accepts any name, because custom models are not yet known when the arguments are
+/// parsed. The help text lists the built-in models.
 #[derive(Clone, Debug)]
 pub(crate) struct ModelNameParser;
 

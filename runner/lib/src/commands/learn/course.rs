@@ -104,7 +104,8 @@ pub(super) struct Exercise {
 pub(super) struct ExerciseManifest {
     #[serde(default)]
     order: u32,
-    /// The mistake planted in the starter code for learners to find. If unset, they start from a skeleton.
+    /// The name of the mistake that is planted in the starter code for learners to find. If unset, learners start from
+    /// a skeleton that they have to complete.
     begins_with: Option<String>,
     /// An explanation of each property in terms of this exercise.
     #[serde(default)]
@@ -113,7 +114,8 @@ pub(super) struct ExerciseManifest {
     pub(super) mistakes: Vec<WrongSolution>,
 }
 
-/// A known wrong solution, defined by edits to the reference solution and the way in which it fails.
+/// A known wrong solution. It lists the edits that introduce the mistake into the reference solution, and describes the
+/// failure that is expected as a result.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct WrongSolution {
@@ -124,7 +126,8 @@ pub(super) struct WrongSolution {
     /// A substring of the expected violation message.
     #[serde(default)]
     pub(super) says: String,
-    /// For each language, pairs of a snippet in the reference solution and its replacement.
+    /// The edits for each language. Each edit is a pair: a snippet of the reference solution, and the text that
+    /// replaces it.
     pub(super) edits: BTreeMap<Language, Vec<[String; 2]>>,
 }
 
@@ -189,21 +192,22 @@ impl Exercise {
         if self.planted().is_some() { "find the bug" } else { "implement" }
     }
 
-    /// The mistake that learners have to find.
+    /// Returns the mistake that is planted in the starter code for learners to find, if any.
     pub(super) fn planted(&self) -> Option<&WrongSolution> {
         let name = self.manifest.begins_with.as_ref()?;
         self.manifest.mistakes.iter().find(|mistake| mistake.name == *name)
     }
 
-    /// Returns the name and source of each scenario. They are sorted by name, and the names are numbered from easiest
-    /// to hardest.
+    /// Returns the name and source text of each scenario, sorted by name. The names are numbered, so this orders the
+    /// scenarios from easiest to hardest.
     pub(super) fn scenarios(&self) -> impl Iterator<Item = (&str, &str)> {
         self.files.iter().filter_map(|(path, text)| {
             Some((path.strip_prefix("scenarios/")?.strip_suffix(".yaml")?, text.as_str()))
         })
     }
 
-    /// The course's original scenarios, unaffected by any edits to the learner's copies.
+    /// Returns the scenarios as the course provides them, ignoring any edits that the learner has made to their own
+    /// copies.
     pub(super) fn sources(&self) -> impl Iterator<Item = (&str, Source)> {
         self.scenarios()
             .map(|(name, text)| (name, Source::new(self.folder.join(file_of(name)), text)))

@@ -1,5 +1,5 @@
-//! Builds the first and the last of a learner's four hints from the exercise's manifest. The other two are the output
-//! of `sim replay` and `sim explain`.
+//! Builds hints from an exercise's manifest. A learner can ask for four hints, and this module builds the first and the
+//! last. The other two are the output of `sim replay` and `sim explain`.
 
 use super::course::{Exercise, WrongSolution};
 use super::grader::SolutionFailure;
@@ -29,7 +29,8 @@ pub(super) fn promise(
     format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
 }
 
-/// Lists the known mistakes that best match a failure, by scenario and by the kind of violation.
+/// Lists the known mistakes that are most likely to have caused `failure`. Mistakes are ranked by whether they fail the
+/// same scenario and cause the same kind of violation.
 pub(super) fn mistakes(exercise: &Exercise, failure: &SolutionFailure) -> String {
     let similarity = |mistake: &WrongSolution| {
         2 * u8::from(mistake.fails.contains(&failure.scenario))
@@ -51,7 +52,7 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &SolutionFailure) -> String
 }
 
 impl WrongSolution {
-    /// Whether a failure's property and message match this mistake.
+    /// Returns whether `failure` has the violated property and the message that this mistake is known to produce.
     pub(super) fn matches_failure(&self, failure: &SolutionFailure) -> bool {
         self.breaks.contains(&failure.breaks) && failure.message.contains(&self.says)
     }

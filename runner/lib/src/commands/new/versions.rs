@@ -22,7 +22,8 @@ pub(super) struct CargoPatches {
 }
 
 impl CargoPatches {
-    /// Reads a workspace manifest. `root` is the path from the simulation crate to that workspace.
+    /// Reads the patches from a workspace manifest. `root` is the path of that workspace, relative to the simulation
+    /// crate.
     pub(super) fn read(manifest: &str, root: &Path) -> anyhow::Result<Self> {
         let document = DeTable::parse(manifest)?;
         let mut patches = Self::default();

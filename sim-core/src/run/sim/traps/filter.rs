@@ -1,6 +1,7 @@
 //! A bitmask that quickly rules out events which cannot trigger a fault.
 //!
-//! Every message and every step is a potential trigger, but few of them match a trigger that is currently active.
+//! Any message or step could trigger a fault, so all of them must be checked. However, very few match a trigger that is
+//! currently active.
 
 use super::TriggerEvent;
 use crate::contract::decide::StepCause;
@@ -20,12 +21,12 @@ const TIMER_STEP: u64 = 1 << 4;
 const REQUEST_STEP: u64 = 1 << 5;
 const DISK_STEP: u64 = 1 << 6;
 
-/// Bits 16 to 31 are for steps that handle a message.
+/// Returns the filter bit for a step that handles a message of this kind. These steps use bits 16 to 31.
 const fn message_step(kind: MessageKindId) -> u64 {
     1 << (16 + kind.0 % 16)
 }
 
-/// Bits 32 to 63 are for messages that are sent.
+/// Returns the filter bit for sending a message of this kind. Sent messages use bits 32 to 63.
 const fn message(kind: MessageKindId) -> u64 {
     1 << (32 + kind.0 % 32)
 }

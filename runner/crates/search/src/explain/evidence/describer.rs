@@ -13,8 +13,8 @@ use sim_text::durations::rough;
 
 /// A message counts as late if it takes more than this many times the median latency.
 const LATE_FACTOR: u64 = 5;
-/// The maximum number of state changes to describe per step. A step with more has usually just shifted the items of a
-/// list.
+/// The maximum number of state changes to describe per step. When a step has more changes than this, it is usually just
+/// because the items of a list moved.
 const MAX_CHANGES: usize = 12;
 
 /// Describes the steps of a run as text.
@@ -24,14 +24,14 @@ pub(super) struct StepDescriber<'a> {
     overtaken: BTreeSet<MessageId>,
     /// The median latency of messages between nodes.
     median_latency: Duration,
-    /// For each step that waited for a disk sync, the event in which it finished.
+    /// Maps each step that waited for a disk sync to the event in which the step finished.
     ended: BTreeMap<EventId, EventId>,
 }
 
 /// The description of an input or an effect.
 pub(super) struct RowDescription {
     pub(super) what: String,
-    /// The description without node names, so that it compares equal across nodes.
+    /// The description with node names removed, so that the same action on different nodes has the same text.
     pub(super) anonymous_text: String,
     /// How informative the description is. Each step is represented by its most informative input or effect.
     pub(super) importance: f64,
@@ -73,7 +73,8 @@ impl<'a> StepDescriber<'a> {
         Self { run, overtaken, median_latency, ended }
     }
 
-    /// Describes the input of a step. A duplicated or late message is more important if its receiver acts on it.
+    /// Describes the input of a step. A duplicated or late message is given a higher importance if its receiver acts on
+    /// it.
     pub(super) fn input(&self, id: EventId) -> Option<RowDescription> {
         let (event, what) = (self.run.event(id), self.run.headline(id));
         let message = match event.what {
@@ -112,7 +113,8 @@ impl<'a> StepDescriber<'a> {
         }
     }
 
-    /// Describes the state changes of a step, such as `term = 3` or `votes[1] removed`. A start event has none.
+    /// Describes the state changes of a step, such as `term = 3` or `votes[1] removed`. Yields nothing for the event
+    /// that starts a node.
     pub(super) fn changes(&self, id: EventId) -> impl Iterator<Item = String> + '_ {
         let event = self.run.event(id);
         let most = if matches!(event.what, EventKind::Start { .. }) { 0 } else { MAX_CHANGES };
@@ -148,8 +150,8 @@ impl<'a> StepDescriber<'a> {
         Some(RowDescription { anonymous_text: what.clone(), what, importance })
     }
 
-    /// Combines all coverage points that a step reached into one description, which is returned only for the first of
-    /// them.
+    /// Combines all coverage points that a step reached into one description. To avoid repeating it, returns `None`
+    /// unless the effect at index `place` is the step's first coverage point.
     fn reached(effects: &[Effect], place: usize) -> Option<RowDescription> {
         let point = |effect: &Effect| match effect {
             Effect::Reached(point) => Some(*point),
@@ -164,8 +166,8 @@ impl<'a> StepDescriber<'a> {
         Some(RowDescription { anonymous_text: what.clone(), what, importance: EFFECT })
     }
 
-    /// Describes a sent message, combining all receivers that had the same delivery outcome. The description is
-    /// returned only for the first of those receivers.
+    /// Describes a sent message. Receivers with the same delivery outcome share one description, which is returned only
+    /// for the first receiver in the group.
     fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<RowDescription> {
         let (run, message, fate) = (self.run, self.run.message(id), self.fate(id));
         let receiver = |effect: &Effect| {

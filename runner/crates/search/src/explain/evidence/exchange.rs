@@ -1,7 +1,9 @@
-//! Finds the last messages exchanged with the lagging node after a liveness violation.
+//! Helps to explain a liveness violation by finding the node that has fallen behind and the last messages that it
+//! exchanged.
 //!
-//! When a cluster is stuck, no single step at the deadline is at fault. The problem shows in the messages that two
-//! nodes keep sending each other, and in what each believes about the other.
+//! When a cluster is stuck, the steps that happen to run at the liveness deadline are not the cause. It is more useful
+//! to look at the messages that two nodes keep sending each other, and at the state that each node holds about the
+//! other.
 
 use std::collections::BTreeMap;
 
@@ -21,8 +23,8 @@ pub struct StateAboutPeer {
 }
 
 impl EvidenceSelector<'_> {
-    /// Finds the lagging node and the peer that last sent it a message, and returns the last message in each direction.
-    /// Each includes what the sender's state says about the receiver.
+    /// Finds the lagging node and the peer that last sent it a message. Returns a row for the last message in each
+    /// direction. Each row also lists the fields of the sender's state that refer to the receiver.
     pub(super) fn last_exchange(&self, violation: &str) -> Vec<EvidenceRow> {
         let run = self.run;
         let Some(node) = lagging(run, violation).filter(|_| self.focus.is_liveness) else {
@@ -61,8 +63,8 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric() && !['_', '-'].contains(&letter))
 }
 
-/// Guesses which node is lagging from a violation message. This is the node whose description is least common, such as
-/// C in `A has 3; B has 3; C has 1`. Ties go to the first node mentioned.
+/// Guesses from a violation message which node is lagging. Picks the node whose description is the least common, such
+/// as C in `A has 3; B has 3; C has 1`. If there is a tie, picks the node that is mentioned first.
 fn lagging(run: &RunTrace, violation: &str) -> Option<Endpoint> {
     let missing = violation.split_once(": ").map_or(violation, |(_deadline, missing)| missing);
     let described = missing.split("; ").filter_map(|clause| {
@@ -81,8 +83,8 @@ fn nodes_in<'a>(run: &RunTrace, text: &'a str) -> impl Iterator<Item = Endpoint>
     words(text).filter_map(move |word| nodes.get(word).copied())
 }
 
-/// Returns the fields of `node`'s final state that concern `other`: first those keyed by its name or index, then those
-/// whose value mentions it.
+/// Returns the fields of `node`'s final state that refer to `other`. Fields keyed by the name or index of `other` come
+/// first, followed by fields that mention it in their value.
 fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
     const MAX_PARTS: usize = 8;
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();

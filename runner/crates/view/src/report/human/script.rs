@@ -1,4 +1,4 @@
-//! Shows the replies to a scenario's script, so that the report includes the actual results.
+//! Adds the requests in a scenario's script to the report, together with the replies that they received.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,10 +14,10 @@ use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 const REQUESTS: usize = 14;
 /// The maximum length of a request and its reply, in characters.
 const LENGTH: usize = 200;
-/// Showing the replies needs an extra run, which is skipped if runs take longer than this.
+/// Collecting the replies requires an extra run. That run is skipped if the average run takes longer than this.
 const LONG_RUN: Duration = Duration::from_secs(5);
 
-/// The scripted requests of the first seed with their results, followed by an empty line.
+/// Formats the scripted requests and their results in the run with the first seed, followed by an empty line.
 pub(super) fn script(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
     let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
     let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
