@@ -1,9 +1,10 @@
 //! The catalogue of built-in protocols. Each one is a pure state machine, with invariants that check its guarantees and
 //! known bugs (*flaws*) that violate them.
 //!
-//! All protocols are laid out alike: an overview (*Guarantees · How it works · Assumptions · Differences from the paper
-//! · Read first*), the message and record types, the state, an `impl Protocol` that only dispatches, the handlers in
-//! the order they normally run, the checks, and the tests.
+//! The source of every protocol has the same layout. It starts with an overview (*Guarantees · How it works ·
+//! Assumptions · Differences from the paper · Read first*), the message and record types, and the node's state. Next is
+//! an `impl Protocol` that only dispatches to handlers, followed by those handlers in the order in which they normally
+//! run. The checks and tests come last.
 //!
 //! Protocols act only through their [`Context`](sim_core::Context). They never print or use files, threads, clocks or
 //! YAML (rule 10 of the engine's contract). They all export the same names (`Config`, `Message`, `Timer`), so write

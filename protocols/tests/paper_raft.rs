@@ -85,8 +85,8 @@ fn s5_2_a_vote_that_arrives_twice_is_one_vote() {
     assert!(!net.node(0).is_leader());
 }
 
-/// "Each server will vote for at most one candidate in a given term, on a first-come-first-served
-/// basis", and "votedFor" is on stable storage (Figure 2).
+/// "Each server will vote for at most one candidate in a given term, on a first-come-first-served basis." This must
+/// also hold after a crash, because `votedFor` is kept on stable storage (Figure 2).
 #[test]
 fn s5_2_a_server_votes_once_a_term_even_if_it_crashes() {
     let mut net = TestCluster::new(3);
@@ -202,9 +202,9 @@ fn s5_3_entries_without_a_matching_previous_entry_are_refused() {
     assert_eq!(net.show(0), "follower of term 3, log 2/2, commit 0");
 }
 
-/// Figure 7: "When the leader at the top comes to power, it is possible that any of scenarios (a–f)
-/// could occur in follower logs." It "handles inconsistencies by forcing the followers' logs to
-/// duplicate its own", and "never overwrites or deletes entries in its own log".
+/// Figure 7: "When the leader at the top comes to power, it is possible that any of scenarios (a–f) could occur in
+/// follower logs." The leader "handles inconsistencies by forcing the followers' logs to duplicate its own", and "never
+/// overwrites or deletes entries in its own log".
 #[test]
 fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
     let logs: [&[u64]; 7] = [
@@ -217,8 +217,9 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
     let mut net = TestCluster::with_logs(&logs, without_noop());
-    // Two elections take the node from term 6 to term 8, as in the paper's Figure 7. Nodes 3 and 4, which are (c) and
-    // (d) in the figure, have more up-to-date logs and would refuse their votes.
+    // Run two elections to take node 0 from term 6 to term 8, as in Figure 7 of the Raft paper. Leave out nodes 3 and
+    // 4, which are (c) and (d) in the figure, because their logs are more up to date and they would not vote for node
+    // 0.
     net.connect_only(&[0, 1, 2, 5, 6]);
     net.run_election(0);
     net.run_election(0);
@@ -235,9 +236,9 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
     }
 }
 
-/// "If an existing entry conflicts with a new one (same index but different terms), delete the
-/// existing entry and all that follow it" (Figure 2) — and only then: a delayed message removes no
-/// entries.
+/// "If an existing entry conflicts with a new one (same index but different terms), delete the existing entry and all
+/// that follow it" (Figure 2). Entries may only be deleted when there is such a conflict, so a delayed message must not
+/// remove any.
 #[test]
 fn s5_3_a_late_message_removes_no_entries() {
     let mut net = TestCluster::new(3);
@@ -270,18 +271,19 @@ fn s5_4_1_a_voter_denies_its_vote_to_a_log_that_is_less_up_to_date() {
 /// but not committed. The paper's servers S1 to S5 are nodes 0 to 4.
 fn figure_8() -> TestCluster {
     let mut net = TestCluster::with_logs(&[&[1][..]; 5], without_noop());
-    // (a) S1 is leader and partially replicates the log entry at index 2.
+    // Step (a) of Figure 8: S1 (node 0) is the leader, and replicates the log entry at index 2 to only one follower.
     net.run_election(0);
     net.connect_only(&[0, 1]);
     net.request(0, 1, "put x 2");
     net.settle();
-    // (b) S1 crashes; S5 is elected by S3, S4 and itself, and accepts a different entry at index 2.
+    // Step (b) of Figure 8: S1 (node 0) crashes. S5 (node 4) is elected with votes from S3, S4 and itself, and accepts
+    // a different entry at index 2.
     net.crash(0);
     net.connect_only(&[2, 3, 4]);
     net.run_election(4);
     net.request(4, 1, "put x 3");
     net.drop_in_flight();
-    // (c) S5 crashes; S1 restarts, is elected leader, and continues replication.
+    // Step (c) of Figure 8: S5 (node 4) crashes. S1 (node 0) restarts, is elected leader, and continues replication.
     net.crash(4);
     net.restart(0);
     net.connect_only(&[0, 1, 2]);
@@ -298,7 +300,8 @@ fn s5_4_2_never_commits_old_terms_by_counting() {
     let mut net = figure_8();
     assert_eq!((net.terms(0), net.terms(1), net.terms(2)), (vec![1, 2], vec![1, 2], vec![1, 2]));
     assert_eq!(net.node(0).commit(), Index(0), "a majority has it, and it is not committed");
-    // (d) S1 crashes, S5 is elected and overwrites the entry with its own.
+    // Step (d) of Figure 8: S1 (node 0) crashes. S5 (node 4) is elected, and overwrites the uncommitted entry with an
+    // entry from its own log.
     net.crash(0);
     net.restart(4);
     net.connect_only(&[1, 2, 3, 4]);
@@ -313,7 +316,7 @@ fn s5_4_2_never_commits_old_terms_by_counting() {
 #[test]
 fn s5_4_2_an_entry_of_the_current_term_commits_all_before_it() {
     let mut net = figure_8();
-    // (e) S1 replicates an entry from its current term on a majority before crashing.
+    // Step (e) of Figure 8: S1 (node 0) replicates an entry from its current term to a majority, and then crashes.
     net.request(0, 2, "put x 4");
     net.settle();
     assert_eq!(net.node(0).commit(), Index(3));
@@ -350,8 +353,8 @@ fn f2_a_follower_commits_no_further_than_what_it_was_sent() {
     assert_eq!(net.node(0).commit(), Index(1), "later entries may be from an earlier leader");
 }
 
-/// Returns a three-node cluster whose leader has served `requests` requests and compacted all but the last, while the
-/// third node was disconnected.
+/// Returns a three-node cluster whose leader has served `requests` requests and compacted all but the last log entry
+/// into a snapshot. The third node was disconnected, so it missed these requests.
 fn compacted(requests: u32) -> TestCluster {
     let mut net = TestCluster::new(3);
     net.run_election(0);

@@ -1,9 +1,9 @@
 //! Runs protocols from scenario files, either sweeping thousands of seeds or replaying a single one.
 //!
-//! This crate adds files, threads, terminals and wall-clock time to the pure engine in `sim-core`. It runs a
-//! [`Catalogue`] of protocols, each of which is a `Subject` with a deserializable config. To use every `sim` command
-//! with your own protocol, call [`main`] as below and add `.with::<MyProtocol>()` after `standard()`. See
-//! `examples/own_protocol.rs`.
+//! The simulation engine in `sim-core` does no I/O. This crate adds file access, threads, terminal output and
+//! wall-clock time on top of it. The protocols that it can run are listed in a [`Catalogue`], and each is a `Subject`
+//! with a deserializable config. To use every `sim` command with your own protocol, call [`main`] as below and add
+//! `.with::<MyProtocol>()` after `standard()`. See `examples/own_protocol.rs`.
 //!
 //! ```no_run
 //! # use sim_runner::Catalogue;
@@ -16,12 +16,13 @@
 //! - [`catalogue`]: looks up a protocol by name.
 //! - [`sweep`](mod@sweep): runs many seeds on all cores. [`summary`] aggregates the results in seed order, so that they
 //!   do not depend on the number of threads.
-//! - [`signature`]: the features that failures with the same cause share.
+//! - [`signature`]: the characteristics of a failure that are used to group it with other failures that have the same
+//!   cause.
 //! - [`coverage`]: the roles, messages and timers that the runs exercised.
 //! - [`story`]: options for the human-readable trace of a run.
 //! - [`run_trace`]: the structured trace of a run, with the causes of every event.
 //! - [`history`](mod@history): the clients' operations in a run, with their results.
-//! - [`kept`]: the recording in a saved failure.
+//! - [`kept`]: the recording of a run that is stored when a failure is saved.
 //! - [`variation`]: overrides for individual decisions in a run.
 //! - [`vocabulary`]: the names that a protocol defines.
 //! - [`determinism`]: checks that a seed gives the same run twice.
@@ -65,7 +66,7 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     )
 }
 
-/// Adds the source location that `build.rs` detected.
+/// Records in `assets` which Git revision or local checkout this program was built from, as detected by `build.rs`.
 fn with_origin(assets: Assets) -> Assets {
     let git = option_env!("SIM_SOURCE_URL").zip(option_env!("SIM_SOURCE_REVISION"));
     match (git, option_env!("SIM_SOURCE_CHECKOUT")) {
@@ -88,7 +89,7 @@ const STARTER: &[(&str, &str)] = &[
     ("src/bank.rs", include_str!("../examples/payments/bank.rs")),
 ];
 
-/// The one file that differs with `sim new --async`.
+/// The file that `sim new --async` replaces in the default template. All other files are the same.
 const ASYNC: (&str, &str) = ("src/bank.rs", include_str!("../examples/async_payments/bank.rs"));
 
 /// The template for `sim new --workload`.

@@ -56,21 +56,23 @@ pub struct Step<'a, P: Protocol> {
     pub time: Time,
     /// The simulated machine on which the process runs.
     pub seat: MachineId,
-    /// The node that the process runs as.
+    /// The node ID under which the process runs.
     pub node: NodeId,
     /// How many processes ran on this machine before the current one. Each restart increments this number.
     pub incarnation: u32,
-    /// The process after the step, or `None` if it crashed mid-step. In that case only its durable writes and the
-    /// messages it had already sent have any effect.
+    /// The state of the process after the step, or `None` if it crashed partway through the step. After such a crash,
+    /// only its durable writes and the messages that it had already sent have any effect.
     pub state: Option<&'a P>,
     /// The effects that took place, in order.
     pub effects: &'a [Effect<P>],
 }
 
 impl<'a, P: Protocol> Step<'a, P> {
-    /// Returns the records written in this step. If the process crashed mid-step, only those before the last flush are
-    /// returned, since only they are certainly durable (rule 13 in the crate docs). Any others that survive are
-    /// recovered on restart, and become visible in the first step of the new process.
+    /// Returns the disk records written in this step.
+    ///
+    /// If the process crashed partway through the step, this returns only the records written before the last flush,
+    /// because later records are not guaranteed to be durable (rule 13 in the crate docs). If a later record does
+    /// survive, it is recovered on restart, and checkers see it in the first step of the new process.
     ///
     /// ```
     /// # use sim_core::check::Step;
@@ -94,7 +96,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         })
     }
 
-    /// The messages that the process sent in this step.
+    /// Returns the messages that the process sent in this step.
     ///
     /// ```
     /// # use sim_core::check::Step;
@@ -112,7 +114,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         })
     }
 
-    /// The replies to clients in this step.
+    /// Returns the replies that the process sent to clients in this step.
     ///
     /// ```
     /// # use sim_core::check::Step;
@@ -151,7 +153,7 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 /// use sim_core::check::{Invariant, Step, UpcomingStep};
 /// # use sim_core::example::{Highest, asking};
 ///
-/// /// No step raises a node's number by more than 5. Holds each node's number before its step.
+/// /// Checks that no step raises a node's number by more than 5, by saving the number before each step.
 /// #[derive(Default)]
 /// struct SmallSteps(std::collections::BTreeMap<sim_core::NodeId, u64>);
 ///
@@ -182,13 +184,13 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 pub struct UpcomingStep<'a, P: Protocol> {
     /// The simulated machine on which the process runs.
     pub seat: MachineId,
-    /// The node that the process runs as.
+    /// The node ID under which the process runs.
     pub node: NodeId,
     /// The process before the step.
     pub state: &'a P,
     /// The event that the handler is about to process.
     pub cause: HandlerInput<'a, P>,
-    /// The cluster, with the configs that a process would get if it started now.
+    /// The cluster's current configuration, as it would be passed to a process that started now.
     pub cluster: &'a Cluster<P::Config>,
 }
 
@@ -233,7 +235,8 @@ pub trait Invariant<P: Protocol> {
     /// Observes a step. If the property is violated, returns an explanation in one sentence.
     ///
     /// # Errors
-    /// If the property is violated.
+    ///
+    /// Returns an error if the step violates the property.
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String>;
 
     /// Called when a request, or a retry of it, reaches a node. Replies appear among the effects of later steps. An
@@ -271,15 +274,15 @@ pub trait Invariant<P: Protocol> {
         let _ = (time, node, id, request);
     }
 
-    /// Whether the engine should call [`before_step`](Self::before_step), which slows the run down. Called once, at the
-    /// start of the run.
+    /// Returns whether the engine should call [`before_step`](Self::before_step). This is opt-in because those calls
+    /// slow the run down. The engine calls this method once, at the start of the run.
     fn observes_inputs(&self) -> bool {
         false
     }
 
-    /// Observes the input of a step, and the process before it. [`observe`](Self::observe) follows when the last effect
-    /// of the step has taken place (rule 13 in the crate docs), and other nodes may take steps in between. An
-    /// exhaustive search does not call this method.
+    /// Called before a handler runs, with the handler's input and the current state of the process. The matching call
+    /// to [`observe`](Self::observe) is made once the step's last effect has been applied (rule 13 in the crate docs),
+    /// so other nodes may take steps between the two calls. An exhaustive search does not call this method.
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         let _ = step;
     }
@@ -430,7 +433,8 @@ pub trait LivenessChecker<P: Protocol> {
     /// Called after each step of a node, so that the checker can update its view of the cluster.
     fn observe(&mut self, step: &Step<'_, P>);
 
-    /// Called when a process crashes. A restart shows up as a step with a higher incarnation.
+    /// Called when a process crashes. There is no separate callback for restarts: the checker sees the node take a step
+    /// with a higher `incarnation` number.
     fn crashed(&mut self, time: Time, node: NodeId) {
         let _ = (time, node);
     }
@@ -441,8 +445,9 @@ pub trait LivenessChecker<P: Protocol> {
         self.crashed(time, node);
     }
 
-    /// Returns the time since which the condition has held continuously, or `None` if it does not hold. A future time
-    /// means that the condition will be met then, unless another step changes it first.
+    /// Returns the time since which the condition has held continuously, or `None` if it does not hold. The result may
+    /// be in the future, which means that the condition will become true at that time unless a step before then
+    /// prevents it.
     fn met_since(&self) -> Option<Time>;
 
     /// Whether the condition, once met, must keep holding until the end of the run. Called once, at the start of the
@@ -454,7 +459,7 @@ pub trait LivenessChecker<P: Protocol> {
     /// use sim_core::{Duration, NodeId, MachineId, Simulation, Time};
     /// # use sim_core::example::{Highest, asking};
     ///
-    /// /// Met while n0 has a number in memory. A crash of n0 undoes it.
+    /// /// The condition holds while node n0 has a number in memory, so it stops holding if n0 crashes.
     /// #[derive(Default)]
     /// struct Retention(Option<Time>);
     ///
@@ -492,7 +497,8 @@ pub trait LivenessChecker<P: Protocol> {
         false
     }
 
-    /// Whether a request can make the condition false again, in the way that a write makes converged replicas diverge.
+    /// Returns whether a client request can make the condition false again after it was met. For example, a new write
+    /// makes converged replicas diverge.
     ///
     /// If such a property is not met in time, its deadline is measured from the last request instead of the last fault.
     /// If the run ends before that later deadline, the property is reported as not checked rather than as violated.
@@ -585,7 +591,8 @@ pub use self::HistoryVerdict as Judgement;
 pub mod builtin {
     /// No handler panics.
     pub const NO_PANIC: &str = "no_panic";
-    /// The run stays within its event limits, both per instant and in total.
+    /// The run does not exceed the limit on the total number of events, or on the number of events at a single instant
+    /// of simulated time.
     pub const NO_RUNAWAY: &str = "no_runaway";
     /// Every scripted operation has its expected outcome.
     pub const SCRIPT: &str = "script";
@@ -596,9 +603,9 @@ pub mod builtin {
     /// A coverage point, reached when a request is queued because its client is busy.
     pub const CLIENT_BUSY: &str = "client_busy";
 
-    /// The names of the *early warnings*: invariants that report the first wrong step, long before a
-    /// guarantee is broken. They are stricter than the guarantees and take more time, so `always: all`
-    /// does not include them. A scenario names them, or gets them from `swarm: all`.
+    /// The names of the *early warnings*. These invariants report the first incorrect step, which may come long before
+    /// one of the protocol's guarantees is violated. They are stricter than those guarantees and slower to check, so
+    /// `always: all` does not include them. A scenario enables them by listing them by name or by using `swarm: all`.
     pub const EARLY_WARNINGS: [&str; 3] =
         ["state_is_durable", "replies_are_fresh", "timers_are_set"];
 }

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::rewrite::Mutant;
 use crate::trials::MutantVerdict;
 
-/// The index of the report column that counts the undetected mutants that are not listed as equivalent or harmless.
+/// The index of the report column for unexplained mutants. A mutant is unexplained if it went undetected and is not
+/// listed as equivalent or harmless.
 const UNEXPLAINED: usize = 3;
 
 /// Parses a list of mutants that are expected to go undetected. It has one name per line, and each group of names is
@@ -52,7 +53,8 @@ impl MutantVerdict {
     }
 }
 
-/// Formats a Markdown report with the undetected mutants that are in neither list, and a table of scores per protocol.
+/// Formats the Markdown report. It lists the undetected mutants that are in neither `equivalent` nor `harmless`, and
+/// has a table of each protocol's score.
 pub fn report(
     verdicts: &[(Mutant, MutantVerdict)],
     equivalent: &BTreeSet<String>,
@@ -87,7 +89,7 @@ pub fn report(
     text + "\n" + &kinds.join(", ") + "\n"
 }
 
-/// Formats a percentage, rounding down so that a score never appears to reach a target that it misses.
+/// Formats a percentage. It is rounded down, so that a score just below the target does not appear to meet it.
 fn percentage(part: usize, whole: usize) -> String {
     (100 * part)
         .checked_div(whole)

@@ -1,7 +1,8 @@
 //! Selects a mutant at run time. This file is copied into each instrumented protocol as the module `mutant`.
 //!
-//! Setting the environment variable `MUTANT=raft:17` enables mutant 17 of Raft. Setting `REACHED=FILE` instead lists in
-//! that file every mutant that would have affected the execution, one per line in the same format.
+//! Set the environment variable `MUTANT=raft:17` to enable mutant 17 of Raft. Alternatively, set `REACHED=FILE` to find
+//! out which mutants would have affected the execution. They are written to `FILE`, one per line, in the same `raft:17`
+//! format.
 
 use std::cmp::Ordering;
 use std::io::Write as _;
@@ -37,8 +38,8 @@ fn look_up(number: usize) -> bool {
     is_on
 }
 
-/// Evaluates `<`, `<=`, `>` or `>=`, as selected by `side` and `or_equal`. The mutant flips the result for equal
-/// operands.
+/// Evaluates `<`, `<=`, `>` or `>=`, as selected by `side` and `or_equal`. If mutant `number` is enabled, the result is
+/// inverted when the operands are equal.
 #[inline]
 pub(crate) fn compare<A, B>(number: usize, side: Ordering, or_equal: bool, a: &A, b: &B) -> bool
 where
@@ -51,7 +52,8 @@ where
     }
 }
 
-/// Returns the maximum or minimum of two values. The mutant returns the other one.
+/// Returns the maximum of two values if `greater` is set, and the minimum otherwise. If mutant `number` is enabled, the
+/// choice is reversed.
 #[inline]
 pub(crate) fn extreme<T: PartialOrd>(number: usize, greater: bool, a: T, b: T) -> T {
     match a.partial_cmp(&b) {

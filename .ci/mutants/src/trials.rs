@@ -10,16 +10,18 @@ use crate::build::{at, files_below};
 use crate::rewrite::Mutant;
 use crate::sweep::{SimBinary, SweepOptions, SweepResult};
 
-/// A scenario with random faults (a swarm) may use this many times as many events as an ordinary scenario.
+/// The factor by which the event budget is multiplied for a swarm scenario, which is a scenario with randomly generated
+/// faults.
 const SWARM_FACTOR: u64 = 20;
-/// The approximate cost of setting up a run, in events.
+/// The approximate cost of setting up a run, expressed as an equivalent number of simulated events.
 const SETUP_EVENTS: u64 = 200;
 
 /// How a mutant was detected, or why it survived.
 pub enum MutantVerdict {
     /// A run violated a property. Holds the names of the scenario and the property.
     Violation(String),
-    /// Running all of a scenario's seeds missed an expected coverage point or measurement, or was inconclusive.
+    /// When all of a scenario's seeds were run, an expected coverage point was not reached, a measurement did not meet
+    /// its expectation, or the result was inconclusive.
     Expectation(String),
     /// A sweep exceeded its time or memory limit.
     Bound(String),
@@ -27,7 +29,7 @@ pub enum MutantVerdict {
     Unreached,
     /// Every run was identical to that of the unmutated protocol.
     SameRuns,
-    /// Some runs differed, but all of them passed.
+    /// Some runs differed from those of the unmutated protocol, but no run failed.
     OtherRuns,
 }
 
@@ -75,8 +77,9 @@ impl<'a> TrialSuite<'a> {
             else {
                 continue;
             };
-            // Split a swarm's many seeds into a short trial and a long one. Most mutants fail within the first few
-            // seeds of some scenario, so the long trial is rarely needed.
+            // A scenario with random faults (a swarm) has many seeds, so split them into a short trial and a long
+            // trial. Most mutants are detected within the first few seeds of some scenario, so the long trial rarely
+            // has to run.
             let first = if is_swarm { count.div_ceil(SWARM_FACTOR) } else { count };
             for seeds in [0..first, first..count].into_iter().filter(|seeds| !seeds.is_empty()) {
                 trials.add(
@@ -159,7 +162,8 @@ impl<'a> TrialSuite<'a> {
         self.trials.iter().map(|trial| trial.seeds.end - trial.seeds.start).sum()
     }
 
-    /// Runs a mutant until a trial fails, starting with the trials that have detected the most mutants per second.
+    /// Runs the trials against `mutant` until one of them detects it. The trials that have so far detected the most
+    /// mutants per second run first.
     pub fn test_mutant(&mut self, mutant: &Mutant) -> Result<MutantVerdict, String> {
         let switch = mutant.switch();
         let detection_rate = |trial: &ScenarioTrial| {
@@ -199,7 +203,7 @@ impl<'a> TrialSuite<'a> {
 }
 
 impl ScenarioTrial {
-    /// Returns the size of `seeds` as a multiple of this trial's own range, rounded up.
+    /// Returns the number of seeds in `seeds` divided by the number of seeds in this trial, rounded up.
     fn times(&self, seeds: &Range<u64>) -> u64 {
         (seeds.end - seeds.start).div_ceil(self.seeds.end - self.seeds.start)
     }

@@ -22,7 +22,8 @@ fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
     let words = output.words();
     assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{output:#?}");
     assert!(words.contains("stopped by --budget: seeds 17 and "), "{output:#?}");
-    // The second thread starts eight seeds after the first one, at seed 25, and finds the violation there.
+    // The first thread starts at seed 17. The second thread starts eight seeds later, at seed 25, which violates the
+    // property.
     assert!(words.contains("seed 25 violated script, but the budget was over"), "{output:#?}");
 }
 

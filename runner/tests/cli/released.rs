@@ -1,6 +1,7 @@
 //! Tests backward compatibility with the saved failures and starter crates that release `f659712` generated.
 //!
-//! These files stand in for what users have stored, so they must never be edited. See `tests/released/README.md`.
+//! The fixtures represent files that users of that release already have, so they must never be edited. See
+//! `tests/released/README.md`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,7 +19,8 @@ fn release() -> PathBuf {
     workspace().join("runner/tests/released/f659712")
 }
 
-/// Replays a saved failure with `program`, and requires the same violation at the same event.
+/// Replays a saved failure with `program`, and asserts that the same violation occurs at the same event as in the
+/// original run.
 fn assert_replays(program: &Path, failure: &str) {
     let folder = release().join("failures");
     let saved = fs::read_to_string(folder.join(failure)).expect("the saved failure exists");
@@ -46,9 +48,10 @@ fn failures_of_protocols_that_embed_raft_replay() {
     assert_replays(Path::new(SIM), "transfers.json");
 }
 
-/// Builds a generated crate with its own manifest and profiles, runs its tests, sweeps `scenario`, and returns the program.
+/// Builds a generated crate with its own manifest and profiles, runs its tests, and runs a sweep of `scenario`. Returns
+/// the path of the built executable.
 ///
-/// The lock file comes from this repository, so that a new version of a dependency cannot fail the test.
+/// The build uses a lock file from this repository, so that a new release of a dependency cannot break the test.
 fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let folder = release().join(folder);
     fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");

@@ -1,4 +1,5 @@
-//! Follows the tutorial from an empty folder: saves its files, applies its diffs and runs its commands.
+//! Tests the tutorial by following it as a reader would. Starting in an empty folder, the test creates the files,
+//! applies the diffs and runs the commands that the tutorial shows.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -38,7 +39,7 @@ fn every_step_prints_what_the_tutorial_shows() {
     assert!(ran > 10, "only {ran} commands");
 }
 
-/// Applies a diff with a single hunk, whose old text must occur exactly once.
+/// Applies a single-hunk diff to `file`. The text that the hunk replaces must occur exactly once in the file.
 fn apply(diff: &str, file: &Path) {
     let without = |sign: char| -> String {
         let lines = diff.lines().filter(|line| !line.starts_with(sign));

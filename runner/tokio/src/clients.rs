@@ -17,11 +17,12 @@ use crate::task::spawn_local;
 /// Holds the reply to a request once it has arrived.
 type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 
-/// Forwards client requests to the service. Every node must call this function. `at` selects the forwarding node, and
-/// must return the same node for all requests of one client.
+/// Forwards client requests to the service. Every node must call this function. The `at` closure chooses which node
+/// forwards a given request, and must choose the same node for all requests from the same client.
 ///
-/// The output of `send` becomes the reply. `None` means that the outcome is unknown, for example after a timeout, and
-/// the client gets no reply. Client retries are deduplicated, so each request is sent at most once.
+/// The `send` closure sends a request to the service, and its result is returned to the client. A result of `None`
+/// means that the outcome is unknown, for example after a timeout, and the client then gets no reply. Client retries
+/// are deduplicated, so `send` is called at most once per request.
 ///
 /// ```
 /// # use sim_core::NodeId;
@@ -89,7 +90,8 @@ pub fn answer<A, F>(
             if let Some((number, reply)) = last.get(&id.client)
                 && id.number <= *number
             {
-                // This is a retry. If the client has since sent a newer request, it no longer needs the reply.
+                // This is a retry, so resend the stored reply if there is one. Skip this if the client has since sent a
+                // newer request, because it no longer needs the reply.
                 if id.number == *number {
                     reply.borrow().iter().for_each(|reply| node.reply(id, reply.clone()));
                 }
@@ -98,8 +100,8 @@ pub fn answer<A, F>(
             let reply = Rc::default();
             let is_first = last.insert(id.client, (id.number, Rc::clone(&reply))).is_none();
             if is_first && node.has_crashed() {
-                // Drop a client's first request after a restart. It may be a retry of one that this node already
-                // forwarded before the crash.
+                // After this node restarts, drop the first request that it receives from each client. It may be a retry
+                // of a request that the node already forwarded before it crashed.
                 continue;
             }
             let (node, output) = (node.clone(), send(id, request));

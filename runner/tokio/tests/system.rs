@@ -60,11 +60,12 @@ fn the_rest_of_the_process_has_the_real_clock() {
     simulate(1);
     let since =
         SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("the time is after 1970");
-    // The date must not be the simulated one, 1 January 2026.
+    // Check that the clock shows the real date rather than the simulated date, 1 January 2026.
     assert_ne!(since.as_secs(), 1_767_225_600);
 }
 
-/// Busy-waiting on the clock would never finish if reading it did not advance time.
+/// Tests that a loop that busy-waits on the clock terminates. This only works because reading the clock advances
+/// simulated time.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the test checks that this is intercepted")]
 fn a_loop_that_waits_for_the_clock_ends() {

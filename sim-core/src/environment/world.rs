@@ -16,7 +16,8 @@ pub use crate::environment::network::{
 };
 pub use crate::values::id::Endpoint;
 
-/// The environment of a run: everything except the protocol and the seed. A swarm generates a new one for each seed.
+/// The environment of a run: everything except the protocol and the seed. When faults are generated at random (swarm
+/// testing), each seed gets its own `World`.
 ///
 /// ```
 /// use sim_core::world::World;
@@ -32,10 +33,10 @@ pub use crate::values::id::Endpoint;
 pub struct World {
     /// The number of nodes, including those that are down. Node `n` runs on machine `n`.
     pub nodes: u32,
-    /// Nodes that run as two processes with one identity. The extra machines are numbered after the regular ones, in
-    /// this order.
+    /// The nodes that have a Byzantine twin, which is a second process with the same node ID. Each twin runs on an
+    /// extra machine. These machines are numbered after the regular machines, in the order of this list.
     pub twins: Vec<NodeId>,
-    /// Nodes that are not up until a [`Start`](crate::fault::FaultKind::Start).
+    /// The nodes that stay down until a [`Start`](crate::fault::FaultKind::Start) fault starts them.
     pub late: Vec<NodeId>,
     /// The network settings.
     pub network: NetworkSettings,
@@ -43,17 +44,19 @@ pub struct World {
     pub disk: DiskSettings,
     /// The skew and drift of the clocks.
     pub clocks: ClockSettings,
-    /// The workload clients. Scripted requests are configured separately.
+    /// The settings of the clients that generate the workload. Scripted requests are configured separately.
     pub clients: ClientSettings,
     /// The fault schedule.
     pub faults: Vec<Fault>,
     /// Faults that are triggered by protocol events.
     pub traps: Vec<Trap>,
-    /// The nodes that liveness properties apply to, or all nodes if empty. The others may fail permanently.
+    /// The nodes that liveness properties apply to. Nodes that are not listed may fail permanently. An empty list means
+    /// that the properties apply to all nodes.
     pub core: Vec<NodeId>,
-    /// Whether to check only safety, because more nodes may fail than the protocol tolerates.
+    /// Whether to skip liveness properties and check only safety. This is for runs in which more nodes may fail than
+    /// the protocol tolerates.
     pub safety_only: bool,
-    /// The end of the fault phase, the period in which a swarm may inject faults.
+    /// The time at which the fault phase ends. Randomly generated faults are only injected before this time.
     pub chaos: Time,
     /// The end of the run.
     pub end: Time,
@@ -99,7 +102,7 @@ impl World {
     ///
     /// # Panics
     ///
-    /// If the number of machines does not fit in a `u32`.
+    /// Panics if the number of machines does not fit in a `u32`.
     #[must_use]
     pub fn seats(&self) -> u32 {
         self.nodes + u32::try_from(self.twins.len()).expect("fewer than 2³² twins")
@@ -109,7 +112,7 @@ impl World {
     ///
     /// # Panics
     ///
-    /// If there is no such machine.
+    /// Panics if there is no such machine.
     #[must_use]
     pub fn identity(&self, seat: MachineId) -> NodeId {
         match seat.0.checked_sub(self.nodes) {
@@ -132,7 +135,8 @@ impl World {
         std::iter::once(MachineId(node.0)).chain(twins.map(|(seat, _)| MachineId(seat)))
     }
 
-    /// Adds a second machine for each node that a fault gives a Byzantine twin, unless it already has one.
+    /// Adds a second machine for each node that needs one because a fault gives the node a Byzantine twin. Nodes that
+    /// already have a second machine are skipped.
     ///
     /// ```
     /// use sim_core::adversary::{ByzantineBehaviour, Attack};
@@ -177,8 +181,8 @@ impl World {
         })
     }
 
-    /// Returns the last time within the run at which a scheduled fault begins or ends, or a triggered fault can be
-    /// active.
+    /// Returns the time of the last fault activity in the run. This is the latest time at which a scheduled fault
+    /// begins or ends, or at which a triggered fault could still be active.
     ///
     /// ```
     /// use sim_core::fault::{Fault, FaultKind};

@@ -1,8 +1,9 @@
-//! A cache of single-node steps, in which all values are interned as integers.
+//! Caches the outcomes of the steps that individual nodes take. All values in the cache are interned as integer IDs.
 //!
-//! Each node has relatively few distinct local states, which recur in many global states. One thread, which owns the
-//! protocol's values, therefore calls each handler once per local state and input, and the search looks up the result.
-//! Because the cache holds only integers, any number of threads can read it.
+//! Each node has relatively few distinct local states, and they recur in many global states. Each handler is therefore
+//! called only once per local state and input, and the search then looks up the cached result. These calls are made on
+//! a single thread, which owns the protocol's states and messages. The cache itself holds only integers, so any number
+//! of threads can read it.
 
 use std::ops::Range;
 
@@ -13,7 +14,7 @@ use super::table::IntegerMap;
 pub(super) enum CacheMiss {
     /// The outcomes when a node in state `local` receives `envelope`, or takes a step without a message.
     Moves { local: u32, envelope: u32 },
-    /// The result when an invariant in state `memory` observes a handler call.
+    /// The result of checking an invariant against the handler call `call`, when the invariant's own state is `memory`.
     Check { memory: u32, call: u32 },
 }
 
@@ -29,7 +30,7 @@ pub(super) struct Outcome {
     pub(super) calls: Range<u32>,
     /// The amount that the step deducts from the [budget](super::Budget).
     pub(super) spends: u64,
-    /// The violation, if a handler panicked.
+    /// The index of the violation that was recorded if a handler panicked during the step.
     pub(super) broken: Option<u32>,
     /// Whether the step may reach coverage points that have not been recorded yet.
     pub(super) has_new_coverage: bool,
@@ -49,11 +50,13 @@ pub(super) enum CheckResult {
 pub(super) struct HashTerms {
     pub(super) checker_states: Vec<Box<[u64]>>,
     pub(super) locals: Vec<Box<[u64]>>,
-    /// Two entries per message: one for the original and one for its duplicate.
+    /// The hash contributions of in-flight messages. Each message has two entries: one for the original, and one for a
+    /// duplicate created by the network.
     pub(super) in_flight: Vec<Box<[u64]>>,
 }
 
-/// Distinguishes a violation index from the ID of an invariant's state.
+/// The bit that is set in a cached check result if the result is the index of a violation rather than the ID of an
+/// invariant's state.
 const BROKEN: u32 = 1 << 31;
 
 /// The cached outcomes of steps and invariant checks.
@@ -121,7 +124,8 @@ impl StepMemo {
         self.outcomes.push(Outcome { sent, calls, ..outcome });
     }
 
-    /// Caches all outcomes that were added since the previous call as the outcomes of this step.
+    /// Finishes the cache entry for the step identified by `local` and `envelope`. The entry consists of all outcomes
+    /// added since this method was last called.
     pub(super) fn store_moves(&mut self, local: u32, envelope: u32) {
         let from = self.answers.last().map_or(0, |last| last.end);
         let answer = number(self.answers.len());

@@ -28,9 +28,11 @@ pub(super) struct NodeState<P: Protocol, C> {
     /// Whether the process halted itself, in which case it is never restarted.
     has_halted: bool,
     disk: Disk<P>,
-    // A sorted vector. A `BTreeSet` would be instantiated for each protocol, doubling this type's compile time.
+    // The timers that are set, in sorted order. This is a `Vec` because a `BTreeSet` would be instantiated for each
+    // protocol, which would double this type's compile time.
     pub(super) timers: Vec<P::Timer>,
-    /// Pending syncs, as (last write covered, tag).
+    /// The disk syncs that are in progress. Each entry holds the number of the last write that the sync covers, and the
+    /// sync's tag.
     pub(super) syncs: Vec<(u64, Tag)>,
     pub(super) client: Option<ClientState<C>>,
 }
@@ -41,7 +43,7 @@ pub(super) struct ClientState<C> {
     me: ClientId,
     machine: C,
     pub(super) is_busy: bool,
-    /// The number of script lines that the client has started.
+    /// The number of operations from its script that the client has started so far.
     pub(super) begun: usize,
 }
 
@@ -71,21 +73,24 @@ pub(super) enum Input<P: Protocol, C: Client<P>> {
     Receive(Envelope<P>),
     /// A timer fires.
     Timer(P::Timer),
-    /// The sync at this index has ended.
+    /// The disk sync at this index in `NodeState::syncs` has completed.
     Synced(usize),
-    /// The node's client starts its next operation, which is the script line with this index.
+    /// The node's client starts its next operation. Holds the index of the operation's line in the script, and the
+    /// operation itself.
     Ask(usize, C::Task),
 }
 
 /// The nondeterministic decisions that determine the outcome of a step.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub(super) struct StepDecisions {
-    /// The outcomes of the random choices. Any further choices return zero.
+    /// The results to return for the step's random choices, in order. Once the list is exhausted, every further choice
+    /// returns zero.
     pub(super) picks: Vec<u64>,
-    /// If set, the process crashes after this many effects of the first handler.
+    /// If set, the process crashes partway through the step, after this many effects of the step's first handler call
+    /// have been applied.
     pub(super) cut: Option<usize>,
-    /// Selects which writes survive a crash, for each unsynced part of the files. Parts without an entry lose all their
-    /// unsynced writes.
+    /// Selects which unsynced writes survive a crash. There is one entry for each part of the node's files that has
+    /// unsynced writes. If a part has no entry, all of its unsynced writes are lost.
     pub(super) left: Vec<u64>,
     /// The time shown by all clocks. The outcome of a step must not depend on it.
     pub(super) clock: Time,
@@ -100,7 +105,8 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     /// What the node's client did, in order.
     pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
-    /// The writes that survived a crash, for each unsynced part of the files.
+    /// Which writes survived if the node crashed. There is one entry for each part of the node's files that had
+    /// unsynced writes.
     pub(super) left: Vec<CrashOutcome>,
 }
 
@@ -112,8 +118,8 @@ pub(super) struct CrashOutcome {
 }
 
 impl CrashOutcome {
-    /// Selects outcome number `picked` from all possible ones: any prefix of the writes may survive, and the first lost
-    /// write may be torn.
+    /// Enumerates what a crash can do to the unsynced writes, and returns the outcome at index `picked`. Any prefix of
+    /// the writes may survive, and the first write after that prefix may be torn.
     fn of(lost: UnsyncedWrites, picked: u64) -> Self {
         let kept = (0..=lost.writes).map(|kept| SurvivingWrites { kept, torn: false });
         let torn = (0..lost.writes).map(|kept| SurvivingWrites { kept, torn: true });
@@ -167,7 +173,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         self.process.is_none() && !self.has_halted
     }
 
-    /// Takes a step: calls handlers until nothing more happens at this instant.
+    /// Executes one step, by calling handlers until no more calls need to run before simulated time advances.
     pub(super) fn step(
         &self,
         cluster: &Cluster<P::Config>,
@@ -195,8 +201,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         result
     }
 
-    /// Crashes the process. A log keeps only its synced records. For files, `ways` selects which unsynced writes
-    /// survive.
+    /// Crashes the process. If the disk holds a log of records, only the synced records survive. If it holds files,
+    /// `ways` selects which unsynced writes survive.
     fn crash(&mut self, ways: &[u64]) -> Vec<CrashOutcome> {
         self.process = None;
         self.incarnation += 1;
@@ -225,7 +231,7 @@ struct StepExecution<'a, P: Protocol, C: Client<P>> {
     clients: &'a [Option<ClientId>],
     result: StepResult<P, C>,
     cx: Context<P>,
-    /// The calls that are still to come at this instant.
+    /// The handler calls that must still run before simulated time advances.
     due: VecDeque<PendingCall<P, C>>,
     cut: Option<usize>,
     left: &'a [u64],
@@ -402,7 +408,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         self.result.sent.push(Envelope { from, to, payload });
     }
 
-    /// Runs a handler of the node's client. Its timers are ignored, so it never times out.
+    /// Runs one of the handlers of this node's client. Any timers that the handler sets are ignored, so the client
+    /// never times out.
     fn drive_client(&mut self, act: impl FnOnce(&mut ClientState<C>, &mut ClientContext<P, C>)) {
         let me = self.result.local.me;
         let Some(client) = &mut self.result.local.client else { return };
@@ -433,7 +440,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
 }
 
 impl<P: Protocol> Envelope<P> {
-    /// Returns the kind of payload, in the form that schedules use.
+    /// Classifies the payload as a `TrafficKind`, which is how a schedule identifies messages, requests and replies.
     pub(super) fn parcel(&self) -> TrafficKind {
         match &self.payload {
             Payload::Message(message) => TrafficKind::Message(P::kind(message)),
@@ -442,7 +449,8 @@ impl<P: Protocol> Envelope<P> {
         }
     }
 
-    /// Whether the network may duplicate this. Client traffic uses connections, so it is never duplicated.
+    /// Returns whether the network may duplicate this envelope. Client requests and replies are sent over connections,
+    /// so they are never duplicated.
     pub(super) const fn is_copied(&self) -> bool {
         matches!(self.payload, Payload::Message(_))
     }

@@ -42,23 +42,24 @@ pub use Observer as Follower;
 #[non_exhaustive]
 #[derive(Debug)]
 pub enum Event<'a> {
-    /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
+    /// A handler was called. Every effect that is reported for this machine before its next `Input` event was produced
+    /// by this call.
     Input {
         /// The machine whose process handles the input.
         seat: MachineId,
         /// The handler's input.
         input: Input<'a>,
-        /// The process, before the step.
+        /// The state of the process before it handles the input.
         process: Process<'a>,
     },
-    /// An effect took place.
+    /// The simulator applied an effect that a handler had recorded, such as sending a message or setting a timer.
     Effect {
         /// The machine whose process recorded the effect.
         seat: MachineId,
         /// The effect that was applied.
         effect: Effect<'a>,
     },
-    /// The network decided what happens to the message or reply that was just sent.
+    /// The simulated network determined whether and when to deliver the message or reply that was just sent.
     Fate {
         /// The receiver.
         to: Endpoint,
@@ -70,11 +71,11 @@ pub enum Event<'a> {
         /// The machine whose disk was flushed.
         seat: MachineId,
     },
-    /// A step is complete.
+    /// A process finished a step, which is the handling of one input.
     Stepped {
         /// The machine whose process took the step.
         seat: MachineId,
-        /// The process, after the step.
+        /// The state of the process after the step.
         process: Process<'a>,
     },
     /// A message was not delivered when it was due.
@@ -96,7 +97,7 @@ pub enum Event<'a> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
+    /// An event in a process matched the trigger of a fault (see [`Trap`](crate::trap::Trap)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -118,10 +119,11 @@ pub enum Event<'a> {
     Crashed {
         /// The machine whose process crashed.
         seat: MachineId,
-        /// For a mid-step crash, the number of effects that were applied and the total number in the step.
+        /// If the process crashed partway through a step, this holds the number of effects applied before the crash and
+        /// the total number of effects in the step.
         cut: Option<(usize, usize)>,
     },
-    /// A crash, or a sync that failed, lost writes that were not yet durable.
+    /// Writes that were not yet durable were lost because of a crash or a failed sync.
     DiskLost {
         /// The machine that the disk belongs to.
         seat: MachineId,
@@ -139,7 +141,7 @@ pub enum Event<'a> {
     Asked {
         /// The operation that the request belongs to.
         id: RequestId,
-        /// The request. This is the operation itself, unless the operation needs several requests.
+        /// The request being sent. It is the same as the operation, unless the operation consists of several requests.
         request: &'a dyn Debug,
         /// The receiver.
         to: NodeId,
@@ -166,7 +168,7 @@ pub enum Event<'a> {
     },
     /// A property is violated.
     Violated {
-        /// The violated property and an explanation.
+        /// The name of the violated property, and an explanation of the violation.
         violation: &'a Violation,
     },
 }

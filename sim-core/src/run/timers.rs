@@ -1,8 +1,11 @@
 //! The named timers of one process (rule 5 in the crate docs).
 //!
-//! Postponing a timer only updates its deadline: its existing queue entry is queued again when it reaches the front.
-//! The arrival number is allocated when the timer is set, so this does not affect the order of ties. Arrival numbers
-//! are never reused, so an entry with an unexpected number is stale: its timer was reset, or its process has ended.
+//! Postponing a timer only updates its deadline. When the timer's existing entry reaches the front of the event queue,
+//! it is requeued with the new deadline. Requeuing does not change the order of simultaneous events, because ties are
+//! broken by an arrival number that is allocated when the timer is set.
+//!
+//! Arrival numbers are never reused. If an entry's number is not the one that the timer expects, the entry is stale:
+//! either the timer was reset or its process has ended.
 
 use crate::run::queue::ArrivalNumber;
 use crate::values::hash::content;
@@ -16,8 +19,8 @@ pub(crate) type Deadline = (Time, ArrivalNumber);
 
 pub(crate) struct Timers<T> {
     slots: Vec<Slot<T>>,
-    /// An index of all but the first few slots, by the hash of the timer's name. A protocol with one timer per request
-    /// soon has thousands.
+    /// Maps the hash of a timer's name to its slot, for every slot after the first `FEW`. The index is needed because a
+    /// protocol that sets one timer per request soon has thousands of slots.
     by_name: TimerIndex,
 }
 
@@ -35,12 +38,13 @@ impl TimerIndex {
     }
 }
 
-/// This many slots are searched linearly, which is faster for a protocol with few timers.
+/// The number of slots that are searched linearly instead of being indexed. A linear search is faster when a protocol
+/// has only a few timers.
 const FEW: usize = 8;
 
 pub(crate) struct Slot<T> {
     timer: T,
-    /// The hash of the timer's name, for the fingerprint.
+    /// The hash of the timer's name, which is used to compute the run's fingerprint.
     pub(crate) name: u64,
     /// The key from which this timer's random durations are derived.
     key: Key,
@@ -54,7 +58,7 @@ pub(crate) struct Slot<T> {
 pub(crate) struct TimerState {
     /// When the timer fires, if it is set.
     deadline: Option<Deadline>,
-    /// The timer's current queue entry, which is never later than the deadline.
+    /// When the timer's current entry in the event queue is due. This is never later than `deadline`.
     queued: Option<Deadline>,
 }
 
@@ -91,7 +95,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         self.by_name.find(content(&timer), &|slot| self.slots[slot].timer == timer)
     }
 
-    /// Finds or creates the slot of a timer, and returns it with its index.
+    /// Finds or creates the slot for `timer`. Returns the slot's index and the slot itself.
     #[inline]
     pub(crate) fn slot(&mut self, timer: T, process: Key) -> (u32, &mut Slot<T>) {
         let slot = self.find(timer).unwrap_or_else(|| self.add(timer, process));
@@ -111,7 +115,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         slot
     }
 
-    /// Derives future timer durations from a new process key.
+    /// Reseeds every timer, so that its future random durations are derived from the key `process`.
     pub(crate) fn draw_from(&mut self, process: Key) {
         for slot in &mut self.slots {
             slot.key = process.about(slot.name);
@@ -132,14 +136,15 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         }
     }
 
-    /// Decides what to do with a queue entry of this slot that has become due.
+    /// Decides what to do when a queue entry for the timer in `slot` becomes due.
     #[inline]
     pub(crate) fn on_due(&mut self, slot: u32, due: Deadline) -> TimerEntryAction {
         let slot = self.slots.get_mut(slot as usize);
         slot.map_or(TimerEntryAction::Stale, |slot| slot.expiry.on_due(due))
     }
 
-    /// Fires the timer in a slot and returns its name, or `None` if it was cancelled or reset while the node was busy.
+    /// Fires the timer in `slot` and returns its name. Returns `None` if the timer was cancelled or reset while the
+    /// node was busy.
     pub(crate) fn fire(&mut self, slot: u32, due: Deadline) -> Option<T> {
         let slot = self.slots.get_mut(slot as usize)?;
         slot.expiry.fire(due).then_some(slot.timer)
@@ -147,7 +152,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 }
 
 impl<T> Slot<T> {
-    /// Returns the random key for the next duration of this timer.
+    /// Returns the key from which to derive this timer's next random duration.
     #[inline]
     pub(crate) const fn next_key(&mut self) -> Key {
         self.count += 1;
@@ -188,7 +193,8 @@ impl TimerState {
         }
     }
 
-    /// Fires the timer and returns `true`, unless it was cancelled or reset after its entry left the queue.
+    /// Fires the timer and returns `true`. Returns `false` without firing if the timer was cancelled or reset after its
+    /// entry was taken off the queue.
     pub(crate) fn fire(&mut self, due: Deadline) -> bool {
         let fires = self.deadline == Some(due);
         if fires {

@@ -82,7 +82,7 @@ impl BenOr {
         }
     }
 
-    /// Completes phases for as long as enough messages have arrived.
+    /// Advances from phase to phase until the node decides or has to wait for more messages.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>) {
         while self.value.is_some() && self.decided.is_none() && self.has_enough_messages() {
             match self.phase {
@@ -123,8 +123,9 @@ impl BenOr {
         self.cast_vote(cx, winner);
     }
 
-    /// Ends the round. The node decides a value if it has so many votes that every other node must receive one of them.
-    /// With fewer votes, it adopts the value for the next round, because another node may have decided it.
+    /// Counts the votes at the end of a round. The node decides on a value if that value has so many votes that every
+    /// other node is certain to receive at least one of them. If a value has some votes but not that many, the node
+    /// adopts it for the next round, because another node may have decided on it.
     fn count_votes(&mut self, cx: &mut Context<Self>) {
         let votes = &self.received[&(self.round, Phase::Vote)];
         let winner = BinaryValue::BOTH.into_iter().max_by_key(|value| count(votes, *value));
@@ -147,8 +148,9 @@ impl BenOr {
         self.enter_phase(cx, Phase::Report, Some(next));
     }
 
-    /// Picks the value for the next round after receiving no votes. No node can have decided, so any value is safe, but
-    /// an adversarial scheduler can exploit a predictable choice.
+    /// Picks this node's value for the next round when it has received no votes for either value. No node can have
+    /// decided in that case, so either value is safe. However, if the choice is predictable, an adversarial scheduler
+    /// can use it to prevent the nodes from ever deciding.
     fn guess(&self, cx: &mut Context<Self>) -> BinaryValue {
         if self.config.escape != TerminationStrategy::Coin {
             return BinaryValue::One;

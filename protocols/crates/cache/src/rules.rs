@@ -13,8 +13,8 @@ use super::coordinator::LookupResult;
 use super::flaw::Flaw;
 use super::{CacheConsistency, CacheNode, Cx, DATABASE, Entry, Lease, Message, Record, Row};
 
-/// Returns the salt for ring positions. All nodes must use the same salt to agree on each key's replicas, unlike
-/// Python's `hash`, which is salted per process.
+/// Returns the salt for hashing positions on the ring. All nodes must use the same salt, or they will disagree about
+/// which nodes replicate a key. The flaw imitates using Python's `hash`, which has a different salt in each process.
 pub(super) fn salt(me: NodeId, flaw: Option<Flaw>) -> NodeId {
     if flaw != Some(Flaw::SaltsItsRing) { DATABASE } else { me }
 }
@@ -24,8 +24,8 @@ pub(super) fn position_of(key: Key, flaw: Option<Flaw>) -> u64 {
     if flaw != Some(Flaw::HashesNoKey) { place(&key) } else { 0 }
 }
 
-/// Returns the initial value of the lease counter. It must exceed every lease issued before a crash, because fills for
-/// those leases may still be in flight.
+/// Returns the initial value of the lease counter. It must be higher than any lease issued before a crash, because
+/// messages that fill the cache using those old leases may still be in flight.
 pub(super) fn first_lease(now: Time, flaw: Option<Flaw>) -> Lease {
     Lease(if flaw != Some(Flaw::RepeatsLeases) { now.as_nanos() } else { 0 })
 }
@@ -43,7 +43,8 @@ impl CacheNode {
         if self.flaw == Some(Flaw::NeedsEveryReplica) { replicas } else { quorum }
     }
 
-    /// Starts a read. Any node can coordinate one by querying the key's replicas, even if it is not a replica itself.
+    /// Starts a read. Any node can coordinate a read by querying the key's replicas, even if it does not store the key
+    /// itself.
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
         if self.flaw != Some(Flaw::DeniesForeignKeys) || self.replicas(key).contains(&self.me) {
@@ -70,8 +71,8 @@ impl CacheNode {
         replies == self.quorum() || self.flaw == Some(Flaw::ReadsOneCopy)
     }
 
-    /// Returns the cached row if all responses contain the same version. A miss counts as disagreement, because that
-    /// replica may have been invalidated.
+    /// Returns the cached row if all replicas that responded have the same version. A cache miss on any of them counts
+    /// as disagreement, because a write may have invalidated that replica's copy.
     pub(super) fn hit(&self, copies: &SortedMap<NodeId, LookupResult>) -> Option<Row> {
         let newest = copies.values().flatten().max_by_key(|row| row.version).copied()?;
         let ignores_misses = self.flaw == Some(Flaw::IgnoresMisses);
@@ -125,8 +126,9 @@ impl CacheNode {
         }
     }
 
-    /// Returns the entry that `lease` may fill. If the key was overwritten after the database was read, an invalidation
-    /// has revoked the lease (Nishtala et al. 2013, §3.2.1).
+    /// Returns the cache entry that the holder of `lease` may fill, or `None` if the lease is no longer valid. This
+    /// prevents stale fills: if the key is overwritten after the holder has read the database, the resulting
+    /// invalidation revokes the lease (Nishtala et al. 2013, §3.2.1).
     pub(super) fn leased_entry(&mut self, cx: &Cx, key: Key, lease: Lease) -> Option<Entry> {
         let entry = self.entries.get(&key).filter(|entry| entry.lease == lease).copied();
         if self.flaw == Some(Flaw::FillsWithoutLease) && !self.entries.contains_key(&key) {
@@ -137,8 +139,11 @@ impl CacheNode {
         entry
     }
 
-    /// Returns `entry` filled with `row`. The TTL still runs from when the lease was issued, which was before the
-    /// database was read. The entry is not written to disk, because a node misses invalidations while it is down.
+    /// Returns `entry` filled with `row`. The TTL is still measured from when the lease was issued, which was before
+    /// the database was read.
+    ///
+    /// The entry is not written to disk. A node misses invalidations while it is down, so an entry recovered after a
+    /// restart could be stale.
     #[track_caller]
     pub(super) fn filled(&self, cx: &mut Cx, key: Key, entry: Entry, row: Row) -> Entry {
         let filled = Entry { row: Some(row), ..entry };

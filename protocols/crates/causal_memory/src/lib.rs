@@ -3,10 +3,11 @@
 //!
 //! # Guarantees
 //!
-//! A write becomes visible only after all of its dependencies: the writes to any key that its client had made or read,
-//! and their dependencies in turn. This also holds when a client switches nodes, because the new node first waits for
-//! the writes that the client has seen. Clients therefore read their own writes, never go back in time, and never see
-//! an effect without its cause.
+//! A write becomes visible only after all of its dependencies are visible. A write depends on every write, to any key,
+//! that its client had previously made or read, and transitively on the dependencies of those writes. This also holds
+//! when a client switches nodes, because the new node first waits for the writes that the client has seen. Clients
+//! therefore read their own writes, never read data older than they have already seen, and never see an effect without
+//! its cause.
 //!
 //! Two writes are concurrent if neither depends on the other. Nodes keep all concurrent writes and combine them in the
 //! same way ([`ConflictResolution`]), so all replicas converge.
@@ -18,14 +19,15 @@
 //! until it has applied that write's dependencies and all earlier writes from the same node.
 //!
 //! The client also remembers which values it last read for each key, and its next write to that key replaces them.
-//! Values that the client has not read remain as siblings, even if it depends on them through another key.
+//! Values that the client has not read are kept alongside the new value as *siblings*. This applies even if the client
+//! indirectly depends on those values because of what it read from another key.
 //!
 //! A node broadcasts each write once it is on disk. It also periodically sends its version vector to a peer, after
 //! which the two exchange any missing writes (*anti-entropy*).
 //!
-//! A new node starts empty and catches up through anti-entropy. A node leaves by *retiring*, which it announces in a
-//! final write (Petersen et al. 1997). Retirement completes once a remaining node has all of the retiring node's
-//! writes, including that one.
+//! A new node starts empty and catches up through anti-entropy. A node leaves the cluster by *retiring*, which it
+//! announces in a final write (Petersen et al. 1997). Retirement is complete once one of the remaining nodes has all of
+//! the retiring node's writes, including the announcement.
 //!
 //! # Assumptions
 //!
@@ -35,8 +37,10 @@
 //!
 //! # Differences from the papers
 //!
-//! * Every node has every key. In COPS a data center is a cluster of servers, and dependencies are checked among them.
-//! * A write also waits for all earlier writes from its node, so that a version vector can describe its dependencies.
+//! * Every node stores every key. In COPS, each data center partitions its keys across several servers, which check
+//!   dependencies with each other.
+//! * A write is only applied after all earlier writes from the same node, even if it does not depend on them. This
+//!   allows its dependencies to be represented as a version vector.
 //! * Concurrent writes are kept until a client that has read them overwrites them. The original causal memory lets each
 //!   node apply them in its own order, so replicas need not converge.
 //! * The write log is never truncated. A real store would discard writes that every member has.

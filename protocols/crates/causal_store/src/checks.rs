@@ -19,7 +19,7 @@ pub struct NoLostUpdates {
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
-    /// The writes that have been overwritten by a client that had seen them.
+    /// The writes that were legitimately overwritten, meaning that the overwriting client had already seen them.
     overwritten: VersionVector,
     /// The writes whose values have not been overwritten.
     live: SortedSet<Dot>,
@@ -32,8 +32,8 @@ impl KeyHistory {
         self.overwritten.merge(&write.over);
         self.live.retain(|dot| !self.overwritten.contains(*dot));
         let is_value = siblings.values.contains_key(&write.dot);
-        // A different request with a reused write ID is a new write: a client that overwrote the first value has not
-        // seen this one.
+        // If a different request reuses a write ID, treat it as a new write. A client that overwrote the earlier value
+        // with that ID has not seen the new value.
         let is_new = self.written.insert(write.dot, write.id) != Some(write.id);
         if is_value && (is_new || !self.overwritten.contains(write.dot)) {
             self.live.insert(write.dot);
@@ -46,8 +46,8 @@ impl Invariant<CausalStore> for NoLostUpdates {
         if let Some(state) = step.state
             && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
         {
-            // After a restart, record the recovered writes. One may have reached the disk even though a crash
-            // interrupted its step.
+            // After a restart, record the writes that the node recovered. The checker may not have seen them all,
+            // because a write can reach the disk even if a crash interrupts the step that made it.
             for (key, write) in state.written() {
                 self.keys.entry(*key).or_default().record(write, &state.copy_of(*key));
             }
@@ -96,7 +96,8 @@ impl Invariant<CausalStore> for NoResurrectedValues {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, copies) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // The node has restarted, so continue from the copies that it recovered.
+            // The node has restarted, so reset what the checker knows about it to the values that it recovered from
+            // disk.
             let recovered =
                 state.copies().iter().map(|(key, copy)| (*key, KnownWriteIds::of(copy)));
             (*incarnation, *copies) = (step.incarnation, recovered.collect());

@@ -26,7 +26,8 @@ pub enum CircuitState {
     HalfOpen,
 }
 
-/// Permission to make a call. It records the breaker's transition count, so that stale results can be recognised.
+/// Permission to make a call. It records how many times the breaker had changed state when the call started, so that
+/// the result can be recognised as stale if the state has changed since.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct CallPermit(u32);
 
@@ -57,7 +58,7 @@ impl CircuitBreaker {
         Some(self.permit())
     }
 
-    /// Returns a permit for the circuit's current state.
+    /// Creates a permit that stays current until the circuit next changes state.
     pub(super) const fn permit(&self) -> CallPermit {
         CallPermit(self.changes)
     }

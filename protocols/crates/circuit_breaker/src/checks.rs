@@ -8,7 +8,7 @@ use self::table::RequestTable;
 use super::wire::{Message, PaymentAttempt, PaymentOutcome, Record, Timer};
 use super::{Caller, CircuitState, PaymentNode, SERVICE};
 
-/// Returns the state after `step` if the node is a caller.
+/// Returns the state of the node that took `step`, as of the end of that step, or `None` if the node is not a `Caller`.
 fn caller<'a>(step: &Step<'a, PaymentNode>) -> Option<&'a Caller> {
     match step.state {
         Some(PaymentNode::Caller(caller)) => Some(caller),
@@ -213,7 +213,8 @@ impl Invariant<PaymentNode> for ExponentialBackoffCheck {
         }
         let Some(PaymentAttempt { id, number }) = call(step) else { return Ok(()) };
         *self.called.entry(step.node).or_default().get_mut(id) = number;
-        // A first attempt needs no back-off, even if the caller is starting over after a crash.
+        // Only retries must be preceded by a back-off. Attempt 1 is exempt, even when the caller is repeating it after
+        // a crash.
         if !self.backing_off.remove(&(step.node, id)) && number > 1 {
             return Err(format!("{} retried {id} without backing off", step.node));
         }
@@ -264,8 +265,9 @@ pub struct EventualRecovery {
 }
 
 impl EventualRecovery {
-    /// Returns a caller whose circuit is half-open, and which is therefore blocked until its probe is answered. An open
-    /// circuit does not count as blocked, because it will allow the next call after the cool-down.
+    /// Returns a caller that is blocked because its circuit is half-open and its probe call has not been answered yet.
+    /// A caller whose circuit is open does not count as blocked, because it can make another call once the cool-down
+    /// ends.
     fn waiting(&self) -> Option<NodeId> {
         let waits = |open: &OpenCircuit| !matches!(open.circuit, CircuitState::Open(_));
         self.callers.0.iter().find(|(_, open)| waits(open)).map(|(node, _)| *node)
@@ -273,7 +275,8 @@ impl EventualRecovery {
 
     fn update(&mut self, now: Time) {
         let is_healthy = !self.is_overloaded && self.waiting().is_none();
-        // The last cool-down may end without any step occurring, so compute its end in advance.
+        // Compute in advance when the last cool-down will end. This checker only runs when a node takes a step, and
+        // there may be no step at that time.
         let rests = self.callers.0.values().map(|open| open.since.saturating_add(open.rest));
         let from = rests.max().filter(|end| *end > now);
         let known = self.since.filter(|since| *since <= now);
@@ -322,7 +325,8 @@ mod tests {
 
     const CALLER: u32 = 1;
 
-    /// Returns a caller whose third consecutive call has just failed, and the effects of that failure.
+    /// Returns a caller whose circuit has just opened after three consecutive failed calls, along with the effects
+    /// produced by the last failure.
     fn opened() -> (TestNode<PaymentNode>, [Effect<PaymentNode>; 1]) {
         let mut node = testing::node(CALLER, None);
         (1..=3).for_each(|number| drop(node.deliver_request(number, PaymentRequest)));

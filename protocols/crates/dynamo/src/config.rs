@@ -53,7 +53,8 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Returns the node's number of virtual nodes, which is at least one so that every member owns keys.
+    /// Returns how many virtual nodes (ring positions) this node gets for its weight. The result is at least 1, so that
+    /// every member owns some keys.
     #[must_use]
     pub fn places_by_weight(&self) -> u32 {
         let thousandths = u64::from(self.places.get()) * u64::from(self.weight.0);
@@ -112,7 +113,8 @@ impl ConsistencyLevel {
         match self {
             Self::One => 1,
             Self::Quorum => replicas / 2 + 1,
-            // Require one response, so that a request for a key without replicas cannot succeed.
+            // If the key has no replicas, still require one response. Otherwise the request would succeed without
+            // reaching any node.
             Self::All if replicas == 0 => 1,
             Self::All => replicas,
         }

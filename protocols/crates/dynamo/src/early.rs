@@ -16,8 +16,8 @@ impl DurableProtocol for Dynamo {
         state.part("version counters", &self.assigned_versions);
     }
 
-    /// The record that a key was dropped need not be durable: if the key reappears after a crash, it is simply handed
-    /// off again.
+    /// Allows a `Dropped` record to be lost in a crash. If the dropped key reappears as a result, the node simply hands
+    /// it off to its new owners again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Dropped(_))
     }

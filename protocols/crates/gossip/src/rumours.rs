@@ -1,4 +1,5 @@
-//! Rumour mongering: a node forwards new updates until too many peers already know them (Demers et al. 1987, §1.4).
+//! Rumour mongering: a node keeps forwarding a new update until it has contacted too many peers that already have it
+//! (Demers et al. 1987, §1.4).
 
 use sim_protocol_parts::prelude::*;
 
@@ -24,7 +25,8 @@ impl GossipNode {
         }
         let others = self.pick_peers(cx, self.config.fanout.get());
         if others.is_empty() {
-            // There are no other members. Any node added later will catch up through anti-entropy.
+            // Discard the rumours, because there are no other members to send them to. Any node that is added later
+            // will catch up through anti-entropy.
             return self.rumours.clear();
         }
         if self.config.stop.is_blind() {
@@ -53,7 +55,7 @@ impl GossipNode {
         self.spread_rumours(updated);
     }
 
-    /// Handles a peer's feedback that it already knew these rumours.
+    /// Handles a peer's reply that it already had the updates listed in `known`.
     pub(super) fn on_known(&mut self, cx: &mut Context<Self>, known: &[(ItemKey, Version)]) {
         for (item, version) in known {
             // Ignore the feedback if this node is now spreading a newer version.
@@ -63,8 +65,8 @@ impl GossipNode {
         }
     }
 
-    /// Counts one more contact for the rumour about `item`, and stops spreading the rumour if the stopping rule says
-    /// so.
+    /// Increments the count of peers contacted about `item`, and stops spreading that rumour if the configured stopping
+    /// condition is met.
     fn count_contact(&mut self, cx: &mut Context<Self>, item: ItemKey) {
         let Some(contacts) = self.rumours.get_mut(&item) else { return };
         *contacts += 1;

@@ -28,7 +28,8 @@ pub enum Message {
     Acquire {
         /// The ID of the client request that started the transaction.
         id: RequestId,
-        /// The locks that the worker already holds, which distinguish a new request from a delayed duplicate.
+        /// The locks that the worker already holds. The manager uses them to tell a new request from a delayed
+        /// duplicate.
         locks: HeldLocks,
         /// The key to lock.
         key: Key,
@@ -39,7 +40,7 @@ pub enum Message {
         id: RequestId,
         /// The key that is now locked.
         key: Key,
-        /// The fencing token, which is higher than those of all earlier holders.
+        /// The fencing token for this grant. It is higher than the token of any previous holder of the lock.
         token: FencingToken,
     },
     /// The manager denies a request, because the lease has expired or waiting would deadlock. The worker now holds no
@@ -64,8 +65,8 @@ pub enum Message {
     Values {
         /// The ID of the client request that started the transaction.
         id: RequestId,
-        /// The last token in the read request, which identifies the attempt in case the worker has since restarted the
-        /// transaction.
+        /// The last fencing token in the read request. The worker may have restarted the transaction since sending that
+        /// request, so it uses the token to tell which attempt this reply belongs to.
         token: FencingToken,
         /// The value of each locked key.
         found: ReadResults,
@@ -98,7 +99,7 @@ pub enum Message {
 /// The timers of the nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The lease of an owner that holds or awaits locks has expired.
+    /// Fires when the lease expires for a worker that is holding or waiting for locks.
     Lease(LockOwner),
     /// A worker's request has timed out, or its back-off has elapsed.
     Retry(RequestId),

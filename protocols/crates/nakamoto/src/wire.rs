@@ -38,7 +38,7 @@ pub enum Message {
 pub enum Timer {
     /// The miner has found a block.
     Found,
-    /// The payee has had enough time to ship the goods, so the attacker can reverse the payment.
+    /// Fires once the payee has had enough time to ship the goods. The attacker can then try to reverse the payment.
     Goods,
 }
 

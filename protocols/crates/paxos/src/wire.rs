@@ -2,8 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A ballot, which the paper calls a proposal number. Ballots are totally ordered, and each belongs to one proposer
-/// (Paxos Made Simple §2.4). `None` stands for "no ballot" and is lower than any ballot.
+/// A ballot, called a proposal number in Paxos Made Simple. Ballots are totally ordered, and each belongs to one
+/// proposer (§2.4). In an `Option<Ballot>`, `None` means "no ballot" and is lower than any ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{round}/{proposer}")]
 #[display("{self:?}")]
@@ -80,7 +80,7 @@ pub enum Record {
     Tried(u32),
     /// The acceptor has promised not to accept any ballot lower than this one.
     Promised(Ballot),
-    /// The acceptor has accepted this proposal, and thereby promised its ballot.
+    /// The acceptor has accepted this proposal. This also counts as a promise not to accept any lower ballot.
     Accepted(Proposal),
 }
 
@@ -89,7 +89,7 @@ pub enum Record {
 pub enum Timer {
     /// The proposer's ballot did not succeed in time.
     Retry,
-    /// The learner still does not know the chosen value.
+    /// Fires if the learner still does not know the chosen value and should ask for it.
     Ask,
 }
 

@@ -1,4 +1,5 @@
-//! Authentication of statements. The other modules do not depend on the mechanism.
+//! Authenticates the statements that replicas make, such as votes. The other modules work the same way whether this is
+//! done with signatures or with MACs.
 //!
 //! A proof of authorship covers the whole statement, so that no part of it can be reinterpreted. A vote identifies its
 //! batch by digest, and digests are assumed not to collide. There are two kinds of proof (Castro & Liskov 1999 §5.2):
@@ -6,11 +7,13 @@
 //! * A **signature** can be verified by every node. The engine's signatures cannot be forged and cost nothing.
 //! * An **authenticator** holds one message authentication code (MAC) per node, computed with a key that only the
 //!   author and that node share. Each node verifies its own MAC, even in a forwarded statement, so no node can
-//!   impersonate another. However, a Byzantine node can build an authenticator that is valid for only some nodes, so a
-//!   proof that one replica accepted may be rejected by the next. This never causes a wrong batch to be executed, but
-//!   view changes from honest replicas are rejected, and new views cannot start (`scenarios/pbft/half_proven.yaml`).
-//!   For this reason the 1999 paper still signs view changes, and the 2002 paper changes views without such proofs.
-//!   This implementation does neither.
+//!   impersonate another.
+//!
+//! Authenticators have a weakness. A Byzantine node can build an authenticator that is valid for only some nodes, so
+//! one replica may accept a proof that another rejects. This never causes a wrong batch to be executed. However, it
+//! causes view changes from honest replicas to be rejected, so new views cannot start (see
+//! `scenarios/pbft/half_proven.yaml`). The 1999 paper avoids the problem by signing view changes, and the 2002 paper
+//! uses a view change protocol that needs no such proofs. This implementation uses neither remedy.
 
 mod keyring;
 
@@ -102,7 +105,7 @@ impl Authenticator {
         SignedStatement { statement, seal }
     }
 
-    /// Verifies the seal and returns the author, or `None` if the seal does not match the statement.
+    /// Verifies the statement's signature or MAC. Returns the statement's author, or `None` if verification fails.
     pub(super) fn author<T: Statement>(&self, sealed: &SignedStatement<T>) -> Option<NodeId> {
         let covered = self.covered(&sealed.statement);
         match (&sealed.seal, &self.keyring) {
@@ -142,8 +145,8 @@ impl<T> SignedStatement<T> {
         Authenticator { keyring, digest_only: false }.seal(cx, statement)
     }
 
-    /// Returns a copy that only the nodes selected by `can_verify` can verify. Returns `None` for a signature, which
-    /// every node can verify.
+    /// Returns a copy of this statement whose MACs are only valid for the nodes that `can_verify` selects. Returns
+    /// `None` if the statement has a signature instead of MACs, because every node can verify a signature.
     pub(super) fn verifiable_only_by(&self, can_verify: impl Fn(NodeId) -> bool) -> Option<Self>
     where
         T: Clone,
@@ -157,7 +160,7 @@ impl<T> SignedStatement<T> {
         Some(Self { statement, seal: AuthenticationTag::Authenticator { by, codes } })
     }
 
-    /// Attaches this seal to a different statement.
+    /// Returns `statement` with the signature or MACs copied unchanged from `self`.
     pub(super) fn with_statement<U>(&self, statement: U) -> SignedStatement<U> {
         SignedStatement { statement, seal: self.seal.clone() }
     }
@@ -171,7 +174,7 @@ impl<T> Deref for SignedStatement<T> {
     }
 }
 
-/// All nodes in a cluster use the same kind of seal, so the discriminant is not hashed.
+/// Leaves the enum discriminant out of the hash, because all nodes in a cluster use the same variant.
 impl Hash for AuthenticationTag {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {

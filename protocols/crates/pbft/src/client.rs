@@ -9,10 +9,11 @@ use super::statements::View;
 use super::wire::Reply;
 use super::{Pbft, tolerated};
 
-/// A client that waits for f + 1 matching replies. It sends each request to the primary, and retries with all replicas.
+/// A client that waits for f + 1 matching replies. It first sends each request to the primary. If it has to retry, it
+/// sends the request to every replica.
 #[derive(Clone, Debug)]
 pub struct PbftClient<M: Machine> {
-    /// The view of the last accepted reply, which identifies the primary.
+    /// The view number in the last accepted reply. The client uses it to work out which replica is the primary.
     view: View,
     operations: u32,
     waiting: Option<PendingRequest<M>>,
@@ -61,8 +62,8 @@ impl<M: Machine> Client<Pbft<M>> for PbftClient<M> {
         waiting.replies.insert(from, output.clone());
         let same = waiting.replies.values().filter(|other| **other == output).count();
         if same > tolerated(cx.setup().nodes as usize) {
-            // A wrong view from a Byzantine node does no harm: every replica forwards requests to
-            // the primary.
+            // Adopt the reported view even though a Byzantine node may have lied about it. At worst, the next request
+            // goes to the wrong replica, which forwards it to the primary.
             self.view = view;
             self.waiting = None;
             cx.cancel_timer();

@@ -1,5 +1,5 @@
-//! Messages that a Byzantine replica can forge. It can only sign as itself, and cannot fabricate a client's signed
-//! request.
+//! Messages that a Byzantine replica can forge. The replica can only sign with its own key, so it cannot fabricate a
+//! request signed by a client.
 
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
@@ -120,7 +120,8 @@ fn relabelled(certificate: &Certificate<Command>) -> Rc<Certificate<Command>> {
     Rc::new(Certificate { batch: certificate.batch.clone(), votes })
 }
 
-/// Invalidates the MACs for odd-numbered nodes, so that a proof that one replica accepts is rejected by the next.
+/// Corrupts the message authentication codes (MACs) intended for odd-numbered replicas. As a result, even-numbered
+/// replicas accept a proof that odd-numbered replicas reject.
 fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let can_verify = |node: NodeId| node.0.is_multiple_of(2);
     match message {
@@ -130,7 +131,8 @@ fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Messa
     }
 }
 
-/// Replaces the batch but keeps the genuine votes, so that only the digest reveals the forgery.
+/// Replaces the batch of requests but keeps the genuine votes. A receiver can only detect the forgery by checking the
+/// batch against the digest in the votes.
 fn swaps_the_batch(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let proposal = |original: &Proposal<Command>| Proposal {
         vote: original.vote.clone(),

@@ -12,8 +12,8 @@ use super::statements::{
 
 /// A message between nodes. A signed statement is valid regardless of which node forwards it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-// The `Debug` output of votes, checkpoints, view changes and new views already includes their name. These variants are
-// dereferenced to leave their signatures out of traces.
+// The debug formats for votes, checkpoints, view changes and new views omit the variant name, because the payload
+// already prints it. They also dereference the signed payload, to keep signatures out of traces.
 pub enum Message<M: Machine> {
     /// A client's request, forwarded to the primary.
     #[debug("Request({_0:?})")]
@@ -39,7 +39,8 @@ pub enum Message<M: Machine> {
     /// The proof that a batch is committed.
     #[debug("Committed{_0:?}")]
     Committed(Rc<Certificate<M::Command>>),
-    /// Requests the receiver's stable checkpoint, because the log before it has been discarded.
+    /// Asks the receiver for its stable checkpoint. The sender cannot catch up from the log, because the entries before
+    /// that checkpoint have been discarded.
     Fetch,
     /// A stable checkpoint, with its proof.
     #[debug("State({_0:?})")]
@@ -55,7 +56,7 @@ pub enum Message<M: Machine> {
 pub struct ReplicaStatus {
     /// The replica's current or requested view.
     pub view: View,
-    /// Whether that view has begun.
+    /// Whether the replica has entered `view`, rather than only requested it.
     pub entered: bool,
     /// The last sequence number that the replica has executed.
     pub executed: SequenceNumber,
@@ -67,7 +68,7 @@ pub struct ReplicaStatus {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{output:?} (view {view})")]
 pub struct Reply<O> {
-    /// The replica's view, which identifies the primary.
+    /// The replica's current view, from which the client can work out which replica is the primary.
     pub view: View,
     /// The output of the state machine.
     pub output: O,

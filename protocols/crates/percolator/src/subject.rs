@@ -33,8 +33,8 @@ impl Subject for PercolatorSubject {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
-        // Allow a long response time, because conflicts are not resolved fairly. With slow disks, one transaction can
-        // keep losing them for over 2 s.
+        // Allow a long response time, because conflicts are not resolved fairly. With slow disks, the same transaction
+        // can lose one conflict after another for more than 2 seconds.
         .answers_within(Duration::from_secs(5))
         .does_not_guarantee(&["serializable"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

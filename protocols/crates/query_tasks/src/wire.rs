@@ -70,13 +70,13 @@ pub struct TaskAttempt {
 pub enum Message {
     /// The coordinator gives a worker a task.
     Execute(TaskAttempt, RowRange),
-    /// A worker stores the output of a task in the exchange.
+    /// A worker sends a task's output to the exchange, which is the node that stores intermediate results.
     Store(TaskAttempt, u64),
     /// The exchange confirms that this attempt's output is on disk.
     Stored(TaskAttempt),
     /// A worker has executed a task.
     Finished(TaskAttempt),
-    /// The coordinator asks the exchange to sum these outputs.
+    /// The coordinator asks the exchange node, which stores task outputs, to sum the outputs of these attempts.
     Collect(ExecutionId, Rc<[TaskAttempt]>),
     /// The sum of the requested outputs.
     Collected(ExecutionId, u64),
@@ -95,7 +95,7 @@ pub enum Timer {
     Collect(ExecutionId),
 }
 
-/// A record on the disk of the exchange.
+/// A disk record of the exchange node, which stores task outputs.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
     /// The output of a task.

@@ -27,15 +27,15 @@ pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> Quor
 
 /// Rules for coordinators.
 impl QuorumStore {
-    /// Returns whether `id` is a retry. A retry must keep its original version, because a new one would overwrite later
-    /// writes by other clients.
+    /// Returns whether the request `id` is a retry. A retried write must reuse its original version number. With a new
+    /// version number, it would overwrite values that other clients have written in the meantime.
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
         let last = self.operations.get(&id.client);
         last.is_some_and(|last| last.id == id) && self.flaw != Some(Flaw::RetryWritesAgain)
     }
 
-    /// Keeps trying to complete a request that has not reached a quorum, because it has neither failed nor succeeded
-    /// yet.
+    /// Keeps trying to complete a request that has not reached a quorum. The request's outcome is still unknown, so the
+    /// coordinator cannot report either success or failure.
     #[track_caller]
     pub(super) fn keep_trying(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let gives_up = matches!(self.flaw, Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting));
@@ -62,7 +62,8 @@ impl QuorumStore {
         cx.redirect(id, None);
     }
 
-    /// Stores a read's result on a write quorum before returning it, because the next read may reach different nodes.
+    /// Writes the result of a read back to a write quorum before returning it to the client. Otherwise, the next read
+    /// could contact different nodes and return an older value.
     #[track_caller]
     pub(super) fn write_back(
         &mut self,
@@ -79,12 +80,13 @@ impl QuorumStore {
         }
     }
 
-    /// Returns a version higher than any reported by the read quorum, and higher than any that this node has assigned
-    /// and stored.
+    /// Returns the version for a new write. It is higher than every version that the read quorum reported, and than
+    /// every version that this node has already assigned and stored.
     pub(super) fn next_version(&self, cx: &Context<Self>, key: Key, newest: Version) -> Version {
         let mut number = newest.max(self.copy(key).version).number + 1;
         if self.flaw == Some(Flaw::VersionByClock) {
-            // Bug: if this clock is behind that of an earlier writer, the new write gets an older version and is lost.
+            // Bug: the version number comes from the wall clock. If this node's clock is behind an earlier writer's
+            // clock, the new write gets an older version and is lost.
             number = cx.wall().as_nanos().max(1);
         }
         Version { number, by: self.me }
@@ -102,8 +104,8 @@ impl QuorumStore {
 }
 
 impl CoordinatedRequest {
-    /// Returns whether a response belongs to this request. A response to an earlier request may predate versions that
-    /// other clients have since seen.
+    /// Returns whether a response belongs to this request. Responses to earlier requests must be ignored, because they
+    /// may hold an older version than other clients have seen since.
     pub(super) fn is_answered_by(&self, id: RequestId, key: Key, flaw: Option<Flaw>) -> bool {
         id == self.id || key == self.key && flaw == Some(Flaw::LateAnswersCounted)
     }
@@ -166,8 +168,8 @@ impl QuorumStore {
         }
     }
 
-    /// Updates the in-memory copy. A deletion keeps its version as a tombstone; otherwise any delayed write would
-    /// appear newer.
+    /// Updates the in-memory copy of `key`. A deleted key keeps its version as a tombstone. Otherwise, any delayed
+    /// write would appear to be newer than the deletion.
     pub(super) fn insert(&mut self, key: Key, stored: VersionedValue) {
         self.copies.insert(key, stored);
         if stored.value.is_none() && self.flaw == Some(Flaw::NoTombstone) {

@@ -8,9 +8,10 @@ use super::progress::{FollowerProgress, LeaderState};
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
-/// Sending entries.
+/// Methods that send log entries to followers.
 impl<M: Machine> Raft<M> {
-    /// Sends heartbeats, with the entries that each follower lacks. This also resends lost entries.
+    /// Sends each follower a heartbeat that carries the log entries it is missing. This is also how entries in lost
+    /// messages are retransmitted.
     pub(super) fn send_heartbeat(&mut self, cx: &mut Context<Self>) {
         self.retry_change(cx);
         if self.may_send_heartbeat() && !self.send_to_all(cx) {
@@ -54,8 +55,8 @@ impl<M: Machine> Raft<M> {
         true
     }
 
-    /// Sends a follower the entries that it lacks, as far as the window permits. Returns whether it
-    /// sent any.
+    /// Sends a follower as many of its missing entries as the flow-control window allows. Returns whether any entries
+    /// were sent.
     fn send_missing(&mut self, cx: &mut Context<Self>, follower: NodeId) -> bool {
         let mut sent = false;
         while let Some(progress) = self.progress(follower) {
@@ -69,16 +70,16 @@ impl<M: Machine> Raft<M> {
             self.send_next(cx, follower, self.config.max_batch.get());
             sent = true;
             if self.config.pipeline.is_none() {
-                // Without a pipeline `next` moves only with an acknowledgement, so a second message
-                // would be the same.
+                // Without pipelining, stop after one message. `next` only advances when the follower acknowledges, so a
+                // second message would repeat the same entries.
                 break;
             }
         }
         sent
     }
 
-    /// Sends a heartbeat to a follower that gets no new entries; its reply shows whether it has
-    /// received the earlier ones.
+    /// Sends a heartbeat to a follower that is not being sent any new entries. The follower's reply shows whether it
+    /// received the entries that were sent earlier.
     fn send_heartbeat_to(&mut self, cx: &mut Context<Self>, follower: NodeId) {
         let Some(progress) = self.progress(follower) else { return };
         let most = if progress.is_streaming() { 0 } else { self.config.max_batch.get() };
@@ -127,7 +128,7 @@ impl<M: Machine> Raft<M> {
     }
 }
 
-/// Handling replies.
+/// Methods that handle replies from followers.
 impl<M: Machine> Raft<M> {
     /// Handles a follower's acknowledgement.
     pub(super) fn on_appended(
@@ -142,8 +143,8 @@ impl<M: Machine> Raft<M> {
         let current = self.is_current(term);
         let Some(progress) = self.progress_mut(follower) else { return };
         let before = progress.matched;
-        // Stale or reordered replies carry no new information. A repeated reply matters only with pipelining, where it
-        // may open the window.
+        // Ignore stale or reordered replies, because they carry no new information. Also ignore a repeated reply unless
+        // pipelining is enabled, in which case it may make room in the send window.
         if !current || matched < before || (matched == before && !pipelined) {
             return;
         }
@@ -160,7 +161,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Handles a failed consistency check by backing up to where the two logs may still agree (end of §5.3).
+    /// Handles a follower's rejection of entries that failed the log consistency check. Moves the follower's `next`
+    /// index back to a point where its log may still match the leader's (Raft paper, end of §5.3).
     pub(super) fn on_rejected(
         &mut self,
         cx: &mut Context<Self>,
@@ -169,9 +171,9 @@ impl<M: Machine> Raft<M> {
         conflict: EntryId,
     ) {
         let Some(progress) = self.progress(follower) else { return };
-        // If this log has entries from the conflicting term, resume after the last of them. Otherwise, resume at the
-        // follower's first entry of that term. Never go back past the match index, which only a stale rejection would
-        // ask for.
+        // If the leader's log has entries from the conflicting term, resume sending after the last of them. Otherwise,
+        // resume at the follower's first entry from that term. Always resume after the match index, because a rejection
+        // that points any further back must be stale.
         let behind = self.log.first_of(conflict.term.next());
         let before = self.log.entry(behind.previous());
         let shared = before.is_some_and(|entry| entry.term == conflict.term);
@@ -220,7 +222,8 @@ impl<M: Machine> Raft<M> {
         self.log.id(index).is_some_and(|id| id.term == self.term)
     }
 
-    /// The last entry that a majority is known to have, if it is not committed yet.
+    /// Returns the index of the last entry known to be stored on a majority, or `None` if that entry is already
+    /// committed.
     fn reached_beyond_commit(&self) -> Option<Index> {
         let Role::Leader(leadership) = &self.role else { return None };
         let matched = |member| leadership.matched(member);

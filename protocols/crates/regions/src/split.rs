@@ -1,4 +1,4 @@
-//! Shard splits, which give some of a shard's rows their own log and leaseholder.
+//! Splits a shard by moving some of its rows to a new shard, which has its own log and leaseholder.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,8 +6,9 @@ use super::leaseholder::{LeaseholderState, UnblockCondition};
 use super::{Cx, Record, Replica, Server, ShardCommand, ShardId, rules};
 
 impl LeaseholderState {
-    /// Splits off the leaseholder's state for the rows starting at `from`. Blocked requests for those rows move to the
-    /// new shard, and transactions whose first row moves are restarted there.
+    /// Removes and returns the leaseholder's state for the rows from key `from` onwards, which form the new shard.
+    /// Blocked requests for those rows move to the new shard. If a transaction's first row is among them, the
+    /// transaction is restarted on the new shard.
     fn split(&mut self, from: Key) -> Self {
         let mut other = Self::default();
         self.pending_split_key = None;
@@ -48,7 +49,8 @@ impl Server {
         leaseholder: NodeId,
     ) {
         let (me, new, flaw) = (self.me, ShardId(from.0), self.flaw);
-        // Send the commit first, so that the other replicas create the new shard before its first update arrives.
+        // First tell the other replicas that the split is committed, so that they create the new shard before they
+        // receive its first update.
         self.update(cx, shard);
         let whole = self.replica(shard);
         let rows = rules::inherited_state(whole.rows.split(from), flaw);
@@ -91,7 +93,7 @@ mod tests {
     /// A row that starts in the same shard as `X`. The tests split the shard at this key.
     const K3: Key = Key(3);
 
-    /// An acknowledgement of `length` entries of the new shard's log.
+    /// Builds a message that acknowledges the first `length` entries of the new shard's log.
     const fn ack_new_shard(length: u64) -> Message {
         let (epoch, sent, clock) = (Epoch(2), Time::ZERO, Time::ZERO);
         Message::Updated(ShardId(K3.0), UpdateAck { epoch, length, sent, clock })

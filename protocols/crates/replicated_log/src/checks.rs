@@ -36,8 +36,8 @@ impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
 #[derive(Clone, Default, Hash, Debug)]
 struct ConfirmedRecords {
     latest: Epoch,
-    /// The longest log prefix confirmed to a client in each epoch. Once the latest leader is known to have a prefix, it
-    /// moves to that leader's epoch.
+    /// The longest log prefix that was confirmed to a client in each epoch. Once the checker has verified that the
+    /// latest leader has a prefix, it stores that prefix under the leader's epoch instead.
     records: SortedMap<Epoch, ConfirmedPrefix>,
 }
 
@@ -67,8 +67,8 @@ impl ConfirmedRecords {
             }
         }
         self.latest = epoch.max(self.latest);
-        // A deposed leader may still reply after its successor has started, so check on every step of the latest
-        // leader.
+        // Repeat this check on every step of the latest leader, not just its first, because a deposed leader may still
+        // confirm records to clients after its successor has taken over.
         while epoch == self.latest
             && let Some((&earlier, &prefix)) = self.records.first_key_value()
             && earlier < epoch
@@ -124,8 +124,8 @@ impl Invariant<ReplicatedLog> for NoLostConsumedRecords {
 /// `same_below_high_watermark`: logs agree up to the high watermark.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommittedPrefixAgreement {
-    /// The digest of the log up to each committed record, and the first broker with that record
-    /// below its high watermark.
+    /// One entry for each committed record. It holds the digest of the log up to that record, and the first broker
+    /// whose high watermark passed the record.
     committed: Vec<(u64, NodeId)>,
     /// The offset up to which each broker's log has been checked, indexed by node.
     compared: Vec<Option<u64>>,
@@ -164,8 +164,8 @@ impl Invariant<ReplicatedLog> for CommittedPrefixAgreement {
 pub struct ContiguousOffsets;
 
 impl Invariant<ReplicatedLog> for ContiguousOffsets {
-    /// Checks only the last record. Records are appended in order, so any gap makes its offset differ from its
-    /// position.
+    /// Checks that the last record's offset equals its position in the log. Records are appended in order, so a gap
+    /// anywhere in the log would make the two differ.
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         let Some(log) = broker(step).map(Broker::log) else { return Ok(()) };
         let last = log.end().offset.checked_sub(1);
@@ -212,7 +212,7 @@ impl Invariant<ReplicatedLog> for NoDuplicateRecords {
 
 /// `all_in_sync`: all replicas are in sync.
 ///
-/// The controller is up, and has registered all replicas as in sync.
+/// This holds when the controller is up and has registered every replica as in sync.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct IsrConvergence {
     replicas: usize,
@@ -264,7 +264,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    /// Returns the leader of `epoch`, with one record for each element of `epochs`.
+    /// Creates a broker that is the leader in `epoch`. Its log has one record for each element of `epochs`, which gives
+    /// the epoch in which that record was written.
     fn leader(me: u32, epoch: u64, epochs: &[u64]) -> Node {
         let mut node = node(me, None);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));

@@ -20,7 +20,7 @@ impl DurableProtocol for ReplicatedLog {
         }
     }
 
-    /// A broker that loses its high watermark learns it again from the leader.
+    /// Allows a high watermark record to be lost, because a broker can learn the high watermark again from the leader.
     fn may_lose(&self, record: &DiskRecord) -> bool {
         matches!(record, DiskRecord::HighWatermark(_))
     }

@@ -55,7 +55,7 @@ pub enum Flaw {
     /// Two letters can be assigned the same position identifier, which makes it impossible to
     /// insert between them.
     ///
-    /// This is `position_paths` without node IDs in the identifiers.
+    /// This is the same as the `position_paths` flaw, except that position identifiers do not include a node ID.
     #[breaks(keeps_its_place, words_stay_whole)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/between")]
     NoSiteInPath,

@@ -14,7 +14,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// Types a word at `node`, and returns the message that it would broadcast.
+/// Simulates a user typing `word` on `node`, and returns the message that the node would broadcast.
 pub(super) fn typed(node: &mut Node, number: u32, word: &str, at: u32) -> Message {
     let known = node.edits.len();
     node.deliver_request(number, Command::Type { word: word.into(), at });

@@ -15,7 +15,8 @@ use super::{BankNode, Ledger, OPENING_BALANCE, Replica};
 struct AppliedIndexes(Vec<Index>);
 
 impl AppliedIndexes {
-    /// Returns the replica's ledger if it has applied more entries than were seen for its shard before.
+    /// Returns the replica's ledger if the replica has applied entries that the checker has not yet seen for this
+    /// shard. Otherwise, returns `None`.
     fn advance<'a>(&mut self, shard: usize, replica: &'a Replica) -> Option<&'a Ledger> {
         let (seen, commit) = (grow_to(&mut self.0, shard), replica.raft.commit());
         if commit <= *seen {
@@ -48,7 +49,7 @@ impl Invariant<BankNode> for NoOverdrafts {
 
 /// `settled`: no account is locked, and no money has appeared or disappeared.
 ///
-/// Once reached, this state must persist.
+/// Once this condition is met, it must keep holding until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualSettlement {
     applied: AppliedIndexes,
@@ -109,7 +110,8 @@ impl LivenessChecker<BankNode> for EventualSettlement {
     }
 }
 
-/// A leader replies with the outcome that the shard of the first account has committed.
+/// Checks that a leader's reply matches the transaction's outcome, as committed by the shard that holds the
+/// transaction's first account.
 impl ReplyOracle for BankNode {
     fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
         match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {

@@ -48,8 +48,8 @@ impl Subject for TransfersSubject {
     }
 }
 
-/// Generates a transaction on distinct accounts. Amounts go up to the opening balance, so that some transfers have
-/// insufficient funds.
+/// Generates a random transaction on distinct accounts. The amount can be as large as an account's opening balance, so
+/// that some transfers fail because of insufficient funds.
 fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     let accounts = u64::from(scope.keys.max(2));
     let one = draw.below(accounts);

@@ -12,23 +12,25 @@
 //! *snapshot*. The rename is the commit point: from then on the log starts after the snapshot, and the segments that
 //! the snapshot covers are removed.
 //!
-//! Recovery loads the snapshot and replays the log after it, stopping at the first incomplete entry. No later entry can
-//! have been acknowledged, so the log is truncated there before anything new is written. Otherwise the next recovery
-//! would stop at the same gap, or replay the stale entries after it.
+//! Recovery loads the snapshot and replays the log entries that follow it, stopping at the first incomplete entry. None
+//! of the later entries can have been acknowledged, so the log is truncated at that point before anything new is
+//! written. Without this truncation, the next recovery would either stop at the same incomplete entry or replay the
+//! stale entries that follow it.
 //!
-//! A failed sync leaves pages marked clean even though they are not on disk, so a second sync would succeed without
-//! writing anything. All entries that are not known to be durable are therefore rewritten before the next sync.
+//! After a failed sync, the operating system marks the affected pages as clean even though they never reached the disk,
+//! so retrying the sync would succeed without writing anything. Before it syncs again, the store therefore rewrites
+//! every entry that is not known to be durable.
 //!
 //! # Assumptions
 //!
-//! Each node is an independent store with its own log. A write stores either a whole sector or its first half, and
-//! synced data is never corrupted. A log alone cannot distinguish a corrupted entry from one that was never synced;
-//! that requires replicas on other nodes (Alagappan et al. 2018).
+//! Each node is an independent store with its own log. A disk write stores either a whole sector or only its first
+//! half. Synced data is assumed never to be corrupted, because a single log cannot distinguish a corrupted entry from
+//! an entry that was never synced. Doing so requires replicas on other nodes (Alagappan et al. 2018).
 //!
 //! # Differences from the paper
 //!
-//! * ARIES logs page updates, and undoes those of uncommitted transactions. Here each entry is a whole transaction and
-//!   is applied only once it is durable, so there is nothing to undo.
+//! * ARIES logs page updates, and undoes the updates made by uncommitted transactions. In this implementation, each log
+//!   entry is a whole transaction and is applied only once it is durable, so there is nothing to undo.
 //! * An ARIES checkpoint only records the dirty pages, and does not block requests. Here a checkpoint writes the whole
 //!   store while requests wait.
 //!
@@ -97,7 +99,7 @@ pub struct WriteAheadLog {
     segments: Vec<u64>,
     /// The sequence number of the last entry that the snapshot covers.
     snapshot: u64,
-    /// The files left by the previous process. Empty once recovery has read them.
+    /// The files that were on disk when this process started. This field is empty once recovery has read them.
     found: Files,
 }
 

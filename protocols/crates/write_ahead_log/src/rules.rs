@@ -13,7 +13,8 @@ use super::format::VerificationMode;
 
 /// Rules for appending.
 impl WriteAheadLog {
-    /// Syncs the directory. Until then, a crash may lose a new file even if its contents were synced.
+    /// Syncs the directory after a new segment file is created. Without this, a crash may lose the file even if its
+    /// contents were synced.
     #[track_caller]
     pub(super) fn sync_segment_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::NoDirectorySync) {
@@ -31,8 +32,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// Rewrites the pending entries after a failed sync. The page cache has marked them clean, so a second sync alone
-    /// would succeed without writing them.
+    /// Rewrites the pending entries after a failed sync. The failure leaves their pages marked as clean in the page
+    /// cache, so simply retrying the sync would succeed without writing them.
     #[track_caller]
     pub(super) fn write_again(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::SyncsAgain) {
@@ -51,8 +52,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// Syncs the rename before the log is truncated. Otherwise a crash could restore the old snapshot, which still
-    /// needs the log.
+    /// Syncs the directory, so that the new snapshot's rename is durable before the log is truncated. Otherwise, a
+    /// crash could bring back the old snapshot after the log entries needed to recover from it were deleted.
     #[track_caller]
     pub(super) fn sync_snapshot_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::TruncatesBeforeMarker) {
@@ -60,13 +61,14 @@ impl WriteAheadLog {
         }
     }
 
-    /// Returns the last entry that the snapshot covers. Entries that are still waiting for a sync exist only in the
-    /// log.
+    /// Returns the sequence number of the last entry that the snapshot covers. Entries that are still waiting for a
+    /// sync must not be counted, because they exist only in the log.
     pub(super) fn last_covered(&self) -> u64 {
         if self.flaw != Some(Flaw::CoversWaiting) { self.snapshot } else { self.last() }
     }
 
-    /// The next log segment to remove: one that the snapshot covers, so that the log stays short.
+    /// Returns the next log segment that can be deleted because the snapshot covers all of its entries. Deleting such
+    /// segments keeps the log short.
     pub(super) fn removable(&self, covered: u64) -> Option<u64> {
         self.covered(covered).filter(|_| self.flaw != Some(Flaw::NeverTruncates))
     }
@@ -84,13 +86,14 @@ impl WriteAheadLog {
         }
     }
 
-    /// Returns whether recovery applies an entry. Entries after a gap must be skipped.
+    /// Returns whether recovery should apply an entry. It must skip every entry that comes after a missing or
+    /// incomplete entry.
     pub(super) fn applies(&self, is_after_gap: bool) -> bool {
         !is_after_gap || self.flaw == Some(Flaw::GoesOnAfterGap)
     }
 
-    /// Removes the entries that recovery did not apply. Otherwise the next recovery would stop at the same gap and lose
-    /// all newer entries.
+    /// Removes the log entries that recovery did not apply. Otherwise, the next recovery would stop at the same
+    /// incomplete entry and lose everything that was appended after it.
     #[track_caller]
     pub(super) fn remove_unapplied(&mut self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::KeepsTheTail) {

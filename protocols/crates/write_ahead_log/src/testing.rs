@@ -1,4 +1,4 @@
-//! Helpers for the unit tests: a node with its files.
+//! Helpers that let the unit tests run a single node and inspect its files.
 
 use sim_core::files::Files;
 use sim_core::protocol::{SyncOutcome, Tag};
@@ -8,14 +8,14 @@ use sim_protocol_parts::testing::formatted_effects;
 
 use super::{Config, WriteAheadLog};
 
-/// A node on a disk that loses nothing.
+/// A test node whose disk never loses data.
 pub(super) struct TestStore {
     pub(super) process: WriteAheadLog,
     pub(super) files: Files,
 }
 
 impl TestStore {
-    /// Starts a node from `files`, and returns it with the effects of its recovery.
+    /// Starts a node with `files` on its disk. Returns the node and the effects that it produced during recovery.
     pub(super) fn starting(checkpoint_every: u32, files: Files) -> (Self, Vec<String>) {
         let checkpoint_every = checkpoint_every.try_into().expect("the interval is not zero");
         let cluster = Cluster::new(vec![Config { checkpoint_every, flaw: None }]);

@@ -12,11 +12,11 @@ pub struct Dot {
     pub number: u32,
 }
 
-/// A set of dots, such as the *causal context* of a state or delta. The representation is canonical, so equal sets
-/// compare and hash equal.
+/// A set of update identifiers (dots), such as the *causal context* of a CRDT state or delta. Each set has exactly one
+/// representation, so two sets with the same elements compare equal and have the same hash.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct DotSet {
-    /// A version vector: the set contains each node's dots up to this number.
+    /// A version vector. If it maps a node to `n`, the set contains that node's dots 1 to `n`.
     up_to: SortedMap<NodeId, u32>,
     /// The dots that the version vector cannot represent, because an earlier dot from the same node is missing. A full
     /// replica state has no such dots, but a delta may consist entirely of them.
@@ -53,7 +53,8 @@ impl DotSet {
         if self.up_to(by) + 1 < number {
             return self.after_gap.insert(dot);
         }
-        // Filling a gap moves the dots that follow it into the version vector.
+        // The new dot may have filled a gap. Move any dots that directly follow it from `after_gap` into the version
+        // vector.
         while self.after_gap.remove(&Dot { by, number: number + 1 }) {
             number += 1;
         }
@@ -70,7 +71,8 @@ impl DotSet {
                 let of_node = self.after_gap.range(from..=Dot { by, number: u32::MAX });
                 let now_counted: Vec<Dot> = of_node.copied().collect();
                 for dot in now_counted {
-                    // Reinserting drops the dots that the version vector now covers, and merges those that extend it.
+                    // Remove the dot and insert it again. This discards it if the version vector now covers it, and
+                    // merges it into the version vector if it is the next in sequence.
                     self.after_gap.remove(&dot);
                     self.insert(dot);
                 }
@@ -94,7 +96,8 @@ impl DotSet {
         self.up_to.iter().flat_map(counted).chain(self.after_gap.iter().copied())
     }
 
-    /// Iterates over the dots that are missing from `other`, without visiting those that both version vectors cover.
+    /// Iterates over the dots that are in this set but not in `other`. Ranges of dots that both version vectors cover
+    /// are skipped without being visited.
     pub fn missing_in<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = Dot> + 'a {
         let counted = move |(&by, &last): (&NodeId, &u32)| {
             (other.up_to(by) + 1..=last).map(move |number| Dot { by, number })
@@ -120,7 +123,7 @@ impl FromIterator<Dot> for DotSet {
     }
 }
 
-/// Prints `..3/n1 5/n1` for the first three updates of `n1` and its fifth.
+/// Formats the set compactly. For example, `..3/n1 5/n1` means updates 1 to 3 and update 5 from node `n1`.
 impl fmt::Debug for DotSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counted = self.up_to.iter().map(|(by, last)| format!("..{last}/{by}"));

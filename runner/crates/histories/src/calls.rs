@@ -54,8 +54,9 @@ impl RecordedHistory {
 }
 
 impl SingleObjectCall<'_> {
-    /// Fails if a write of a collection returned a different collection than its argument. This happens when a store
-    /// attaches a version to each value, and would make reads appear to return values that were never written.
+    /// Returns an error if this call writes a collection but its result is a different collection. This happens when a
+    /// store attaches a version to each value. If such a history were accepted, reads would appear to return values
+    /// that were never written.
     pub(crate) fn check_write_result(&self, symbols: &SymbolTable) -> Result<(), CallError> {
         match self.result {
             CallResult::Value(result)
@@ -84,10 +85,11 @@ fn tuple(symbols: &SymbolTable, value: Symbol) -> Result<(Symbol, Symbol), CallE
     }
 }
 
-/// The model operations that the calls translate to, each with its result if known.
+/// The calls of a history, translated into operations on the model. Each operation is paired with its result, if that
+/// is known.
 pub(crate) struct TranslatedCalls<A, T> {
     pub(crate) operations: Vec<(A, Option<T>)>,
-    /// For each call, the end of its range in `operations`.
+    /// For each call, the index in `operations` just past that call's last operation.
     ends: Vec<usize>,
 }
 
@@ -113,8 +115,8 @@ impl<A, T> TranslatedCalls<A, T> {
 
     /// Builds a history in event order. Each operation's request number is the index of its call.
     pub(crate) fn in_order(self, calls: &[Call]) -> History<A, T> {
-        // Every invocation and return has a unique position, so the events can be ordered by indexing instead of
-        // sorting.
+        // Every invocation and return has a unique position in the history. Storing each event at that index puts the
+        // events in order without sorting.
         let last = calls.iter().map(|call| call.invoked.max(call.ended.unwrap_or(0))).max();
         let index = |order: u64| usize::try_from(order).expect("an event position fits in usize");
         let mut events = vec![None; index(last.unwrap_or(0)) + 1];
@@ -126,9 +128,9 @@ impl<A, T> TranslatedCalls<A, T> {
                 }
             }
         }
-        // The checker allows only one pending operation per client. However, a process may continue after an unknown
-        // outcome, and one call may translate to several operations, so each pending operation is given its own client
-        // ID.
+        // Give each pending operation its own client ID, because the checker allows only one pending operation per
+        // client. A process in the recorded history can have several: it may continue after an operation with an
+        // unknown outcome, and one call may translate to several operations.
         let mut history = History::default();
         let mut free: Vec<ClientId> = Vec::new();
         let mut clients = 0;
@@ -185,7 +187,8 @@ impl Call {
         self.invoked..self.ended.unwrap_or(u64::MAX)
     }
 
-    /// Returns the line of the completion, or of the invocation if there is no completion.
+    /// Returns the line of the history file on which the call returned. If it never returned, this is the line on which
+    /// it was invoked.
     pub(crate) fn last_line(&self) -> u64 {
         self.lines[1].max(self.lines[0])
     }

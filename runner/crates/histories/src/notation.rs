@@ -1,7 +1,8 @@
 //! Parses an EDN form (<https://github.com/edn-format/edn>) or a JSON value into a flat list of nodes.
 //!
-//! A file can contain millions of forms, so they all reuse one allocation. If the input ends in the middle of a form,
-//! the parser reports that, and the caller retries with more input.
+//! A file can contain millions of values ("forms" in EDN), so the parser reuses the same allocation for all of them. If
+//! the input ends in the middle of a value, the parser reports it as incomplete, and the caller retries with more
+//! input.
 
 use super::ParseError;
 
@@ -21,7 +22,7 @@ pub(super) enum NodeKind {
     Map,
 }
 
-/// A node in the syntax tree, which is stored in preorder.
+/// A node in the syntax tree. The nodes are stored in a flat list, in preorder.
 #[derive(Clone, Copy, Debug)]
 struct SyntaxNode {
     kind: NodeKind,
@@ -66,7 +67,7 @@ enum ParserFrame {
         node: usize,
         closing: u8,
     },
-    /// `#_`, which discards the next form.
+    /// The EDN marker `#_`, which tells the parser to discard the next value.
     Discarded {
         node: usize,
     },
@@ -312,7 +313,7 @@ pub(super) fn excerpt(part: &[u8]) -> String {
 mod tests {
     use super::*;
 
-    /// Parses a form and prints its tree, labelling each collection with its kind.
+    /// Parses `text` and formats the resulting tree as a string, labelling each collection with its kind.
     fn written(text: &str, notation: Notation) -> Result<(String, ParseStatus), ParseError> {
         fn write(form: &SyntaxTree, node: usize, text: &str, out: &mut String) {
             match form.kind(node) {

@@ -1,6 +1,8 @@
-//! Memory that several mappings share: files of the disk, and System V segments.
+//! Shared memory for simulated programs: memory-mapped files on the simulated disk, and System V shared memory
+//! segments.
 //!
-//! Each object is backed by a `memfd` in `sim`, which the traced processes map.
+//! Each shared file or segment is backed by a `memfd` that the `sim` process owns. The traced processes map this
+//! `memfd` into their address spaces.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -25,17 +27,18 @@ use crate::termination::{SyscallError, SyscallResult, Termination};
 pub(crate) struct SharedMemory {
     files: BTreeMap<InodeId, Arc<MemfdPages>>,
     pub(crate) segments: BTreeMap<i32, SharedMemorySegment>,
-    /// The last number given to a segment or an anonymous mapping.
+    /// The most recent ID allocated to a System V segment or an anonymous mapping.
     pub(crate) last_number: u64,
-    /// Whether a file or segment may have lost its last mapping.
+    /// Set when a file or segment may no longer be mapped by any process, so that `release_unmapped` checks whether its
+    /// memory can be freed.
     pub(crate) may_be_unmapped: bool,
 }
 
 /// A block of shared memory, backed by a `memfd` on the host.
 pub(crate) struct MemfdPages {
     file: File,
-    /// Whether any mapping has ever been writable. If not, there is no need to scan for changes, which helps databases
-    /// such as bbolt that only use read-only mappings.
+    /// Whether this memory has ever been mapped as writable. If it has not, there is no need to scan it for changes.
+    /// Skipping the scan speeds up databases such as bbolt, which only use read-only mappings.
     is_writable: AtomicBool,
 }
 
@@ -53,7 +56,8 @@ impl MemfdPages {
     }
 }
 
-/// Like an allocation, these operations only fail if the host is out of memory.
+/// These methods panic instead of returning errors because, like memory allocation, they only fail if the host is out
+/// of memory.
 impl SharedPages for MemfdPages {
     fn read(&self, offset: u64, length: usize) -> Vec<u8> {
         let mut bytes = vec![0; length];
@@ -156,7 +160,8 @@ impl Guest {
             .sum()
     }
 
-    /// Frees the memory of files and removed segments that nothing maps.
+    /// Frees the shared memory of files that are no longer mapped, and of System V segments that have been removed and
+    /// are no longer mapped.
     pub(crate) fn release_unmapped(&mut self) -> Result<(), Termination> {
         if !std::mem::take(&mut self.shared_memory.may_be_unmapped) {
             return Ok(());

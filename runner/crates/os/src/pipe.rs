@@ -60,7 +60,7 @@ impl Pipe {
         Ok(length)
     }
 
-    /// Appends bytes regardless of the capacity.
+    /// Appends `bytes` to the buffer, even if this exceeds the pipe's capacity.
     pub(crate) fn push(&mut self, bytes: &[u8]) {
         self.bytes.extend(bytes);
         self.reader_edges += 1;

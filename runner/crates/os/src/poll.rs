@@ -18,7 +18,7 @@ impl Readiness {
     pub const ERROR: Self = Self(0x8);
     /// The other end is closed.
     pub const HANG_UP: Self = Self(0x10);
-    /// The peer has shut down writing.
+    /// The peer has shut down the writing half of its connection.
     pub const READ_HANG_UP: Self = Self(0x2000);
 
     /// Restricts the set to `wanted`, plus errors and hang-ups, which are always reported.
@@ -27,7 +27,7 @@ impl Readiness {
         Self(self.0 & (wanted.0 | Self::ERROR.0 | Self::HANG_UP.0))
     }
 
-    /// Whether the sets have a condition in common.
+    /// Returns whether the two sets have any flag in common.
     #[must_use]
     pub const fn intersects(self, other: Self) -> bool {
         self.0 & other.0 != 0
@@ -40,7 +40,7 @@ impl Readiness {
     }
 }
 
-/// When a poller reports a file that is ready.
+/// Determines when an `epoll` instance reports that a file is ready.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TriggerMode {
     /// Level-triggered: the file is reported whenever it is ready.
@@ -51,7 +51,7 @@ pub enum TriggerMode {
     Once,
 }
 
-/// The events that a poller watches a file for.
+/// Specifies which events an `epoll` instance watches for on a file, and how it reports them.
 #[derive(Clone, Copy, Debug)]
 pub struct PollInterest {
     /// The conditions to report.
@@ -154,7 +154,8 @@ impl Machine {
         }
     }
 
-    /// The position of a file among the entries of a poller, if it is watched.
+    /// Returns the index of a file in an `epoll` instance's list of registrations, or `None` if the file is not
+    /// registered.
     fn position(
         &mut self,
         poller: FileHandle,
@@ -175,13 +176,14 @@ impl Machine {
         Ok(self.watches(poller)?.iter().position(is_match))
     }
 
-    /// Whether `file` is a poller that watches `target`, directly or through other pollers.
+    /// Returns whether `file` is an `epoll` instance that watches `target`, either directly or through nested `epoll`
+    /// instances.
     fn reaches(&self, file: FileHandle, target: FileHandle) -> bool {
         let KernelObject::Poller(watches) = &self.description(file).object else { return false };
         watches.iter().any(|watch| watch.file == target || self.reaches(watch.file, target))
     }
 
-    /// Adds a file to a poller.
+    /// Registers a file with an `epoll` instance.
     pub fn watch(
         &mut self,
         poller: FileHandle,
@@ -204,7 +206,8 @@ impl Machine {
         Ok(())
     }
 
-    /// Replaces a poller's interest in a file, or removes the file if `interest` is `None`.
+    /// Changes the events that an `epoll` instance watches for on a file. If `interest` is `None`, the file is
+    /// unregistered.
     pub fn rewatch(
         &mut self,
         poller: FileHandle,
@@ -241,7 +244,8 @@ impl Machine {
                 None => others.push(watch),
             }
         }
-        // Files that were reported go to the back, so that a small buffer cannot starve the others.
+        // Move the files that were just reported to the back of the list. Otherwise, if `max_events` is small, the
+        // remaining files might never be reported.
         others.append(&mut reported);
         *self.watches(poller)? = others;
         Ok(events)

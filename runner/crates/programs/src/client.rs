@@ -160,8 +160,8 @@ impl WorkloadClient {
         self.pending = Some((id, operation, request));
     }
 
-    /// Accumulates the messages of a `drain`, and returns `None` if another poll is needed. Other replies are returned
-    /// unchanged.
+    /// If `operation` is a `drain`, collects the messages in `answer`, and returns `None` if the client must poll
+    /// again. For any other operation, returns `answer` unchanged.
     fn drain(&mut self, operation: &Operation, answer: OperationResult) -> Option<OperationResult> {
         let (Operation::Drain(_), OperationResult::Value(Value::Object(logs))) =
             (operation, &answer)
@@ -177,7 +177,8 @@ impl WorkloadClient {
         is_over.then(|| OperationResult::Value(json!(std::mem::take(&mut self.drained))))
     }
 
-    /// Builds the request body, adding the client's offsets, token or context.
+    /// Builds the JSON body of a request. Depending on the operation, this includes the client's log offsets, fencing
+    /// token or causal context.
     fn body(&self, operation: &Operation) -> Value {
         let mut body = Value::from(operation);
         match operation {
@@ -198,7 +199,7 @@ impl WorkloadClient {
         body
     }
 
-    /// Saves the token or context from a reply, for use in a later request.
+    /// Saves the fencing token or causal context from a reply, so that it can be sent in a later request.
     fn save_reply_state(
         &mut self,
         operation: &Operation,
@@ -230,7 +231,8 @@ impl WorkloadClient {
                 }
             }
             Operation::Assign(keys) => {
-                // Keep the current offsets, and start new keys at their committed offsets.
+                // Keys that were already assigned keep their current offsets. Newly assigned keys start at their
+                // committed offsets.
                 let committed: BTreeMap<u32, u64> =
                     logs.filter_map(|(key, offset)| Some((key, offset.as_u64()?))).collect();
                 let known =

@@ -7,17 +7,19 @@
 //!   module.
 //! - `linux` runs executables and scripts on the same simulated operating system.
 //! - `servers` is the `linux` protocol, whose nodes run real servers and a client program.
-//! - `log` selects the log lines to quote in a failure.
+//! - `log` selects which lines of a program's log to include in a failure report.
 //! - `node` runs a program as a node, `handshake` initialises it, and `service` has Maelstrom's built-in services.
-//! - `published` parses messages to the special node `sim`, and `invariants` checks the state in them.
+//! - `published` parses the messages in which a program reports its state to the special node `sim`, and `invariants`
+//!   checks that state.
 //! - `reference`, `store`, `rules` and `flaw` implement the reference solutions, which run on nodes without a program.
-//! - `operation`, `answer` and `client` implement the workloads, and `checks` has their properties.
+//! - `operation`, `answer` and `client` implement the workloads, and `checks` defines the properties that each workload
+//!   must satisfy.
 //! - `limits` defines resource limits, and `readings` converts operations for export.
 //! - `envelope` validates message envelopes, and `wide` handles JSON integers beyond 64 bits.
 //!
 //! A program is isolated from the real machine, so a run depends only on the program, the scenario and the seed.
 
-// Loading cached machine code is the only unsafe operation.
+// Unsafe code is only allowed with the `compiler` feature, which needs it to load cached machine code.
 #![cfg_attr(not(feature = "compiler"), forbid(unsafe_code))]
 
 mod answer;

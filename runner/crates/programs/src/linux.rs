@@ -83,8 +83,8 @@ impl RunningProgram for LinuxProcess {
         for effect in &effects {
             match effect {
                 Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
-                // A dying program takes several steps to exit, so only an outgoing message proves that it survived a
-                // logged error.
+                // The program sent a message, so any error that it logged earlier was not fatal. Merely taking another
+                // step would not prove this, because a failing program takes several steps to exit.
                 Effect::Output(_) => self.log.clear_error(),
                 Effect::Disk(_) | Effect::Barrier(_) => {}
             }

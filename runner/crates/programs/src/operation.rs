@@ -37,19 +37,21 @@ pub enum Operation {
     Count(ReadPhase),
     /// `kafka`: appends a message to the log of a key.
     Send(u32, u64),
-    /// `kafka`: fetches messages from the client's current offsets. A client with no offsets yet polls this many keys.
+    /// `kafka`: fetches messages, starting at the client's current offsets. The value is the number of keys to poll if
+    /// the client has no offsets yet.
     Poll(u32),
-    /// `kafka`: repeatedly polls this many keys until no new messages arrive.
+    /// `kafka`: polls repeatedly until no new messages arrive. The value is the number of keys to poll.
     Drain(u32),
     /// `kafka`: commits the offsets of the messages that the client has polled.
     Commit,
-    /// `kafka`: assigns this many keys to the client. New keys start at their committed offsets.
+    /// `kafka`: assigns the given number of keys to the client. The client starts reading each newly assigned key at
+    /// its committed offset.
     Assign(u32),
     /// `lin-kv`: reads a key.
     Read(u32),
     /// `lin-kv`: sets a key.
     Write(u32, u64),
-    /// `lin-kv`: sets a key to the second value if it currently has the first.
+    /// `lin-kv`: compare-and-set. The fields are the key, the expected value and the new value.
     Cas(u32, u64, u64),
     /// `txn-list-append` and `txn-rw-register`: a transaction.
     Txn(Vec<Access>),
@@ -59,11 +61,12 @@ pub enum Operation {
     Release,
     /// Reads the concurrent values of a key, along with a causal context.
     Get(u32, ReadPhase),
-    /// Writes a value that supersedes those from the client's last `get` of the key, by sending that reply's context.
+    /// Writes a value to a key. The request includes the causal context from the client's last `get` of that key, so
+    /// the new value replaces the values that the `get` returned.
     Put(u32, u64),
-    /// Proposes a value for a slot; the reply has the value that was chosen.
+    /// Proposes a value for a consensus slot. The reply contains the value that was chosen.
     Propose(u32, u64),
-    /// `echo` with a string, as Maelstrom sends it.
+    /// Like `Echo`, but with a string payload, which is what Maelstrom itself sends.
     EchoText(String),
     /// Like [`Read`](Self::Read), but fails if the key does not exist. This is how reads behaved in failures saved with
     /// schema version 3 or earlier.
@@ -132,7 +135,8 @@ const NAMES: &[&str] = &[
 ];
 
 impl Operation {
-    /// The operations available to scenarios. A scenario selects those of its workload in `mix`.
+    /// The operations that scenarios can use. A scenario's `mix` setting selects the operations that belong to its
+    /// workload.
     pub(crate) const OPERATIONS: Operations<Self, Self, OperationResult> = Operations {
         names: NAMES,
         orders: NAMES.len() - 1,

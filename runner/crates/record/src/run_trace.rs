@@ -4,7 +4,7 @@
 //! [cause](Event::cause), such as the step that sent the message or set the timer, and the [previous
 //! event](Event::before) at the same node or client. These dependencies form Lamport's happens-before relation.
 //!
-//! Recording a trace does not check or change the run.
+//! Recording a trace only observes the run. It performs no checks of its own and does not affect the run's behaviour.
 
 mod causality;
 mod chain;
@@ -52,7 +52,8 @@ pub struct RunTrace {
     pub places: Vec<Endpoint>,
     /// The events, in chronological order.
     pub events: Vec<Event>,
-    /// The messages, in the order sent. Duplicates have their own entries.
+    /// All messages, in the order in which they were sent. If the network duplicates a message, each copy has its own
+    /// entry.
     pub messages: Vec<Message>,
     /// The client operations, in order of invocation.
     pub operations: Vec<Operation>,
@@ -109,8 +110,8 @@ pub struct MessageId(pub usize);
 /// An event in a run, such as a handler call, a client action, or the start or end of a fault.
 #[derive(Clone, Debug)]
 pub struct Event {
-    /// The sequence number of the engine event that produced this one, counted from 1. Several trace events can share
-    /// it.
+    /// The 1-based sequence number of the engine event that produced this trace event. One engine event can produce
+    /// several trace events, which then have the same number.
     pub number: u64,
     /// The simulated time of the event.
     pub time: Time,
@@ -122,7 +123,8 @@ pub struct Event {
     pub cause: Option<EventId>,
     /// The previous event at the same node or client. Always `None` for a global event.
     pub before: Option<EventId>,
-    /// The role of the node after the event: empty if the protocol has no name for it, `down` after a crash.
+    /// The node's role after the event. This is `down` after a crash, and an empty string if the protocol does not name
+    /// the role.
     pub role: &'static str,
     /// The effects of the event, in order.
     pub effects: Vec<Effect>,
@@ -151,7 +153,8 @@ pub enum EventKind {
     Durable,
     /// A process crashes.
     Crash {
-        /// For a mid-step crash, the number of effects that were applied and the total number.
+        /// If the process crashed partway through a step, this holds the number of effects applied before the crash and
+        /// the total number of effects in the step.
         cut: Option<(usize, usize)>,
     },
     /// A fault begins.
@@ -248,14 +251,14 @@ pub struct Message {
     pub from: Endpoint,
     /// The node or client to which the message is addressed.
     pub to: Endpoint,
-    /// The event that sent the message, which also gives the send time.
+    /// The event in which the message was sent. The time of that event is the message's send time.
     pub sent: EventId,
     /// The network delay, or `None` if the message was dropped when it was sent.
     pub latency: Option<Duration>,
     /// Whether this is a duplicate created by the network.
     pub is_copy: bool,
-    /// If a Byzantine node forged this message, the text of the message that an honest node would have sent instead,
-    /// which is empty if it would have sent nothing. `None` for an honest message.
+    /// If a Byzantine node forged this message, this holds the text of the message that an honest node would have sent
+    /// instead. The text is empty if an honest node would have sent nothing. `None` if the message was not forged.
     pub lie: Option<Rc<str>>,
     /// Whether the message was delivered, and if not, why.
     pub end: DeliveryStatus,
@@ -268,13 +271,14 @@ pub enum DeliveryStatus {
     Received(EventId),
     /// The network dropped the message.
     Lost,
-    /// The link was cut, either when the message was sent (`None`) or at the given delivery time.
+    /// The message was dropped because the link was cut. Holds `None` if it was dropped when it was sent, or the
+    /// delivery time if it was dropped when it was due to arrive.
     Cut(Option<Time>),
     /// The receiver was down at the delivery time.
     Down(Time),
     /// The message was queued at a busy receiver, which crashed before handling it.
     Forgotten(Time),
-    /// Since the given time, the message has been waiting on a link that holds all messages back (a `clog` fault).
+    /// The message is being held back by a stalled link (a `clog` fault). Holds the time at which it started waiting.
     Held(Time),
     /// The message was still in flight when the run ended.
     UnderWay,
@@ -298,7 +302,7 @@ pub struct Operation {
     pub told: Option<String>,
     /// Whether the client got a reply.
     pub is_ok: bool,
-    /// Whether the violation message lists this operation as one of those at fault.
+    /// Whether the violation message names this operation as a cause of the violation.
     pub is_blamed: bool,
 }
 
@@ -315,7 +319,7 @@ impl RunTrace {
         &self.messages[id.0]
     }
 
-    /// The index of an endpoint in `places`, or `None` if it took no part in the run.
+    /// Returns the index of an endpoint in `places`, or `None` if the endpoint did not take part in the run.
     #[must_use]
     pub fn index(&self, place: Endpoint) -> Option<usize> {
         let index = match place {
@@ -331,7 +335,8 @@ impl RunTrace {
         self.names.endpoint(place, &self.world)
     }
 
-    /// The events that an event depends on directly.
+    /// Returns the events that event `id` directly depends on: its cause, and the previous event on the same node or
+    /// client.
     pub fn causes(&self, id: EventId) -> impl Iterator<Item = EventId> {
         let event = self.event(id);
         event.cause.into_iter().chain(event.before)

@@ -6,7 +6,8 @@ use sim_text::paths;
 
 /// Scenarios that can be run by name, without a file.
 ///
-/// The program passes them in as a value, so that editing a scenario does not recompile the runner's libraries.
+/// The executable passes the scenarios to the runner's libraries at run time, so that editing a scenario does not cause
+/// those libraries to be recompiled.
 #[derive(Clone, Copy, Debug)]
 pub struct BuiltInScenarios(&'static [(&'static str, &'static str)]);
 
@@ -30,7 +31,8 @@ impl BuiltInScenarios {
         self.entries().map(|(name, _)| name)
     }
 
-    /// The name and text of the scenario that a path such as `raft/swarm` or `scenarios/raft/swarm.yaml` refers to.
+    /// Looks up a built-in scenario by a path such as `raft/swarm` or `scenarios/raft/swarm.yaml`, and returns its name
+    /// and text.
     pub(crate) fn find(self, path: &Path) -> Option<(&'static str, &'static str)> {
         let shown = paths::shown(path);
         let name = shown.strip_prefix("./").unwrap_or(&shown);
@@ -39,7 +41,7 @@ impl BuiltInScenarios {
         self.entries().find(|(known, _)| *known == name)
     }
 
-    /// The names of the scenarios below a folder such as `raft` or `scenarios/raft`.
+    /// Returns the names of all built-in scenarios under a folder such as `raft` or `scenarios/raft`.
     #[must_use]
     pub fn below(self, folder: &Path) -> Vec<PathBuf> {
         let folder = folder.strip_prefix(".").unwrap_or(folder);
@@ -48,7 +50,8 @@ impl BuiltInScenarios {
         names.filter(|name| name.starts_with(folder) && name != folder).collect()
     }
 
-    /// Whether any built-in scenario uses this protocol. If so, the protocol exists, even if this build leaves it out.
+    /// Returns whether any built-in scenario uses `protocol`. If so, the name refers to a real protocol, even if that
+    /// protocol is not compiled into this build.
     pub(crate) fn has_protocol(self, protocol: &str) -> bool {
         self.names().any(|name| name.split_once('/').is_some_and(|(of, _)| of == protocol))
     }

@@ -33,20 +33,21 @@ impl ConfigVariations {
         Self { keep_each: keep_each.unwrap_or(Chance::ALWAYS), knobs: knobs.collect() }
     }
 
-    /// Returns a partial config for each possible value of each setting, containing only that setting.
+    /// Returns one partial config for every possible (setting, value) pair. Each config contains only that one setting.
     pub(super) fn single_overrides(&self) -> Vec<Node> {
         let each =
             self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |value| (knob, value)));
         each.map(|(knob, value)| map(vec![(knob.key.clone(), value.clone())])).collect()
     }
 
-    /// The number of combinations of values. Each setting can take any of its values, or stay unset.
+    /// Returns the number of possible combinations of settings. Each setting can either take one of its values or be
+    /// left unset.
     pub(super) fn combinations(&self) -> usize {
         let combinations = self.knobs.iter().map(|knob| knob.values.len() + 1);
         combinations.fold(1, usize::saturating_mul)
     }
 
-    /// The config values for the combination with this index.
+    /// Returns the config overrides for the combination of settings at index `combination`.
     pub(super) fn set(&self, combination: usize) -> Node {
         let mut rest = combination;
         let mut entries = Vec::new();
@@ -59,12 +60,12 @@ impl ConfigVariations {
         map(entries)
     }
 
-    /// The config values that a seed sets.
+    /// Returns the config overrides that are randomly chosen for `seed`.
     pub(crate) fn drawn(&self, seed: u64) -> Node {
         self.set(self.combination(seed))
     }
 
-    /// Describes the config values that a seed sets: `max_batch 1, noop false`.
+    /// Formats the config overrides that are chosen for `seed`, for example `max_batch 1, noop false`.
     #[doc(hidden)]
     pub fn said(&self, seed: u64) -> String {
         let drawn = self.drawn(seed);
@@ -74,8 +75,8 @@ impl ConfigVariations {
         each.collect::<Vec<_>>().join(", ")
     }
 
-    /// The index of the combination of values that a seed uses. Each setting is overridden with probability
-    /// `keep_each`.
+    /// Randomly chooses a combination of settings for `seed`, and returns its index. Each setting is overridden with
+    /// probability `keep_each`.
     pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = RootKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
@@ -88,7 +89,8 @@ impl ConfigVariations {
     }
 }
 
-/// Returns 0 to leave the setting unchanged, or the 1-based index of a random value.
+/// Randomly decides whether to override a setting, and with which value. Returns the 1-based index of the chosen value,
+/// or 0 if the setting is left unchanged.
 fn pick_value(key: Key, knobs: &ConfigVariations, values: &[Node]) -> usize {
     let mut draw = key.draw();
     let is_set = !values.is_empty() && draw.chance(knobs.keep_each);

@@ -44,7 +44,7 @@ pub(super) struct ScenarioDocument {
     pub(super) ties: OptionalField<String>,
     pub(super) limits: OptionalField<LimitsSpec>,
     pub(super) expect: OptionalField<ExpectSpec>,
-    /// Parsed separately by `Matrix`, which turns each cell into an ordinary scenario.
+    /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
 }
@@ -157,7 +157,7 @@ pub(super) struct ScriptLine {
     pub(super) expect: OptionalField<String>,
 }
 
-/// The keys of a fault entry other than its type. The table of fault types defines which ones each type accepts.
+/// The keys of a fault entry other than its type. The `KINDS` table lists the keys that each fault type accepts.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FaultOptions {
@@ -199,8 +199,8 @@ pub(super) struct TriggerSpec {
     pub(super) until: OptionalField<Duration>,
 }
 
-/// An entry of `schedule`. Exactly one of the first five keys identifies a random decision, and the others fix its
-/// outcome.
+/// An entry of `schedule`. Exactly one of the first five keys must be set, to identify a random decision. The remaining
+/// keys specify the outcome of that decision.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DecisionSpec {
@@ -219,7 +219,7 @@ pub(super) struct DecisionSpec {
     pub(super) lasting: OptionalField<Duration>,
 }
 
-/// The `when` section of a scheduled crash, which identifies a step and a position within it.
+/// The `when` section of a scheduled crash. It selects a step, and the effect after which the node crashes.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct CrashPointSpec {
@@ -227,7 +227,7 @@ pub(super) struct CrashPointSpec {
     pub(super) after_effect: OptionalField<u32>,
 }
 
-/// The outcome of a choice: a duration or the index of an option.
+/// The outcome of a random choice: either a duration or the index of the chosen option.
 #[derive(Clone, Copy)]
 pub(super) enum ChoiceValue {
     Length(Duration),
@@ -237,7 +237,7 @@ pub(super) enum ChoiceValue {
 /// A list of node or group names. Each item may contain several names separated by commas.
 pub(super) type NodeList = OneOrMore<Spanned<CommaSeparatedNames>>;
 
-/// The `swarm` section, which gives the ranges from which each seed picks its faults and settings.
+/// The `swarm` section. It gives the ranges from which faults and settings are randomly drawn for each seed.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {

@@ -1,11 +1,11 @@
-//! Tracks the seeds that are missing from a sweep's summary because its time ran out.
+//! Tracks the seeds that are missing from a sweep's summary because the sweep reached its time limit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_record::summary::Summary;
 use sim_text::words::listed;
 
-/// The seeds that a sweep started, and that its summary does not cover.
+/// The seeds that a sweep started running but did not include in its summary.
 #[derive(Clone, Default, Debug)]
 pub struct UnfinishedSeeds {
     /// The seeds that were aborted while they were running.
@@ -24,7 +24,8 @@ impl UnfinishedSeeds {
         *lowest = seed.min(*lowest);
     }
 
-    /// Keeps only the violations that this summary neither reports nor expects.
+    /// Removes the violations of properties that `summary` already reports as violated, or that are expected to be
+    /// violated.
     pub(crate) fn beyond(mut self, summary: &Summary) -> Self {
         self.violated.retain(|property, _| {
             !summary.failures.contains_key(property) && !summary.is_lesson(property)
@@ -46,8 +47,8 @@ impl UnfinishedSeeds {
         }
     }
 
-    /// Returns the seed and property of each violation that was found but is missing from the summary. The summary is
-    /// built in seed order, so it omits all seeds after one that was aborted.
+    /// Returns the seed and property of each violation that was found but is missing from the summary. This can happen
+    /// because the summary is built in seed order and stops at the first aborted seed.
     pub fn uncounted(&self) -> impl Iterator<Item = (u64, &'static str)> {
         self.violated.iter().map(|(property, seed)| (*seed, *property))
     }

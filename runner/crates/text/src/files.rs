@@ -36,7 +36,7 @@ fn check_writable(folder: &Path, hint: &str) -> anyhow::Result<()> {
         let why = anyhow::anyhow!("{} is not a folder{hint}", there.display());
         return Err(why.context(wrong()));
     }
-    // The temporary file is anonymous, so it cannot be left behind.
+    // Test by writing to an anonymous temporary file, so that nothing is left behind even if the process is killed.
     let try_it = || tempfile::tempfile_in(there)?.write_all(b"\n");
     try_it().with_context(|| format!("{}: cannot create a file in {}", wrong(), there.display()))
 }
@@ -80,8 +80,8 @@ fn is_device(path: &Path) -> bool {
     fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
 }
 
-/// Creates a temporary file that is deleted on drop unless it is persisted. The file is locked while in use, so an
-/// unlocked one must have been left by a killed process.
+/// Creates a temporary file that is deleted on drop unless it is persisted. The file stays locked while it is in use,
+/// so that other processes can tell it apart from a file that a killed process left behind.
 fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(TEMP_AFFIXES.0).suffix(TEMP_AFFIXES.1);
@@ -93,9 +93,11 @@ fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     }
     loop {
         let file = builder.tempfile_in(folder)?;
-        // Ignoring the error is safe: on a file system without locks, no file is considered abandoned.
+        // It is safe to ignore a failure to lock. If the file system does not support locks, `remove_abandoned` cannot
+        // lock the file either, so it will not delete it.
         let _ = file.as_file().lock();
-        // Retry if another process took the file for abandoned and removed it before it was locked.
+        // Before the lock was taken, another process may have assumed that the file was abandoned and deleted it. If
+        // so, try again with a new file.
         if file.path().exists() {
             return Ok(file);
         }

@@ -1,4 +1,4 @@
-//! Suggestions for a misspelt word: "did you mean".
+//! Builds "did you mean" suggestions for misspelt words.
 
 use crate::words::clipped;
 
@@ -26,7 +26,8 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .map(|(_, candidate)| candidate)
 }
 
-/// The edit distance, counting insertions, deletions, substitutions and adjacent transpositions.
+/// Returns the edit distance between two strings, counting insertions, deletions, substitutions and swaps of adjacent
+/// characters.
 pub(crate) fn distance(from: &str, to: &str) -> usize {
     let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
     if from.len().abs_diff(to.len()) > MAX_LENGTH_DIFFERENCE

@@ -1,4 +1,5 @@
-//! The HTML timeline for the static site. The URL also contains the scenario, so a link identifies a complete run.
+//! Renders the HTML timeline for the static website. On that site, the scenario is part of the URL, so a link contains
+//! everything needed to reproduce a run.
 
 use std::path::Path;
 
@@ -9,8 +10,9 @@ use super::page::query::PageQuery;
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 
-/// Renders the timeline for a query string. In addition to the seed and changes, the query must contain either
-/// `scenario` (a built-in name) or `yaml` (source text). It may also contain `set` parameters, which work like `--set`.
+/// Renders the timeline of the run that a URL query string describes. The query gives the seed and any changes that the
+/// user made to the run. It must also contain either `scenario` (the name of a built-in scenario) or `yaml` (a
+/// scenario's source text), and may contain `set` parameters, which work like `--set`.
 ///
 /// # Errors
 /// Returns a message for the user if the run cannot be produced.

@@ -65,8 +65,9 @@ impl FlawStatistics {
     }
 }
 
-/// Formats the terminal report, which has two lines per flaw: its statistics, and then the violated property and the
-/// scenario. Any results with randomly generated faults follow in a second table.
+/// Formats the report for the terminal. Each flaw gets two lines: the first has its statistics, and the second names
+/// the violated property and the scenario. If any searches used randomly generated faults, their results follow in a
+/// second table.
 pub fn terminal_report(
     results: &[FlawSearchResults],
     options: &FlawSearchOptions<'_>,
@@ -99,8 +100,8 @@ pub fn terminal_report(
     lines
 }
 
-/// Formats a table of the seeds that each strategy needed to find each flaw with randomly generated faults. Returns
-/// nothing if no such searches were run.
+/// Formats a table that shows how many seeds each strategy needed to find each flaw when faults were generated at
+/// random. Returns no lines if no such searches were run.
 fn by_strategy(results: &[FlawSearchResults], options: &FlawSearchOptions<'_>) -> Vec<String> {
     let row = |first: &str, [one, other]: [String; 2]| [first.into(), one.into(), other.into()];
     let names = SearchStrategy::ALL.map(|strategy| strategy.name().to_owned());

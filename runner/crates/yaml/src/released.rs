@@ -22,7 +22,8 @@ pub use self::LegacySyntaxError as Problem;
 /// Parses one document, as [`read()`] does.
 ///
 /// # Errors
-/// If the text is not YAML, or larger or nested more deeply than a scenario may be.
+///
+/// Returns an error if the text is not valid YAML, or if it exceeds the size or nesting limit for a scenario.
 pub fn parse(text: &str) -> Result<Node, LegacySyntaxError> {
     read(text).map_err(|YamlSyntaxError { span, error, help, .. }| LegacySyntaxError {
         span,

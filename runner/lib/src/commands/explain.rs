@@ -1,4 +1,4 @@
-//! `sim explain`: explains a failing seed.
+//! The `sim explain` command, which explains why the run with a given seed fails.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
@@ -32,8 +32,8 @@ use sim_view::terminal::{BufferedStdout, ColorMode};
 struct JsonReport<'a> {
     #[serde(flatten)]
     explanation: &'a Explanation,
-    /// A cut-off for the ranked steps in the explanation's `evidence`. The brief text output only shows the steps with
-    /// a lower rank.
+    /// Determines which of the ranked steps in the explanation's `evidence` appear in the brief text output. A step is
+    /// shown only if its rank is less than this number.
     evidence_shown: usize,
     /// The path of the shrunk scenario, or `None` if the original run was explained.
     shrunk_scenario: Option<&'a str>,
@@ -61,8 +61,8 @@ pub(super) fn explain(
     // decisions in it.
     let prepare = |text: String| catalogue.prepare(&Source::new(run.source.path.clone(), text));
     let scenario = prepare(run.text.clone())?;
-    // The control is the correct implementation to compare against. Only use it if it is the same code with the bug
-    // switched off, because a different program would diverge at the very first step.
+    // `control` is a correct implementation to compare the failing run against. Use it only if it is the same code with
+    // the bug disabled, because a different program would diverge from the failing run at the very first step.
     let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
     let options = ExplainOptions {
@@ -166,11 +166,11 @@ fn shrink_first(
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))
 }
 
-/// The maximum number of runs to spend on shrinking. More rarely makes a significant difference.
+/// The maximum number of runs to spend on shrinking. Additional runs rarely improve the result much.
 const MAX_RUNS: u64 = 10_000;
 
-/// The path for the shrunk scenario. It differs from the one that `sim shrink` uses, since the user may have edited
-/// that file.
+/// Returns the path at which to save the shrunk scenario. It differs from the output path of `sim shrink`, to avoid
+/// overwriting a file that the user may have edited.
 fn file_of(run: &FailingRun, named: &Path) -> PathBuf {
     shrink::default_path(run, named).with_extension("explained.yaml")
 }

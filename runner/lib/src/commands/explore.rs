@@ -1,4 +1,4 @@
-//! `sim explore`: searches all runs of a small scenario.
+//! The `sim explore` command, which searches every possible run of a small scenario for property violations.
 
 mod findings;
 
@@ -89,7 +89,7 @@ fn explore_one(
     Ok(code)
 }
 
-/// Hints about why a search may have found no violation.
+/// Returns hints that tell the user why the search may have failed to find a violation.
 fn no_violation_hints(
     catalogue: &Catalogue,
     source: &Source,
@@ -113,7 +113,7 @@ fn no_violation_hints(
     timer.into_iter().chain(flaw).flat_map(|note| wrapped(&note, WIDTH)).collect()
 }
 
-/// Runs the search; returns the result, and the real time that it took.
+/// Runs the search, and returns its result and the elapsed wall-clock time.
 fn search(
     exploration: Exploration,
     limits: &Limits,
@@ -122,7 +122,8 @@ fn search(
 ) -> anyhow::Result<(SearchReport, Duration)> {
     let stop = signals::install_handlers();
     let mut line = StatusLine::new(is_quiet);
-    // The search's own accounting omits heap data inside protocol states, so also watch the process's memory.
+    // The search's estimate of its memory use leaves out heap allocations inside protocol states, so also monitor how
+    // much memory the process is using.
     let (before, mut is_full) = (used(), false);
     let run = || {
         exploration.explore(limits, &WorkerThreads(jobs), |at| {
@@ -229,7 +230,7 @@ impl CounterexampleWriter<'_> {
         Ok(())
     }
 
-    /// The path of the output file.
+    /// Returns the path of the file to save the counterexample in.
     fn place(&self) -> PathBuf {
         let name = format!("{}-explored.yaml", self.counterexample.property);
         let usual = || results::failures_folder(Path::new("results"), &self.source.name).join(name);

@@ -1,4 +1,5 @@
-//! `sim run` for a scenario with a `matrix`: runs each combination of settings (a cell) and tabulates the results.
+//! Implements `sim run` for a scenario that has a `matrix`. It runs each combination of settings (called a cell) and
+//! presents the results in a table.
 
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
@@ -24,7 +25,7 @@ use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
 use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human, plot};
 
-/// Rejects options that a matrix does not support.
+/// Returns an error if the command line has options that cannot be used with a `matrix` scenario.
 pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
     if args.coverage || args.verify_determinism.is_some() || args.shard.is_some() {
         anyhow::bail!(
@@ -161,7 +162,7 @@ struct MatrixResults<'a> {
 }
 
 impl<'a> MatrixResults<'a> {
-    /// Adds a cell's results, and its report if it did not pass.
+    /// Adds the results of one matrix cell. If the cell did not pass, its report is stored as well.
     fn add(
         &mut self,
         (row, cell_reports, broken): (MatrixRow<'a>, Option<String>, Vec<UnmetExpectation>),
@@ -177,7 +178,8 @@ impl<'a> MatrixResults<'a> {
         self.cell_reports.extend(cell_reports);
     }
 
-    /// Writes the tables for the cells so far, and returns the folder and the JSON.
+    /// Writes the results of the cells that have run so far to CSV and JSON files. Returns the output folder and the
+    /// JSON text.
     fn place(&self) -> anyhow::Result<(PathBuf, String)> {
         let Self { args, source, matrix, rows, .. } = self;
         let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);

@@ -1,4 +1,5 @@
-//! `sim merge`: combines shards into the same result files that a single machine would write.
+//! The `sim merge` command, which combines the shards of a sweep. It writes the same result files as if the whole sweep
+//! had run on one machine.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -118,7 +119,7 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(SweepParameters, BTreeMap<u64, P
     Ok((sweep, files))
 }
 
-/// Checks that a shard that ran twice has the same result.
+/// Compares two result files for the same shard, and returns an error if their runs differ.
 fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
     let ((header, runs), (_, others)) = (shards::open(one)?, shards::open(other)?);
     let shard = Shard { number: header.shard, of: header.sweep.of };
@@ -180,7 +181,7 @@ struct MergedShards {
     jobs: usize,
 }
 
-/// Merges the shard files, which must be in order.
+/// Merges the shard files, which must be sorted by shard number.
 fn merge_shards<'a>(
     scenario: &dyn PreparedScenario,
     sweep: &SweepParameters,
@@ -202,7 +203,8 @@ fn merge_shards<'a>(
     Ok(merged)
 }
 
-/// Checks determinism by rerunning the first seed, as `sim run` does. Only returns a result if the two runs differ.
+/// Checks determinism by rerunning the first seed, as `sim run` does. Returns `None` if the rerun matches the original
+/// run.
 fn rerun_first_seed(
     scenario: &dyn PreparedScenario,
     summary: &Summary,
@@ -216,8 +218,8 @@ fn rerun_first_seed(
     Some(DeterminismResult { seeds: 1, difference: Some(difference) })
 }
 
-/// Checks that this build reproduces each failure that will be saved. Saving a failure reruns its seed, so a different
-/// build could record the wrong run.
+/// Checks that this build reproduces each failure that is about to be saved. A failure is saved by rerunning its seed,
+/// so if this build behaves differently from the build that ran the shards, it could record the wrong run.
 fn check_failures(
     scenario: &dyn PreparedScenario,
     report: &SweepReport<'_>,

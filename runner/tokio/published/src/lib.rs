@@ -19,7 +19,8 @@ use sim_tokio::Packet;
 
 /// A key-value store built on a published crate.
 pub trait Store: Sized + 'static {
-    /// The deliberate misuses of the crate that can be switched on, and that the simulation must detect.
+    /// The bugs that can be enabled in this store. Each is a deliberate misuse of the published crate, which the
+    /// simulation must detect.
     type Flaw: Copy + Debug + DeserializeOwned + Send + Sync;
 
     const NAME: &'static str;
@@ -84,7 +85,7 @@ pub fn main<S: Store>() -> ExitCode {
     sim_runner::main(Catalogue::empty().with::<SimulatedStore<S>>())
 }
 
-/// Panics unless the scenario passes. Its path is relative to this package.
+/// Runs a scenario and panics if it does not pass. The path `scenario` is relative to this package's directory.
 #[track_caller]
 pub fn assert_passes<S: Store>(scenario: &str, set: &[&str]) {
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join(scenario);

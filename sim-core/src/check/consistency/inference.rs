@@ -1,13 +1,16 @@
-//! Infers write orders that no read reveals directly, but that the consistency model implies.
+//! Infers the order of writes in cases where no read reveals it directly, but the consistency model implies it.
 //!
-//! Suppose transaction `t` reads an object from writer `w`, and `u` also writes that object. If the model makes `u`
-//! visible to `t`, then `u` must precede `w`, or else `t` would have read `u`'s write. Biswas & Enea (OOPSLA 2019)
-//! define the models in this way. For the weaker models, visibility does not depend on the order being searched for, so
-//! a history is valid if and only if these edges are acyclic.
+//! Suppose transaction `t` reads the value that transaction `w` wrote to an object, and transaction `u` also writes
+//! that object. If the model makes `u` visible to `t`, then `u` must precede `w`, or else `t` would have read `u`'s
+//! write. This adds an edge from `u` to `w` to the dependency graph. Biswas & Enea (OOPSLA 2019) define the models in
+//! this way.
 //!
-//! Under snapshot isolation and serializability, all earlier transactions are visible. Each new edge can therefore
-//! imply others, and if `u` follows `w`, then `t` has an anti-dependency on `u`. Inference is repeated until it reaches
-//! a fixed point.
+//! In models weaker than snapshot isolation, visibility does not depend on the unknown commit order, so a history is
+//! valid if and only if the resulting graph is acyclic.
+//!
+//! Under snapshot isolation and serializability, a transaction sees all earlier transactions, so each new edge can
+//! imply further edges. In addition, if `u` overwrites the value that `t` read from `w`, then `t` has an
+//! anti-dependency on `u`. Inference is repeated until it finds no new edges.
 
 use super::budget::WorkBudget;
 use super::graph::{DependencyGraph, DependencyKind, Edge, NONE, Vertex};
@@ -16,8 +19,8 @@ use super::reads::{ObjectVersions, VersionHistory};
 use super::table::MultiMap;
 use super::{CommitStatus, ConsistencyModel, Transaction};
 
-/// Adds the edges implied by a model weaker than snapshot isolation. Returns the edges and whether inference was
-/// complete, or `Err` if they contain a cycle.
+/// Adds the dependency edges that are implied by a model weaker than snapshot isolation. Returns the graph and a flag
+/// that says whether inference was complete. Returns `Err` if the graph contains a cycle.
 pub(super) fn infer(
     transactions: &[Transaction],
     versions: &VersionHistory,
@@ -26,7 +29,8 @@ pub(super) fn infer(
     effort: WorkBudget<'_>,
 ) -> Result<(DependencyGraph, bool), DependencyGraph> {
     match level {
-        // Writes may take effect out of session order, but nothing can be read before it is written.
+        // Read committed allows writes to take effect out of session order, so ignore `Overwrote` edges in this cycle
+        // check. It still does not allow a value to be read before it is written.
         ConsistencyModel::ReadCommitted => {
             let is_late = |edge: &Edge| edge.kind != Some(DependencyKind::Overwrote);
             if edges.graph(is_late).order(&edges).len() < edges.count as usize {
@@ -65,7 +69,8 @@ pub(super) fn infer(
     Ok((edges, true))
 }
 
-/// Whether list reads already determine every relevant write order, so that no search is needed.
+/// Returns whether the lists that transactions read already reveal the order of all relevant writes. If so, there is no
+/// need to search for an order.
 pub(super) fn is_fully_ordered(versions: &VersionHistory, level: ConsistencyModel) -> bool {
     versions.objects.iter().all(|object: &ObjectVersions| {
         let unread = object.writers.len() - object.ordered;
@@ -87,7 +92,7 @@ pub(super) fn follows(
     Some(implied(versions, edges, &reach, true))
 }
 
-/// Returns the edges implied by each read, given which writers precede it.
+/// Returns the dependency edges that each read implies, based on which writers are known to precede that read.
 fn implied(
     versions: &VersionHistory,
     edges: &DependencyGraph,
@@ -96,7 +101,8 @@ fn implied(
 ) -> Vec<Edge> {
     let layout = edges.layout;
     let mut found = Vec::new();
-    // The current object's writers, sorted by chain, and the end index of each chain.
+    // `writers` holds the current object's writers, grouped by chain (a sequence of transactions whose order is known).
+    // `ends` holds the index in `writers` at which each chain ends.
     let mut writers: Vec<(u32, u32, u32)> = Vec::new();
     let mut ends: Vec<usize> = Vec::new();
     for (position, object) in (0..).zip(&versions.objects) {
@@ -190,15 +196,16 @@ fn implied(
     found
 }
 
-/// Returns the edges implied by read atomic, where a transaction sees only those it reads from and its predecessors in
-/// the session.
+/// Returns the edges implied by the read atomic model. In this model, a transaction sees only the transactions that it
+/// reads from and the earlier transactions in its own session.
 fn seen_directly(
     transactions: &[Transaction],
     versions: &VersionHistory,
     edges: &DependencyGraph,
 ) -> Vec<Edge> {
     let objects = || (0..).zip(&versions.objects);
-    // Index the reads (with their writers) and the writes by transaction. Both are sorted by object.
+    // Build two indexes: the reads of each transaction, along with the writer of each value read, and the writes of
+    // each transaction. A transaction's entries are sorted by object.
     let reads = objects().flat_map(|(position, object)| {
         object.reads.iter().map(move |&(reader, source)| (reader, (position, source)))
     });
@@ -236,7 +243,7 @@ fn seen_directly(
             }
         }
     }
-    // For each object, the most recently visited (session, writer).
+    // For each object, the last writer that the loop below has visited, as a (session, transaction) pair.
     let mut last = vec![(NONE, NONE); versions.objects.len()];
     let count = transactions.iter().map(|transaction| transaction.session as usize + 1).max();
     let happened =

@@ -1,11 +1,14 @@
-//! Memoises the configurations that a search has visited (Lowe 2017), to prune redundant ones.
+//! Remembers which search states ("configurations") the linearizability checker has visited, so that it can skip
+//! redundant work (Lowe 2017).
 //!
 //! A configuration is a state of the search. It consists of the next return event, the pending operations that have
-//! already been linearized, the optional operations that have been used, and the state of the model. If two
-//! configurations differ only in that one has used a subset of the other's optional operations, it can do everything
-//! that the other can. The other is then *dominated*, and is not visited.
+//! already been linearized, the optional operations that have been used, and the state of the model.
 //!
-//! Hashes only decide where a configuration is stored. No verdict depends on them.
+//! Suppose that configurations A and B are identical, except that A has used only a subset of the optional operations
+//! that B has used. Then every way of continuing the search from B is also possible from A. B is said to be *dominated*
+//! by A, and the search skips it.
+//!
+//! Hashes are only used to locate configurations in the table, so a hash collision cannot change the checker's verdict.
 
 use std::hash::Hash;
 
@@ -17,15 +20,17 @@ use super::plan::to_u32;
 /// A set of configurations, numbered in the order of insertion.
 pub(super) struct VisitedConfigurations<S> {
     configurations: Vec<Configuration<S>>,
-    /// The bitsets of all configurations, `width` words each. The first `slot_words` mark the pending operations that
-    /// have been linearized, and the rest mark the optional operations that have been used.
+    /// The bitsets of all configurations, stored consecutively with `width` words each. In each bitset, the first
+    /// `slot_words` words mark the pending operations that have been linearized. The remaining words mark the optional
+    /// operations that have been used.
     bits: Vec<u64>,
     slot_words: usize,
     width: usize,
     /// An open-addressing hash table. Its size is a power of two, and it is at most half full.
     table: Vec<Bucket>,
-    /// Incremented to clear the table in constant time: a bucket from an earlier epoch counts as empty. Otherwise, one
-    /// hard history that enlarged the table would slow down all later checks.
+    /// A generation counter. Buckets from an earlier epoch count as empty, so incrementing it clears the table in
+    /// constant time. If clearing had to visit every bucket, a single difficult history that enlarged the table would
+    /// slow down all later checks.
     epoch: u32,
 }
 
@@ -78,14 +83,15 @@ impl<S: Eq + Hash> VisitedConfigurations<S> {
         (*event, state)
     }
 
-    /// Returns a configuration's bitset of linearized pending operations and used optional ones.
+    /// Returns a configuration's bitset, which records which pending operations have been linearized and which optional
+    /// operations have been used.
     pub(super) fn bits(&self, configuration: u32) -> &[u64] {
         let start = configuration as usize * self.width;
         &self.bits[start..start + self.width]
     }
 
-    /// Inserts a configuration and returns its index. Returns `None` if the same configuration was already reached
-    /// using a subset of its optional operations.
+    /// Inserts a configuration and returns its index. Returns `None` if it is redundant, meaning that the set has an
+    /// otherwise identical configuration that used only a subset of the same optional operations.
     pub(super) fn insert(&mut self, event: usize, bits: &[u64], state: S) -> Option<u32> {
         let hash = hash(event, &bits[..self.slot_words], &state);
         let mut bucket = self.first(hash);

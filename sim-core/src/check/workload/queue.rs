@@ -8,8 +8,9 @@ use crate::check::consistency::CommitStatus;
 
 /// Checks a queue for lost elements, like Jepsen's `total-queue`. Duplicate deliveries are allowed.
 ///
-/// An element only counts as lost if it was acknowledged before the last drain began. Without a drain, every
-/// acknowledged element must be dequeued.
+/// A drain is an operation that dequeues all remaining elements. A missing element only counts as lost if its enqueue
+/// was acknowledged before the last drain began. If the history has no drain, every element whose enqueue was
+/// acknowledged must have been dequeued.
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
@@ -71,7 +72,7 @@ impl Queue {
         self.is_in_doubt = true;
     }
 
-    /// Checks that no element was lost or made up.
+    /// Checks that no element was lost, and that no element was dequeued without having been enqueued.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();

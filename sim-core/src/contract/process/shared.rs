@@ -18,12 +18,13 @@ pub(super) struct SharedState<A: Program> {
     pub(super) me: NodeId,
     pub(super) config: A::Config,
     pub(super) mutant: Option<&'static str>,
-    /// The engine's context during a step. Between steps, this is a placeholder that holds the time of the last step.
+    /// Holds the engine's context while a step is running. Between steps, it holds a placeholder context whose time is
+    /// that of the last step.
     cx: RefCell<Context<Process<A>>>,
     phase: Cell<StepPhase>,
     pub(super) state: RefCell<A::State>,
     pub(super) found: RefCell<RecoveredRecords<A::Record>>,
-    /// Whether an earlier process of this node has crashed.
+    /// Whether this node crashed before the current process was started.
     pub(super) has_crashed: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
     pub(super) requests: Rc<Mailbox<(RequestId, A::Request)>>,
@@ -89,7 +90,7 @@ impl<A: Program> SharedState<A> {
         self.cx.borrow().halts()
     }
 
-    /// Borrows the context. Panics if this process is between steps.
+    /// Borrows the engine's context. Panics if this process is not currently running a step.
     pub(super) fn cx(&self) -> RefMut<'_, Context<Process<A>>> {
         assert!(
             self.phase.get() != StepPhase::BetweenSteps,

@@ -15,12 +15,13 @@ pub(super) struct Log<R> {
 #[derive(Clone, Hash)]
 pub(super) enum BufferedWrite<R> {
     Record(R),
-    /// Replaces all earlier records.
+    /// A checkpoint, which replaces all earlier records with these records.
     Checkpoint(Vec<R>),
 }
 
 impl<R> BufferedWrite<R> {
-    /// Returns the record that was written. Only used for disks with files, which do not support checkpoints.
+    /// Returns the record that was written. Panics if the write is a checkpoint, so this is only used for disks that
+    /// hold files, which do not support checkpoints.
     pub(super) fn record(&self) -> &R {
         match self {
             Self::Record(record) => record,
@@ -71,7 +72,8 @@ impl<R: Clone + fmt::Debug> Log<R> {
         )
     }
 
-    /// Makes a prefix of these writes durable; `survivors` decides how many.
+    /// Makes a prefix of the writes in `written` durable. The `survivors` callback decides how many writes the prefix
+    /// contains.
     #[inline]
     pub(super) fn take(
         &mut self,
@@ -85,7 +87,7 @@ impl<R: Clone + fmt::Debug> Log<R> {
         let writes = written.len() as u64;
         let left = survivors(UnsyncedWrites { writes, may_tear: true, has_room: true });
         if left.kept > 0 && self.ends_torn() {
-            // The next write overwrites a torn record.
+            // The log ends in a torn record. Remove it, because the new write overwrites it.
             self.durable.pop();
         }
         let kept = usize::try_from(left.kept).unwrap_or(usize::MAX);

@@ -29,7 +29,8 @@ use crate::values::chance::{Chance, Delay};
 pub enum DiskFault {
     /// Syncs fail. Some of the affected writes may survive, but the process cannot tell which.
     Fails,
-    /// The disk cannot grow. A checkpoint with fewer records than before still succeeds.
+    /// The disk is full, so no more data can be added. A checkpoint still succeeds if it reduces the number of records
+    /// on the disk.
     Full,
     /// The disk is slow.
     Slow {
@@ -49,7 +50,7 @@ pub enum DiskFault {
 }
 
 impl DiskFault {
-    /// Returns the fault's category, which gives it its name in scenarios, traces and counters.
+    /// Returns the fault's category. Scenarios, traces and counters refer to the fault by the name of this category.
     ///
     /// ```
     /// use sim_core::fault::{DiskFault, FaultCategory};
@@ -68,7 +69,7 @@ impl DiskFault {
         }
     }
 
-    /// Whether the fault is temporary. Data loss is permanent.
+    /// Returns whether the fault is temporary. Faults that destroy data are permanent.
     ///
     /// ```
     /// use sim_core::fault::DiskFault;

@@ -10,8 +10,8 @@ use crate::values::time::{Duration, Time};
 /// Settings for random message priorities, which change a few times during a run. This is modelled on the PCT thread
 /// scheduler (Burckhardt et al. 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs").
 ///
-/// Priorities are implemented as latencies: each lower level doubles the latency of a node's messages, within the given
-/// bounds. Each change demotes one node, or one of its links, to the lowest priority.
+/// Priorities are implemented as latencies. The latency of a node's messages doubles with each step down in priority,
+/// within the configured bounds. Each priority change demotes one node, or one of its links, to the lowest priority.
 ///
 /// ```
 /// use sim_core::swarm::PrioritySettings;
@@ -33,9 +33,10 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct PrioritySettings {
-    /// The lowest latency, and the latency at the lowest priority.
+    /// The minimum and maximum latency. Messages with the lowest priority have the maximum latency.
     pub latency: Span<Duration>,
-    /// The number of priority changes. In the paper's terms, this targets bugs of depth `changes + 1`.
+    /// The number of priority changes during a run. In the terminology of the PCT paper (Burckhardt et al. 2010), this
+    /// targets bugs of depth `changes + 1`.
     pub changes: u32,
 }
 
@@ -43,7 +44,8 @@ pub struct PrioritySettings {
 pub use self::PrioritySettings as Priorities;
 
 impl Swarm {
-    /// Adds the priorities as link faults. All settings except the latency are taken from `link`.
+    /// Generates random priorities, and adds them to `world` as faults that change link latencies. All other link
+    /// settings are copied from `link`.
     pub(super) fn draw_priorities(
         &self,
         world: &mut World,
@@ -59,7 +61,7 @@ impl Swarm {
             .map(|_| {
                 let at = Time::ZERO + between(draw, (Duration::ZERO, chaos));
                 let (from, to) = (*pick(&all, draw), *pick(&all, draw));
-                // Half of the changes affect a node with all its links, half a single link.
+                // Choose at random whether this change demotes a single link or all of the node's outgoing links.
                 let is_link = u32_below(draw, 2) == 0 && to != from;
                 (at, from, is_link.then_some(to))
             })
@@ -123,7 +125,8 @@ mod tests {
             }
             assert_eq!((world.faults.len(), longest), (1 + 5 + 3, ms(400)));
         }
-        // Half of the 300 changes pick a link, and a fifth of those are self-links, so expect 120 ± 8.5.
+        // About half of the 300 changes pick a single link. A fifth of these links lead from a node to itself and do
+        // not count, so the expected number is 120 ± 8.5.
         assert!((86..154).contains(&links), "{links} links");
         assert_eq!(links + nodes, 800);
     }

@@ -4,7 +4,7 @@ use sim_core::{Context, MachineId, NodeId};
 
 use crate::common::*;
 
-/// n1 and n2 each send three messages to n0, all at one instant.
+/// Makes nodes n1 and n2 each send three messages to n0, all at the same simulated time.
 fn all_at_once(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if me.me != NodeId(0) => {

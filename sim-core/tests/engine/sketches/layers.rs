@@ -1,5 +1,6 @@
-//! Tests embedding one protocol in another: a failure detector runs inside a protocol that greets the nodes believed to
-//! be alive. The detector knows nothing about the outer protocol, which translates its effects.
+//! Tests embedding one protocol in another. The inner protocol is a failure detector, and the outer protocol greets the
+//! nodes that the detector considers alive. The detector knows nothing about the outer protocol, so the outer protocol
+//! converts the detector's effects to its own types.
 
 use sim_core::chance::Delay;
 use sim_core::client::NoClient;
@@ -10,7 +11,8 @@ use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
 
 use crate::common::*;
 
-/// Sends heartbeats, and counts as alive the nodes whose heartbeat arrived since its last timer.
+/// A failure detector that sends periodic heartbeats. Each time its timer fires, it considers a node alive if that
+/// node's heartbeat arrived during the last period.
 #[derive(Default, Debug)]
 struct Detector {
     heard: NodeSet,
@@ -54,7 +56,7 @@ impl Protocol for Detector {
     }
 }
 
-/// Greets all nodes that its detector believes to be alive.
+/// A protocol that sends a greeting to every node that its embedded failure detector considers alive.
 #[derive(Debug)]
 struct Greeter {
     detector: Detector,

@@ -1,5 +1,5 @@
-//! Minimal sketches of the kinds of systems that the `Protocol` trait must support. If one is awkward to write, the
-//! trait needs to change.
+//! Minimal implementations of the kinds of systems that the `Protocol` trait must support. If any of them is awkward to
+//! write, that is a sign that the trait needs to change.
 
 mod byzantine_and_twins;
 mod chooses;

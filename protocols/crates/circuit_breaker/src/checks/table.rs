@@ -3,10 +3,10 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-/// A value for every request, initially `V::default()`.
+/// A table that stores a value for each request. Every value starts out as `V::default()`.
 ///
-/// Clients and their requests are numbered consecutively, so both numbers serve as indices, and lookups stay O(1)
-/// however long the run is.
+/// Clients and their requests are numbered consecutively, so the table is indexed directly by client number and request
+/// number. Lookups therefore take constant time, no matter how long the run is.
 #[derive(Clone, Default, Hash, Debug)]
 pub(super) struct RequestTable<V>(Vec<Vec<V>>);
 

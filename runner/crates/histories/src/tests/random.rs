@@ -1,10 +1,11 @@
-//! Compares verdicts on random histories of each data type with a brute-force search.
+//! Generates random histories for each data type, and tests that the checker reaches the same verdict as a brute-force
+//! search.
 //!
 //! Use `ROUNDS=100000 cargo test -p sim-histories random` for a longer run.
 
 use crate::*;
 
-/// An operation, with the positions of its invocation and return.
+/// An operation, and the positions in the history at which it was invoked and returned.
 struct Operation {
     function: &'static str,
     argument: String,
@@ -18,12 +19,14 @@ struct Client {
     process: usize,
     /// The pending operation, as (function, argument, invocation position).
     open: Option<(&'static str, String, usize)>,
-    /// Set once the operation has executed. The inner value is the result, or `None` if it failed.
+    /// `None` until the operation has executed. It then becomes `Some(Some(result))` if the operation succeeded, or
+    /// `Some(None)` if it failed.
     reply: Option<Option<String>>,
 }
 
-/// Returns each possible (next state, result) of an operation, or nothing if it fails. A state is a list that holds a
-/// register's value, a string's pieces or a collection's elements.
+/// Returns every (next state, result) pair that an operation can produce, or an empty list if the operation fails. A
+/// state is represented as a list. Depending on the model, it holds the value of a register, the pieces of a string, or
+/// the elements of a collection.
 fn outcomes(
     model: Model,
     state: &[String],
@@ -76,7 +79,7 @@ fn fits(model: Model, left: &[&Operation], state: &[String]) -> bool {
         })
 }
 
-/// Each model with its functions and initial state.
+/// The models to test, each with the names of its operations and its initial state.
 const MODELS: [(Model, &[&str], &[&str]); 6] = [
     (Model::CasRegister, &["read", "write", "cas"], &["0"]),
     (Model::KeyValue, &["get", "put", "append"], &[]),
@@ -173,7 +176,8 @@ fn verdicts_match_brute_force() {
             let holds = match history.judge(&request).expect("the check applies") {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
-                // No operation succeeded, or the set was never read.
+                // Skip histories for which the checker has no verdict, either because no operation succeeded or because
+                // the set was never read.
                 Verdict::Unknown(_) => continue,
                 Verdict::Exhausted => panic!("without a budget: {text}"),
             };

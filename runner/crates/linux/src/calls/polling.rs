@@ -1,4 +1,4 @@
-//! Waiting for any of several files: `poll`, `select` and `epoll`.
+//! The system calls that wait for any of several file descriptors to become ready: `poll`, `select` and `epoll`.
 
 use sim_os::{PollInterest, Readiness, ResourceLimit, TriggerMode};
 

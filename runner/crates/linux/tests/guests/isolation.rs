@@ -1,4 +1,5 @@
-//! Tests that guests are isolated from the host, and that unsupported calls are reported by name.
+//! Tests that simulated programs (guests) are isolated from the host, and that the error for an unsupported system call
+//! names that call.
 
 use std::collections::BTreeSet;
 use std::fs;

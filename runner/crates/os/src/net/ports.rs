@@ -55,8 +55,8 @@ impl PortBinding {
     }
 }
 
-/// The bound sockets of one protocol. A sorted vector is used because a node has few sockets, and every packet needs a
-/// fast lookup.
+/// The bound sockets of one transport protocol, such as TCP. The table is searched for every packet, and a node has few
+/// sockets, so it is stored as a sorted vector for fast lookups.
 pub(super) struct PortTable<T>(Vec<(PortBinding, T)>);
 
 impl<T> Default for PortTable<T> {
@@ -94,7 +94,7 @@ impl<T> PortTable<T> {
         self.0.binary_search_by_key(&binding, |(binding, _)| *binding)
     }
 
-    /// Whether another socket conflicts with this binding.
+    /// Returns whether `binding` conflicts with a socket that is already bound.
     pub(super) fn is_taken(&self, binding: PortBinding) -> bool {
         self.at_port(binding.port).any(|other| binding.excludes(other))
     }

@@ -13,7 +13,8 @@ use crate::{Errno, Result};
 /// The maximum datagram payload: 65,535 bytes minus the IPv4 and UDP headers.
 pub const MAX_DATAGRAM: usize = 65_507;
 
-/// The capacity of the receive queue. Further datagrams are dropped.
+/// The maximum number of datagrams in a socket's receive queue. Datagrams that arrive while the queue is full are
+/// dropped.
 const CAPACITY: usize = 1_024;
 
 /// The state of a UDP socket.
@@ -53,7 +54,7 @@ impl Network {
         Ok(self.udp_sockets.get(socket).peer.ok_or(Errno::NotConn)?)
     }
 
-    /// Takes the pending error of a UDP socket.
+    /// Returns and clears a UDP socket's pending error, if there is one.
     pub fn take_udp_error(&mut self, socket: PortBinding) -> Result<()> {
         self.udp_sockets.get_mut(socket).take_error()
     }
@@ -97,7 +98,7 @@ impl Network {
         Ok(self.udp_sockets.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
     }
 
-    /// Takes the oldest datagram, with its sender.
+    /// Removes the oldest datagram from the receive queue, and returns it along with its sender.
     #[inline]
     pub fn receive(&mut self, socket: PortBinding) -> Result<(Peer, Rc<[u8]>)> {
         let mailbox = self.udp_sockets.get_mut(socket);

@@ -1,11 +1,13 @@
-//! Tests messages to the node `sim`, and checks each state property against a correct and a flawed program.
+//! Tests the messages in which programs report their state to the special node `sim`. Each property of that state is
+//! tested with both a correct and a flawed program.
 
 use serde_json::{Value, json};
 use sim_runner_lib::summary::{Summary, SweepVerdict};
 
 use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, violation};
 
-/// Builds a program that sends the first body to `sim` at start-up, and the next one after each request.
+/// Builds a program that sends the messages in `bodies` to the node `sim`. It sends the first message at start-up, and
+/// one more after each request.
 fn reports(bodies: impl IntoIterator<Item = Value>) -> String {
     let mut groups: Vec<Vec<Value>> = bodies.into_iter().map(|it| vec![to("sim", it)]).collect();
     groups[0].push(init_ok());

@@ -1,5 +1,6 @@
-//! Shard files. A shard is a slice of a sweep that can run on a separate machine, and `sim merge` combines the files
-//! into one result. The format is described in `docs/reference/file-formats.md`.
+//! Reads and writes shard files. A sweep runs a scenario with many seeds, and can be split into shards that run on
+//! separate machines. Each shard writes a file, and `sim merge` combines these files into one result. The format is
+//! described in `docs/reference/file-formats.md`.
 
 use std::fmt;
 use std::fs::{self, File};
@@ -32,7 +33,7 @@ const MAX_HEADER_LENGTH: u64 = 1 << 30;
 /// The file extension for shards.
 const EXTENSION: &str = "shard";
 
-/// A shard of a sweep: `3/100` is the third of a hundred.
+/// Identifies one shard of a sweep. For example, `3/100` is the third of 100 shards.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Shard {
     /// The number of this shard, counted from 1.
@@ -42,10 +43,11 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// The maximum number of shards, each of which needs its own file.
+    /// The maximum number of shards in a sweep. There is a limit because each shard needs its own file.
     const MAX: u64 = 1_000_000;
 
-    /// The seeds in this shard. Shard sizes differ by at most one.
+    /// Returns the part of the seed range `all` that this shard runs. The sizes of any two shards differ by at most one
+    /// seed.
     pub fn seeds(self, all: &Range<u64>) -> Range<u64> {
         let length = u128::from(all.end - all.start);
         let cut = |shards: u64| {
@@ -90,19 +92,19 @@ impl FromStr for Shard {
 pub struct SweepParameters {
     /// The build that ran the shard.
     pub build: BuildInfo,
-    /// A hash of the executable, because two builds of the same version can differ.
+    /// A hash of the executable. It distinguishes different builds that have the same version number.
     pub program: String,
     /// The scenario that was run.
     pub scenario: ScenarioIdentity,
     /// The scenario's source, with all overrides applied.
     pub text: String,
-    /// The seeds of all shards together.
+    /// The seed range of the whole sweep, across all shards.
     pub seeds: Range<u64>,
     /// The number of shards.
     pub of: u64,
     /// The value of `--max-failures`.
     pub max_failures: usize,
-    /// How many failing seeds of each property are recorded individually.
+    /// The maximum number of failing seeds to record individually for each property.
     pub remembered: usize,
     /// Whether coverage was recorded.
     pub coverage: bool,
@@ -149,7 +151,7 @@ impl SweepParameters {
     }
 }
 
-/// A hash of the current executable, or an empty string if it cannot be read.
+/// Returns a hash of the current executable, or an empty string if the executable cannot be read.
 pub fn program() -> String {
     let file = std::env::current_exe().and_then(fs::read);
     file.map_or_else(|_| String::new(), |file| hex(content(&file)))
@@ -167,7 +169,7 @@ pub struct ShardHeader {
     pub elapsed_ms: u64,
     /// The number of threads.
     pub jobs: usize,
-    /// The totals of the shard's runs.
+    /// The aggregated results of the shard's runs.
     pub sums: ShardSummary,
 }
 
@@ -190,7 +192,8 @@ impl ShardWriter {
         Ok(Self { path: folder.join(shard.file()), runs, failed: Ok(()) })
     }
 
-    /// Adds a run and returns whether it was written. Any error is reported by [`finish`](Self::finish).
+    /// Appends the outcome of a run, and returns whether the write succeeded. If it failed, [`finish`](Self::finish)
+    /// reports the error.
     pub fn add(&mut self, outcome: &Outcome) -> bool {
         let run = OrderedRunData::of(outcome);
         let terms = run.terms.iter().flatten().map(|term| term.to_bits());
@@ -206,7 +209,7 @@ impl ShardWriter {
         self.failed.is_ok()
     }
 
-    /// Writes the file; returns its path.
+    /// Writes the complete shard file and returns its path.
     pub fn finish(
         self,
         (shard, sweep, sums): (Shard, SweepParameters, ShardSummary),
@@ -250,7 +253,8 @@ impl io::Write for ChecksumWriter<'_> {
     }
 }
 
-/// Finds all shard files under a folder, in sorted order. If `path` is a file, returns just that.
+/// Returns the paths of all shard files under the folder `path`, in sorted order. If `path` is a file, it is the only
+/// path returned.
 pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
     if !path.is_dir() {
         return fs::metadata(path).map(|_| vec![path.into()]);
@@ -269,7 +273,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// Opens the file of a shard.
+/// Opens a shard file, and returns its header and a reader for its per-run data.
 pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, RunReader)> {
     let open = || {
         let file = File::open(path)?;
@@ -279,7 +283,7 @@ pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, RunReader)> {
     open().with_context(|| format!("{} is not a complete shard file", shown(path)))
 }
 
-/// Whether the file ends with a valid checksum of its preceding contents.
+/// Returns whether the checksum at the end of the file matches the rest of the file.
 fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     let Some(length) = length.checked_sub(WORD) else { return Ok(false) };
     let mut sum = ChecksumWriter { file: &mut io::sink(), sum: crc32fast::Hasher::new() };

@@ -1,7 +1,8 @@
 //! Progress callbacks and cancellation for runs.
 //!
-//! Every run calls its thread's watcher (a progress callback) once per thousand events, or more often inside
-//! [`watched_adaptively`]. If the watcher cancels the run, the stack unwinds to [`watched`] without producing a result.
+//! Each thread can have a progress callback, called its watcher. A run on that thread calls the watcher every 1,000
+//! events, or more often inside [`watched_adaptively`]. If the watcher cancels the run, the stack unwinds to
+//! [`watched`] and the run produces no result.
 
 use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
@@ -38,19 +39,20 @@ thread_local! {
     static PACE: Cell<Option<ProgressInterval>> = const { Cell::new(None) };
 }
 
-/// The maximum number of events between calls to the watcher.
+/// The maximum number of events between two calls to the progress callback.
 const MAX_BATCH: u64 = 1_000;
 
-/// The number of events between progress callbacks. It adapts to the run's speed, because an event takes nanoseconds in
-/// a state machine but up to a second in an interpreted program.
+/// The number of events between progress callbacks. The interval adapts to the speed of the run, because a native state
+/// machine handles an event in nanoseconds, whereas an interpreted program can take up to a second.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProgressInterval(u64);
 
 impl ProgressInterval {
-    /// The initial batch size, used until the run's speed is known.
+    /// The initial interval, which reports progress after every event. It is used until the speed of the run is known.
     pub const SLOWEST: Self = Self(1);
 
-    /// The next batch size, given how long the last batch took.
+    /// Returns the number of events to run before the next progress callback, given how long the previous batch of
+    /// events took.
     fn after(self, took: Duration) -> Self {
         const LONG: Duration = Duration::from_millis(10);
         if took < LONG { Self((2 * self.0).min(MAX_BATCH)) } else { Self::SLOWEST }
@@ -60,7 +62,7 @@ impl ProgressInterval {
 /// The panic payload used to unwind from a cancelled run.
 struct Cancellation;
 
-/// The results of a run that are not stored in the simulation.
+/// Extra information about a finished run that the simulator does not store itself.
 pub(crate) struct RunDiagnostics {
     /// The source location of the panic, if there was one.
     pub(crate) place: Option<String>,
@@ -80,7 +82,8 @@ pub(crate) fn run_until(
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
     let (mut place, mut caveats) = (None, Vec::new());
     if simulation.is_service() {
-        // Services run on their own thread, so pass this thread's log capture and seed along to it.
+        // A simulated service runs on a separate thread, so copy this thread's log capture settings and current seed to
+        // that thread.
         let notes = dispatcher::get_default(Clone::clone);
         let (seed, note) = (panics::seed(), crate::log_capture::writer());
         on_own_thread(&mut || {
@@ -119,8 +122,8 @@ fn run_batches(
     }
 }
 
-/// Calls `work`, reporting the progress of its runs to `watch`. Returns `None` if `watch` cancels a run. Any enclosing
-/// watcher is called too.
+/// Calls `work`, and reports the progress of any simulations that it runs to the `watch` callback. Returns `None` if
+/// `watch` cancels a run. If calls to this function are nested, the outer callbacks are invoked as well.
 pub fn watched<T>(
     watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
@@ -151,7 +154,8 @@ pub fn watched_adaptively<T>(
     watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
-    /// Restores the previous batch size, even if an enclosing watcher cancels the work.
+    /// Restores the previous progress interval when dropped, so that it is restored even if an outer callback cancels
+    /// the run.
     struct BatchSizeGuard(Option<ProgressInterval>);
     impl Drop for BatchSizeGuard {
         fn drop(&mut self) {
@@ -164,7 +168,8 @@ pub fn watched_adaptively<T>(
     done
 }
 
-/// Runs optional work. Returns `None` if it is still running when the grace period after a signal expires.
+/// Runs `work`, which may be abandoned if the process receives a termination signal. If `work` is still running when
+/// the grace period after the signal expires, it is cancelled and this function returns `None`.
 pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
     let watch = |_| match signals::is_late() {
         true => ControlFlow::Break(()),

@@ -10,8 +10,9 @@ use super::{Effect, EventId, EventKind, RunTrace};
 impl RunTrace {
     /// Returns the events that are directly involved in the violation, each with a label.
     ///
-    /// These are the event in which the violation was detected, and the completion of each operation that its message
-    /// mentions. If it mentions no operation, the last role change of each node that it mentions is used instead.
+    /// The result contains the event in which the violation was detected, and the completion event of each operation
+    /// that the violation message mentions. If the message mentions no operations, the result instead includes the last
+    /// role change of each node that the message mentions.
     #[must_use]
     pub fn suspects(&self) -> Vec<(String, EventId)> {
         let Some(violation) = self.violation else { return Vec::new() };
@@ -24,7 +25,8 @@ impl RunTrace {
         ends.sort_by_key(|(_, id)| *id);
         let seen = self.event(violation);
         if !ends.is_empty() {
-            // Add the node that detected the violation, if any. A violation in the history is only found after the run.
+            // Add the node on which the violation was detected. There is no such node if the violation was found by
+            // checking the client history after the run.
             ends.extend(seen.place.map(|place| (self.name(place), violation)));
             return ends;
         }
@@ -38,7 +40,7 @@ impl RunTrace {
         suspects
     }
 
-    /// The new role of the node, if an event changes it.
+    /// Returns the role that the node switched to in event `id`, or `None` if its role did not change.
     #[doc(hidden)]
     pub fn becomes(&self, id: EventId) -> Option<&'static str> {
         self.event(id).effects.iter().find_map(|effect| match effect {
@@ -47,7 +49,8 @@ impl RunTrace {
         })
     }
 
-    /// The nodes named in a violation message, with their last role changes. Excludes the node where it was detected.
+    /// Returns each node that a violation message mentions, along with the event in which that node last changed role.
+    /// The node on which the violation was detected is left out.
     fn nodes_named(&self, message: &str, violation: EventId) -> Vec<(String, EventId)> {
         // Treat `/` as part of a word, so that a value such as `D/1` is not taken as a mention of node D.
         let is_word = |letter: char| letter.is_alphanumeric() || letter == '_' || letter == '/';
@@ -66,7 +69,8 @@ impl RunTrace {
         named.collect()
     }
 
-    /// A node's last role change up to `until`, or its last event if its role never changed.
+    /// Returns the last event up to time `until` in which the node changed role. If its role never changed, returns its
+    /// last event up to that time.
     fn last_role_change(&self, place: Endpoint, until: Time) -> Option<EventId> {
         let ids = (0..self.events.len()).map(EventId);
         let here =

@@ -1,4 +1,5 @@
-//! Recognises number and range syntax from other tools and locales.
+//! Recognises numbers and ranges that are written in the syntax of another tool or locale, in order to suggest the
+//! correct syntax.
 
 use sim_yaml::Node;
 

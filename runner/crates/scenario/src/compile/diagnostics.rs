@@ -18,17 +18,19 @@ pub(super) struct Diagnostics<'a> {
     pub(super) warnings: Vec<ScenarioDiagnostic>,
     /// The time at which random faults stop, if the scenario generates any.
     pub(super) chaos: Option<Time>,
-    /// The message names of any protocols that this one is built on. They are stored here because adding a field to the
-    /// public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking change.
+    /// The message names of any protocols that are embedded in the scenario's protocol. They are stored here because
+    /// adding a field to the public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking
+    /// change.
     pub(super) embedded_messages: &'a [String],
 }
 
-/// A substring of a scalar, with its source position.
+/// A substring of a YAML scalar, along with its position in the scenario file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Token<'a> {
     pub(super) text: &'a str,
     pub(super) span: Range<usize>,
-    /// Whether the text appears verbatim in the file, so that the positions of its substrings can be computed.
+    /// Whether `text` appears verbatim in the file. The source positions of its substrings can only be computed if it
+    /// does.
     literal: bool,
 }
 
@@ -90,7 +92,8 @@ impl Diagnostics<'_> {
         Token { text: value, span, literal }
     }
 
-    /// Resolves a list of names and reports duplicates. `find` looks up a name and reports it if it is unknown.
+    /// Resolves a list of names, and records an error for each duplicate. The `find` closure looks up a single name,
+    /// and is responsible for reporting unknown names.
     pub(super) fn names(
         &mut self,
         list: &OptionalField<OneOrMore<Spanned<String>>>,
@@ -108,7 +111,8 @@ impl Diagnostics<'_> {
         found
     }
 
-    /// Checks that a duration is at most 100 years. Returns `None` if it is missing or invalid.
+    /// Returns the duration in a field, after checking that it is at most 100 years. Returns `None` if the field is
+    /// missing or invalid.
     pub(super) fn length(&mut self, given: &OptionalField<Duration>) -> Option<Duration> {
         let given = given.as_ref()?;
         let length = given.value?;
@@ -161,12 +165,12 @@ impl<'a> Token<'a> {
         parts
     }
 
-    /// The parts before and after the first separator.
+    /// Splits the token at the first occurrence of `separator`, and returns the parts before and after it.
     pub(super) fn split_once(&self, separator: &str) -> Option<(Self, Self)> {
         Some(self.split_pair(self.text.split_once(separator)?, separator))
     }
 
-    /// The parts before and after the last separator.
+    /// Splits the token at the last occurrence of `separator`, and returns the parts before and after it.
     pub(super) fn rsplit_once(&self, separator: &str) -> Option<(Self, Self)> {
         Some(self.split_pair(self.text.rsplit_once(separator)?, separator))
     }
@@ -198,7 +202,7 @@ pub(super) fn span<T>(field: &OptionalField<T>) -> Option<Range<usize>> {
     field.as_ref().map(|at: &Spanned<T>| at.span.clone())
 }
 
-/// The position of a key's value, or `None` if the key is absent or set to `~`.
+/// Returns the source position of the value of `key`, or `None` if the key is absent or explicitly set to null (`~`).
 pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
     let node = map.get(key).filter(|node| node.value != Value::Null || node.span.is_empty())?;
     Some(node.span.clone())

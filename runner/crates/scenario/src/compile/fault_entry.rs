@@ -1,4 +1,5 @@
-//! Converts an entry of a scenario's `faults` list into engine faults. The table of fault types calls these methods.
+//! Converts an entry of a scenario's `faults` list into faults for the simulation engine. The methods in this module
+//! are called by the builder functions in `KINDS`, the table of fault types.
 
 use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Delay;
@@ -39,7 +40,7 @@ impl FaultEntryCompiler<'_, '_> {
         }
     }
 
-    /// Builds the actions for an entry that a protocol event triggers.
+    /// Builds the actions for a fault entry that is triggered by a protocol event rather than starting at a fixed time.
     pub(super) fn actions(&mut self) -> Vec<TrapAction> {
         match self.named.kind.build {
             FaultBuilder::Tamper(build) => {
@@ -49,7 +50,8 @@ impl FaultEntryCompiler<'_, '_> {
         }
     }
 
-    /// Converts a fault into a triggered action. A crash with `mid_step` interrupts the step that triggers it.
+    /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
+    /// the node crashes partway through the step that fired the trigger.
     fn triggered_action(&mut self, fault: FaultKind) -> TrapAction {
         let FaultKind::Crash { seats, mid_step: true } = &fault else {
             return TrapAction::Fault(fault);
@@ -171,7 +173,8 @@ impl FaultEntryCompiler<'_, '_> {
         Some(FaultKind::Partition { groups })
     }
 
-    /// Builds one fault covering all selected links, plus extra faults for links that have their own settings.
+    /// Builds the faults for an entry that changes network link settings. One fault covers all of the selected links,
+    /// and further faults handle the links that override the network's default settings.
     pub(super) fn changed_links(&mut self) -> Vec<FaultKind> {
         let Self { topology, network, named, keys, .. } = *self;
         let change = LinkSpec {
@@ -203,8 +206,9 @@ impl FaultEntryCompiler<'_, '_> {
             let help = "set `latency` here, because the link is only chosen during the run";
             self.diagnostics.warn(&named.span, what, help);
         }
-        // Regions and individual links keep any settings that the fault does not change. Their faults must come after
-        // the general one, because the last fault on a link wins.
+        // Add separate faults for regions and links that have their own settings, to preserve the settings that this
+        // entry does not change. These faults must come after the fault that covers all links, because the last fault
+        // on a link takes precedence.
         let of_region = |ends: &[Endpoint], wanted: u16| -> Vec<Endpoint> {
             ends.iter().copied().filter(|&end| region(network, end) == Some(wanted)).collect()
         };
@@ -251,7 +255,7 @@ impl FaultEntryCompiler<'_, '_> {
             &self.keys.config,
             "list the settings that the upgrade changes under `config`",
         );
-        // The caller replaces the 0 with the index of the upgrade.
+        // `to: 0` is a placeholder, which the caller replaces with the index of this upgrade.
         seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
     }
 
@@ -289,7 +293,8 @@ impl FaultEntryCompiler<'_, '_> {
         given(&self.keys.place).map(|place| DiskFault::Rots { place })
     }
 
-    /// Builds a `corrupt` fault from the Byzantine nodes, their behaviour and their victims.
+    /// Builds a `corrupt` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
+    /// target.
     pub(super) fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);
         let how =
@@ -310,7 +315,7 @@ impl FaultEntryCompiler<'_, '_> {
     }
 }
 
-/// Every node, and every client that has its own network endpoint.
+/// Returns the network endpoints of all nodes, and of all clients that have their own endpoint.
 fn all_endpoints(topology: &Topology) -> Vec<Endpoint> {
     let nodes = (0..topology.count).map(|node| Endpoint::Seat(MachineId(node)));
     let clients = (0..topology.workload).map(|client| Endpoint::Client(ClientId(client)));

@@ -1,8 +1,8 @@
 //! The table of fault types that a scenario can use.
 //!
-//! The parser, JSON schema, error messages, triggers, traces and `shrink` all read this table. Each row builds one or
-//! more engine faults. Their [`FaultCategory`] determines whether the fault has a duration, can be triggered, and
-//! counts as an outage.
+//! The parser, JSON schema, error messages, triggers, traces and `shrink` all use this table. Each row describes how to
+//! convert a fault in a scenario into one or more faults for the simulation engine. The row's [`FaultCategory`]
+//! determines whether the fault has a duration, can be triggered, and counts as an outage.
 
 use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
@@ -153,9 +153,10 @@ fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
     let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
     let others = match topology.sizes[..] {
         _ if seats.contains(&REST) => Err(("`rest` cannot be used with `isolate`", write("it"))),
-        // The placeholder `rest` excludes the triggering node, so list that node too.
+        // The placeholder `rest` does not include the node that triggered the fault (`it`), so list both placeholders.
         _ if named == 0 => Ok(vec![IT, REST]),
-        // Reject a mix, because the role or placeholder could resolve to one of the named nodes.
+        // Reject a list that mixes node names with roles or placeholders, because a role or placeholder could resolve
+        // to a node that is also listed by name.
         _ if named < seats.len() => Err((
             "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
@@ -190,7 +191,7 @@ pub struct FaultDefinition {
     pub(super) build: FaultBuilder,
     /// The trace message for the start of the fault, with placeholders `{key}`, `{targets}` and `{settings}`.
     pub beginning: &'static str,
-    /// The trace message for the end of the fault, with the same placeholders.
+    /// The trace message for the end of the fault. It can use the same placeholders as `beginning`.
     pub end: Option<&'static str>,
 }
 
@@ -213,7 +214,8 @@ pub enum FaultOperandKind {
     Length,
 }
 
-/// A function that converts an entry into engine faults. It may return nothing after recording an error.
+/// A function that converts an entry of a scenario's `faults` list into engine faults. If the entry is invalid, the
+/// function records an error and may return no faults.
 pub(super) enum FaultBuilder {
     One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
@@ -254,7 +256,8 @@ impl FaultDefinition {
         matches!(self.build, Tamper(_))
     }
 
-    /// A noun phrase for error messages, such as "a `crash` fault" or "an `upgrade` fault".
+    /// Returns a phrase that names this fault type in error messages, such as "a `crash` fault" or "an `upgrade`
+    /// fault".
     pub(super) fn noun_phrase(&self) -> String {
         let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
         format!("{article} `{}` fault", self.key)

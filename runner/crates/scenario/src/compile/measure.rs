@@ -11,7 +11,7 @@ use crate::schema::{OptionalField, ScenarioDocument};
 use crate::suggestion::{cut, did_you_mean};
 use crate::vocabulary::{COMMON, ProtocolVocabulary};
 
-/// The coverage points and quantities to measure, without duplicates.
+/// Returns the coverage points and quantities that the scenario measures, with duplicates removed.
 pub(super) fn measure(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
@@ -57,7 +57,8 @@ pub(super) fn until(
     })
 }
 
-/// Resolves a coverage point or quantity, and checks that the scenario sends requests if the quantity needs them.
+/// Looks up a coverage point or measured quantity by name. If the quantity is computed from client requests, this also
+/// checks that the scenario sends requests.
 fn quantity(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,

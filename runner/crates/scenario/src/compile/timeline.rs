@@ -29,7 +29,8 @@ pub(super) struct FaultEvent<'a> {
     pub(super) fault: &'a Fault,
 }
 
-/// The start and end of each fault in chronological order. At equal times, ends come first.
+/// Returns the start and end events of all faults in chronological order. If one fault ends at the same time as another
+/// starts, the end comes first.
 pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<FaultEvent<'a>> {
     let mut changes = Vec::new();
     for (number, fault) in faults.into_iter().enumerate() {
@@ -40,10 +41,10 @@ pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Fa
     changes
 }
 
-/// Checks that each planned fault is possible in the state that its node is in at that time.
+/// Checks that each scheduled fault is valid for the state of its node at the time when the fault begins.
 ///
-/// `unplanned` means that random or triggered faults can also stop nodes. A restart or resume then needs no matching
-/// earlier fault.
+/// `unplanned` is `true` if random or triggered faults can also stop nodes. In that case, a restart or resume is
+/// allowed even if no crash or pause is scheduled before it.
 pub(super) fn timeline(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
@@ -92,7 +93,7 @@ pub(super) fn timeline(
     }
 }
 
-/// The verb for a fault in the message "cannot ... `A`".
+/// Returns the verb that describes a fault in error messages, such as "crash" in "cannot crash `A`".
 const fn verb(family: FaultCategory) -> &'static str {
     match family {
         FaultCategory::Start => "start",
@@ -105,7 +106,8 @@ const fn verb(family: FaultCategory) -> &'static str {
     }
 }
 
-/// The state of a node after a fault has begun, or why it cannot begin.
+/// Returns the node's new state once `fault` has begun, or an error that explains why the fault is not valid in the
+/// current state.
 fn begin(
     state: NodeState,
     fault: &Fault,

@@ -20,9 +20,9 @@ pub(super) struct RecordedRun {
 }
 
 impl RecordedRun {
-    /// Records the run with node states if that takes at most half of the remaining time, and otherwise without them.
-    /// States can make recording a hundred times slower. The events are recorded regardless of the budget, because
-    /// every explanation needs them.
+    /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included
+    /// if that takes at most half of the remaining time. Events are always recorded, even if this exceeds the time
+    /// budget, because every explanation needs them.
     pub(super) fn of(workers: &VariationRunner<'_>, outcome: &Outcome) -> Self {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
@@ -42,9 +42,11 @@ impl RecordedRun {
     }
 }
 
-/// Whether recording all events would take longer than `allowed` at the rate seen so far. States only grow, so the rate
-/// will not improve. No estimate is made in the first tenth of the time, so that a brief stall of the machine does not
-/// distort it.
+/// Returns whether recording all events would take longer than `allowed` at the rate measured so far. Node states only
+/// get larger during a run, so the rate will not improve.
+///
+/// Always returns `false` during the first tenth of `allowed`, so that a brief stall of the host machine does not
+/// distort the estimate.
 fn is_too_slow(spent: Duration, allowed: Duration, events: u64, all: u64) -> bool {
     let (spent, allowed) = (u128::from(spent.as_nanos()), u128::from(allowed.as_nanos()));
     spent >= allowed / 10 && spent * u128::from(all) >= allowed * u128::from(events)

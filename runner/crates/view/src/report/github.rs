@@ -13,7 +13,7 @@ use sim_text::paths;
 
 pub(super) fn annotations(report: &ScenarioReport) -> String {
     let path = Path::new(&report.path);
-    // A built-in scenario has no file.
+    // Omit the file location for a built-in scenario, which does not exist on disk.
     let file = path.is_file().then(|| in_the_repository(path));
     let annotation = |broken: &UnmetExpectation| {
         let place =
@@ -24,7 +24,7 @@ pub(super) fn annotations(report: &ScenarioReport) -> String {
     report.broken.iter().map(annotation).collect()
 }
 
-/// The path relative to the repository root, or to the working directory when not running on GitHub.
+/// Makes `path` relative to the repository root, or to the working directory when not running on GitHub.
 fn in_the_repository(path: &Path) -> String {
     let root = std::env::var_os("GITHUB_WORKSPACE").map(PathBuf::from);
     let root = root.or_else(|| std::env::current_dir().ok()).unwrap_or_default();

@@ -68,7 +68,8 @@ pub(super) fn explain(text: &str, error: &serde_saphyr::Error) -> YamlSyntaxErro
 /// The delimiter of a Markdown code block.
 const FENCE: &str = "```";
 
-/// A substring of the library's message, followed by our message, help text and automatic fix.
+/// Describes how to reword one kind of YAML error. The elements are a substring to look for in the YAML library's
+/// message, the replacement message, the help text, and a function that computes an automatic fix.
 type ErrorTranslation =
     (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) -> Vec<TextEdit>);
 

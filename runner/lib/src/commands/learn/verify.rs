@@ -68,7 +68,7 @@ pub(super) fn verify(
     Ok(u8::from(wrong > 0))
 }
 
-/// A solution that an exercise comes with.
+/// One of the solutions that are bundled with an exercise.
 #[derive(Clone, Copy)]
 enum BundledSolution<'a> {
     Reference,
@@ -93,8 +93,10 @@ impl BundledSolution<'_> {
         }
     }
 
-    /// Returns what the solution should have done, or `None` if it behaved as the exercise declares. `--salt` changes
-    /// the seeds, so with that option any failure of a wrong solution is accepted.
+    /// Checks the solution's result against the result that the exercise expects. Returns `None` if they match, and a
+    /// description of the expected result otherwise.
+    ///
+    /// `--salt` changes the seeds, so with that option a deliberately wrong solution is allowed to fail in any way.
     fn missed(self, first: Option<&SolutionFailure>, is_salted: bool) -> Option<String> {
         match (self, first) {
             (Self::Reference, None) | (Self::Skeleton, Some(_)) => None,
@@ -114,7 +116,8 @@ impl BundledSolution<'_> {
     }
 }
 
-/// Tests the solutions that come with the exercises, and counts those that do not behave as declared.
+/// Tests the solutions that are bundled with the exercises, and counts how many do not pass or fail as their exercise
+/// expects.
 struct SolutionVerifier<'a> {
     grader: &'a Grader<'a>,
     scratch: ScratchDirs,

@@ -1,4 +1,5 @@
-//! Selects the restarts that belong in the evidence, and the writes lost in the preceding crashes.
+//! Selects which node restarts to show in the explanation of a failure, along with the disk writes that were lost in
+//! the crashes before them.
 
 use super::{EvidenceRow, EvidenceSelector};
 use sim_record::run_trace::{Effect, EventKind};
@@ -6,9 +7,9 @@ use sim_record::run_trace::{Effect, EventKind};
 impl EvidenceSelector<'_> {
     /// Returns the restarts and lost disk writes that happened between the rows in `best`, most relevant first.
     ///
-    /// One instance of lost writes is included even if it happened at a node that seems unrelated. The node that
-    /// replies need not be the one that stores the data, and raw file contents never match the words of a violation
-    /// message.
+    /// The result includes one case of lost writes even if it happened on a node that seems unrelated to the violation.
+    /// Such a loss is easy to overlook, because the node that replies to clients may not be the node that stores the
+    /// data, and raw file contents never match the words in a violation message.
     pub(super) fn restarts(&self, best: &[&EvidenceRow]) -> Vec<&EvidenceRow> {
         let place = |row: &EvidenceRow| self.run.event(row.event).place;
         let blamed = self.run.operations.iter().filter(|operation| operation.is_blamed);
@@ -30,8 +31,8 @@ impl EvidenceSelector<'_> {
             best.iter().any(|row| place(row) == place(restart) && row.event < restart.event)
         };
         let lossy = restarts.iter().filter_map(|row| Some((*row, self.loss_before(row)?)));
-        // If the run failed to make progress, every restart counts as a possible cause. Narrow them down to nodes that
-        // appear in a later selected row.
+        // If the failure is a lack of progress, any restart could be the cause. In that case, keep a restart only if a
+        // later event on the same node has been selected as evidence.
         let lossy = lossy.filter(|(restart, _)| is_followed(restart) || !self.focus.lacks_progress);
         let weight = |loss: &EvidenceRow| self.relevance(&loss.terms);
         let lossy = lossy.max_by(|one, other| {
@@ -46,7 +47,7 @@ impl EvidenceSelector<'_> {
         [lossy.map(|(_, loss)| loss), main, elsewhere].into_iter().flatten().collect()
     }
 
-    /// Returns the row for the disk writes that the node lost most recently before this restart.
+    /// Returns the evidence row for the last time that the node lost disk writes before `restart`.
     fn loss_before(&self, restart: &EvidenceRow) -> Option<&EvidenceRow> {
         let place = self.run.event(restart.event).place;
         let earlier = &self.rows[..self.rows.partition_point(|row| row.event < restart.event)];
@@ -65,8 +66,8 @@ mod tests {
     use sim_record::variation::RunVariation;
     use sim_scenario::Source;
 
-    /// In a tokio service, replies come from the node that runs the client library, not from the one that lost the
-    /// data.
+    /// Tests that lost writes are shown even if all other evidence comes from a different node. This happens in a tokio
+    /// service, where replies come from the node that runs the client library rather than the node that lost the data.
     #[test]
     fn lost_writes_are_shown_though_all_other_evidence_is_at_another_node() {
         let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");

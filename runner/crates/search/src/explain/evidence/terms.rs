@@ -1,5 +1,5 @@
-//! Weights the terms of a violation message by inverse document frequency: the fewer steps mention a term, the more it
-//! counts (Spärck Jones 1972).
+//! Weights the words and values ("terms") in a violation message by inverse document frequency (Spärck Jones 1972). A
+//! term that appears in few steps of the run gets a higher weight than a term that appears in many.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,7 +60,7 @@ fn words(text: &str) -> impl Iterator<Item = String> + '_ {
     words.filter(|word| !word.is_empty() && !STOP_WORDS.contains(word)).flat_map(stems)
 }
 
-/// Words are compared by a prefix of this many letters.
+/// The length of a word's stem. Only this many leading letters are used when comparing words.
 const STEM: usize = 4;
 
 /// Splits a word into stems, so that `voted` in a violation message matches `RequestVote`, and `drops` matches
@@ -75,7 +75,8 @@ fn stems(word: &str) -> Vec<String> {
         .collect()
 }
 
-/// Whether a word is a number below 1,000. Such numbers are too common to be meaningful without the preceding word.
+/// Returns whether `word` is a number below 1,000. Such numbers are so common that they are only useful as search terms
+/// together with the preceding word, as in `slot 9`.
 fn is_small_number(word: &str) -> bool {
     word.parse::<u16>().is_ok_and(|number| number < 1_000)
 }
@@ -130,14 +131,16 @@ impl TermIndex {
         mentioned.into_iter().for_each(|term| self.entries[term.0].steps += 1);
     }
 
-    /// The inverse document frequency of a term that occurs in this many steps.
+    /// Returns the inverse document frequency of a term, given the number of steps that mention it.
     pub(super) fn rarity(&self, steps: u32) -> f64 {
         (f64::from(self.steps + 1) / f64::from(steps.max(1))).ln().max(0.0)
     }
 
-    /// Assigns weights to the terms of a violation message, and of the operations that it names.
+    /// Assigns weights to the terms in a violation message, and to the terms in the client operations that the message
+    /// refers to.
     pub(super) fn weigh_violation(&mut self, run: &RunTrace, verdict: &str) {
-        // Skip the deadline that prefixes a liveness violation: `not satisfied within 5s of the last fault: `.
+        // The message for a liveness violation starts with its deadline, as in
+        // `not satisfied within 5s of the last fault: `. Skip this prefix.
         let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
         let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
         // Use only the message's first line and its `because` section. The lines in between merely list operations.
@@ -155,14 +158,15 @@ impl TermIndex {
                 *operations.entry(term).or_default() += 1;
             }
         }
-        // Give a low weight to terms that all the conflicting operations share, since those cannot tell them apart.
+        // If a term appears in all of the conflicting operations, give it a low weight, because it does not help to
+        // distinguish between them.
         for (term, times) in operations {
             let is_common = times == blamed.len() && times > 1;
             self.add(&term, if is_common { 0.1 } else { 0.6 });
         }
     }
 
-    /// Gives weight to the versions and timestamps among these terms, such as `1/A` and `@7`.
+    /// Increases the weight of each term in `terms` that is a version or a timestamp, such as `1/A` or `@7`.
     pub(super) fn follow_versions(&mut self, terms: &[TermId]) {
         for term in terms {
             let text = self.entries[term.0].text.clone();
