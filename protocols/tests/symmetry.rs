@@ -1,5 +1,6 @@
-//! Tests symmetry reduction, for which each protocol declares which nodes are interchangeable. A reduced search must
-//! find the same violation at the same depth as a full search, and represent exactly the same states.
+//! Tests symmetry reduction, which skips states that differ only by a permutation of nodes that the protocol declares
+//! to be interchangeable. A reduced search must find the same violation at the same depth as a full search. It must
+//! also cover exactly the same states, up to symmetry.
 
 use std::ops::ControlFlow;
 
@@ -11,7 +12,7 @@ use sim_core::{Cluster, NodeId, Time};
 use sim_protocols::paxos::{self, PaxosSubject};
 use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
 
-/// Exhaustively explores the cluster with the scripted requests.
+/// Explores every possible run of the cluster, given the client requests in `script`.
 fn search<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
@@ -49,7 +50,7 @@ fn verdict(found: &Found) -> (Option<&'static str>, u32) {
     }
 }
 
-/// Compares a search that uses the symmetry with one that does not.
+/// Asserts that a search gives the same results with and without symmetry reduction.
 fn assert_symmetry_is_sound<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],

@@ -1,4 +1,4 @@
-//! The command line, the scenarios and the measurement.
+//! Parses the benchmark's command line, builds the scenario for the chosen workload, and measures how fast it runs.
 
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -30,10 +30,10 @@ pub(crate) fn main(catalogue: &Catalogue) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// A workload, and the meaning of `N` for it.
+/// A benchmark workload. Each variant describes how it uses the size argument `N`.
 #[derive(Clone, Copy)]
 enum Workload {
-    /// Two nodes play ping-pong for `N` messages.
+    /// Two nodes send a message back and forth until `N` messages have been sent.
     W1,
     /// Each of a hundred nodes sends to ten others every 10 ms, for about `N` messages in all.
     W2,
@@ -45,7 +45,7 @@ enum Workload {
     W5,
 }
 
-/// The counts of all runs.
+/// Event counts and simulated time, summed over all runs.
 #[derive(Default)]
 struct Counts {
     delivered: u64,
@@ -78,9 +78,10 @@ impl Workload {
 
     fn scenario(self, n: u64) -> String {
         match self {
-            // The messages run out long before this limit.
+            // The duration is only an upper bound. All `n` messages are delivered long before it is reached.
             Self::W1 => scenario("ping_pong", 2, n, "1ms..10ms", &format!("{}ms", n * 10)),
-            // Ten thousand messages are sent in a tenth of a second; the run ends 30 ms after the last ones.
+            // The nodes send one message every 10 µs on average. Run long enough to send `n` messages, plus another 30
+            // ms.
             Self::W2 => scenario("storm", 100, n, "1ms..50ms", &format!("{}us", n * 10 + 30_000)),
             Self::W3 => scenario("heartbeat", 5, n, "1ms..10ms", &format!("{n}s")),
             Self::W4 => scenario("heartbeat", 5, n, "1ms..10ms", "1s"),

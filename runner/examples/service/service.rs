@@ -1,6 +1,6 @@
-//! A placeholder for your service, so that you can see the simulation work: an HTTP key-value store
-//! that keeps its values in a file. Nothing here is aware of the simulation. Delete this file once
-//! `main.rs` starts your own service.
+//! A sample service that lets you try the simulation before plugging in your own. It is an HTTP key-value store that
+//! keeps its values in a file, and contains no simulation-specific code. Delete this file once `main.rs` starts your
+//! own service.
 
 use std::collections::HashMap;
 use std::io;
@@ -67,8 +67,8 @@ async fn delete(State(store): State<Store>, Path(key): Path<String>) -> StatusCo
 }
 
 impl Store {
-    /// Changes a value in a separate task, because the handler is dropped if the client
-    /// disconnects.
+    /// Updates a value. The update runs in a separate task so that it completes even if the client disconnects, which
+    /// cancels the request handler.
     async fn change(self, key: String, value: Option<u64>, expected: Option<u64>) -> StatusCode {
         let changed = tokio::spawn(async move {
             let mut values = self.values.lock().await;

@@ -110,7 +110,7 @@ mod tests {
         sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..50"]);
     }
 
-    /// Checks that the scenario can fail, by switching on a known bug.
+    /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
     #[should_panic = "linearizable was broken"]
     fn a_race_is_found() {

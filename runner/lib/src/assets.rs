@@ -8,10 +8,10 @@ pub(crate) type File = (&'static str, &'static str);
 /// File contents, keyed by path. Paths use `/` on every platform.
 pub(crate) type Files = BTreeMap<String, String>;
 
-/// The files that are compiled into a program for `sim new` and `sim learn`.
+/// The templates and exercises that are embedded in the executable for use by `sim new` and `sim learn`.
 ///
-/// The binary passes these files to the library at run time, so that editing one does not recompile the library. A
-/// command whose files were not supplied reports an error.
+/// The binary passes these files to the library at run time, so that the library need not be recompiled when one of
+/// them changes. If the binary does not supply the files for a command, that command reports an error.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Assets {
     pub(crate) starter: Option<(&'static [File], File)>,
@@ -19,7 +19,8 @@ pub struct Assets {
     pub(crate) workload_starter: Option<&'static [File]>,
     pub(crate) server_starters: Option<fn() -> Files>,
     pub(crate) origin: Option<BuildOrigin>,
-    /// The exercises, and the support library of each language.
+    /// Two functions that return the files for `sim learn`. The first returns the exercises, and the second returns the
+    /// support libraries for each programming language.
     pub(crate) course: Option<[fn() -> Files; 2]>,
 }
 
@@ -43,20 +44,20 @@ impl Assets {
         Self { origin: Some(BuildOrigin::Git { url, revision }), ..self }
     }
 
-    /// Sets the crate that `sim new --workload` writes.
+    /// Sets the template files for the crate that `sim new --workload` generates.
     #[must_use]
     pub fn with_workload_starter(self, files: &'static [File]) -> Self {
         Self { workload_starter: Some(files), ..self }
     }
 
-    /// Sets the files of the crate that `sim new` writes. With `--async`, `in_async` replaces the file that has the
-    /// same path.
+    /// Sets the template files for the crate that `sim new` generates. If the user passes `--async`, `in_async` is used
+    /// in place of the file in `files` that has the same path.
     #[must_use]
     pub fn with_starter(self, files: &'static [File], in_async: File) -> Self {
         Self { starter: Some((files, in_async)), ..self }
     }
 
-    /// Sets the crate that `sim new --tokio` writes.
+    /// Sets the template files for the crate that `sim new --tokio` generates.
     #[must_use]
     pub fn with_service_starter(self, files: &'static [File]) -> Self {
         Self { service_starter: Some(files), ..self }
@@ -68,8 +69,8 @@ impl Assets {
         Self { server_starters: Some(files), ..self }
     }
 
-    /// Sets the exercises of `sim learn`, with one folder per exercise, and the support libraries, with one folder per
-    /// language.
+    /// Sets the files for `sim learn`. `exercises` returns one folder per exercise, and `libraries` returns one folder
+    /// of support code per programming language.
     #[must_use]
     pub fn with_course(self, exercises: fn() -> Files, libraries: fn() -> Files) -> Self {
         Self { course: Some([exercises, libraries]), ..self }

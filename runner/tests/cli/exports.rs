@@ -11,7 +11,8 @@ use todc_utils::specifications::Specification;
 
 use super::sandbox::Sandbox;
 
-/// A scenario in which clients read from partitioned leaders. With the bug `no_read_index`, seed 3 is not linearizable.
+/// A scenario in which clients read from leaders that are cut off by a partition. With the `no_read_index` bug enabled,
+/// seed 3 produces a history that is not linearizable.
 const STALE: &str = include_str!("../../../scenarios/raft/stale_leader_reads.yaml");
 const FLAW: [&str; 2] = ["--set", "config.flaw=no_read_index"];
 const REPLAY: [&str; 4] = ["replay", "stale.yaml", "--seed", "3"];
@@ -165,7 +166,7 @@ fn another_checker_finds_in_a_jepsen_history_what_ours_finds() {
 #[test]
 fn operations_without_effect_fail_and_unknown_outcomes_end_their_process() {
     let sandbox = sandbox();
-    // These clients time out before the partition ends.
+    // Shorten the clients' timeout, so that their requests time out before the partition ends.
     let hasty = STALE.replace("timeout: 1s, keys: 2", "timeout: 100ms, keys: 20");
     sandbox.write("stale.yaml", &hasty.replace("reply: 2s, ", ""));
     let mix = ["--set", "clients.mix={ put: 1, get: 1, cas: 2 }"];
@@ -243,9 +244,10 @@ struct PerfettoSlice {
     step: Option<u64>,
 }
 
-/// Models the parts of Perfetto's importer that decide what is drawn. `SliceTracker::MaybeCloseStack` closes slices and
-/// rejects any that outlasts its parent, and `FlowTracker` attaches an arrow to the last open slice. Returns the steps
-/// at which each message's arrow begins and ends.
+/// Returns the steps at which Perfetto would draw the start and end of each message's arrow.
+///
+/// This mimics two parts of Perfetto's importer. `SliceTracker::MaybeCloseStack` closes slices, and rejects any slice
+/// that ends after its parent. `FlowTracker` attaches an arrow to the most recent slice that is still open.
 #[expect(clippy::float_arithmetic, reason = "Perfetto reads microseconds as floats")]
 fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
     let nanos = |event: &Value, key: &str| (event[key].as_f64().unwrap_or(0.0) * 1_000.0) as u64;

@@ -1,5 +1,6 @@
-//! Tests that failures saved in version 3 of the file format still replay, although some defaults have changed since.
-//! The files in `tests/schema_3` come from the last build that used that version, and cannot be regenerated.
+//! Tests that failures saved in version 3 of the file format can still be replayed, even though some defaults have
+//! changed since then. The files in `tests/schema_3` were written by the last build that used version 3, and cannot be
+//! regenerated.
 
 use std::fs;
 use std::path::Path;

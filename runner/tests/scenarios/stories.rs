@@ -1,8 +1,9 @@
-//! Golden tests of the run summaries that `sim replay --plot` prints, with up to two per protocol. Changes to the runs
-//! themselves are detected by the fingerprint test.
+//! Golden tests for the run summaries that `sim replay --plot` prints. At most two scenarios per protocol are covered
+//! here, since the fingerprint test already detects changes to the runs themselves.
 //!
-//! `BLESS=1 cargo test --workspace --test scenarios stories` regenerates the files. The first line of each is the
-//! command that prints the rest. To add a scenario, create an empty file with its name and regenerate.
+//! To regenerate the golden files, run `BLESS=1 cargo test --workspace --test scenarios stories`. Each file has a
+//! command on its first line, followed by that command's output. To cover another scenario, create an empty file named
+//! after it and regenerate the files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,7 +13,7 @@ use std::thread;
 
 use crate::{files_below, root};
 
-/// The maximum number of lines in a readable summary.
+/// The maximum number of lines allowed in a summary. A longer summary is considered too long to read.
 const LONGEST: usize = 300;
 
 /// Returns the files with the given extension under a folder, as relative paths without the extension.

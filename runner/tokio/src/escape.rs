@@ -1,8 +1,9 @@
 //! Detects *escapes*: calls that bypass the simulation by writing real files, using real sockets, starting threads or
 //! processes, or blocking. Detection needs Linux with glibc.
 //!
-//! With the feature `strict`, such a call fails and the run is inconclusive. Without it, the call goes ahead and the verdict
-//! has a warning. The run is then inconclusive only if the call could have changed its result.
+//! If the `strict` feature is enabled, such a call fails and the run is reported as inconclusive. Otherwise, the call
+//! proceeds and a warning is added to the verdict. In that case, the run is only inconclusive if the call could have
+//! changed the run's result.
 
 mod blocking;
 mod caller;
@@ -25,7 +26,8 @@ pub(crate) use self::blocking::block_on;
 pub(crate) use self::message::EscapeKind;
 use crate::kernel::with;
 
-/// Lets this node write the real file or directory tree at `path`, until the node restarts.
+/// Allows this node to write to the real file or directory tree at `path`. The permission lasts until the node
+/// restarts.
 ///
 /// Use it for output that the service never reads, such as a log. All runs share these files, and crashes do not affect
 /// them.
@@ -34,7 +36,8 @@ use crate::kernel::with;
 /// Panics if called outside a node.
 pub fn allow_path(path: impl AsRef<Path>) {
     let path = normalised(path.as_ref());
-    // Writes to open files are reported with canonical paths, so allow that form too.
+    // Also allow the canonical form of the path, because writes to already open files are checked by their canonical
+    // paths.
     let resolved = path.ancestors().find_map(|existing| {
         Some(existing.canonicalize().ok()?.join(path.strip_prefix(existing).ok()?))
     });
@@ -42,7 +45,8 @@ pub fn allow_path(path: impl AsRef<Path>) {
     with(|kernel| kernel.escape_monitor.allowed.borrow_mut().extend(paths));
 }
 
-/// Overrides the feature `strict` for this node, until it restarts.
+/// Sets whether this node's calls fail when they bypass the simulation, overriding the `strict` feature. The setting
+/// lasts until the node restarts.
 ///
 /// # Panics
 /// Panics if called outside a node.
@@ -68,8 +72,8 @@ thread_local! {
 #[derive(Default)]
 struct EscapeLog {
     host: Option<Rc<Host>>,
-    /// A description of the first offending call of each kind. Later calls are not described, because that requires a
-    /// backtrace, which is slow to capture.
+    /// For each kind of escape, a description of the first call that caused it. Later calls are not recorded, because
+    /// describing a call requires a backtrace, which is slow to capture.
     first: RefCell<BTreeMap<EscapeKind, String>>,
     /// The nodes that have written real files.
     writers: RefCell<BTreeSet<String>>,
@@ -104,20 +108,20 @@ const fn warning(text: String) -> Caveat {
 /// The panic payload used to unwind a task whose node cannot continue.
 struct TaskStopPayload;
 
-/// Detects and reports the calls with which one node bypasses the simulation, such as real file or network I/O.
+/// Monitors one node for calls that bypass the simulation, such as real file or network I/O, and reports them.
 pub(crate) struct EscapeMonitor {
     run: Rc<EscapeLog>,
     node: String,
     is_strict: Cell<bool>,
     allowed: RefCell<Vec<PathBuf>>,
-    /// Why a call was refused, if one was. Intercepted C functions cannot unwind, so the reason is stored here and the
-    /// run ends when the task next yields.
+    /// If a call was rejected, the reason for rejecting it. We cannot unwind out of an intercepted C function, so the
+    /// reason is stored here, and the run is stopped the next time the task yields.
     refusal: RefCell<Option<String>>,
     /// Text that the service has printed, and that has not been added to the trace yet.
     output: RefCell<Vec<u8>>,
     sleeps: Cell<u32>,
-    /// Whether the simulated process has exited or crashed. Unlike on a real machine, its destructors still run after
-    /// that, so their calls and output must not be reported.
+    /// Whether the simulated process has exited or crashed. Its destructors still run afterwards, which would not
+    /// happen on a real machine, so any calls or output from then on must not be reported.
     has_ended: Cell<bool>,
 }
 
@@ -148,7 +152,7 @@ impl EscapeMonitor {
         self.run.host.as_deref()
     }
 
-    /// Adds a line to the trace, if the run has one.
+    /// Adds a line to the trace, if this run is being traced.
     pub(crate) fn note(&self, line: fmt::Arguments<'_>) {
         if let Some(note) = self.host().and_then(|host| host.note) {
             note(line);
@@ -214,8 +218,8 @@ impl EscapeMonitor {
         is_allowed
     }
 
-    /// Adds a path to `set`, and reports it if it is also in `other`. A file that is both read and written can leak
-    /// data between runs.
+    /// Records that a real file was read or written, by adding its path to `set`. `other` is the set for the opposite
+    /// kind of access. A path that is in both sets is reported, because such a file can leak data between runs.
     fn track(
         &self,
         path: PathBuf,
@@ -230,7 +234,7 @@ impl EscapeMonitor {
         set.borrow_mut().insert(path);
     }
 
-    /// Reports a call of this kind, and returns whether it may go ahead.
+    /// Reports a call that bypasses the simulation, and returns whether the call is allowed to proceed.
     pub(crate) fn allows_kind(&self, kind: EscapeKind, call: fmt::Arguments<'_>) -> bool {
         if self.has_ended.get() {
             return !self.is_strict.get();
@@ -243,8 +247,9 @@ impl EscapeMonitor {
             let text = kind.describe(&self.node, call);
             self.note(format_args!("{text}"));
             self.run.first.borrow_mut().insert(kind, text.clone());
-            // Listening on a real port can both hide and cause violations: simulated network faults do not affect the
-            // port, and parallel runs compete for it.
+            // Listening on a real port makes the verdict unreliable in both directions. It can hide a violation,
+            // because simulated network faults do not affect the port. It can also cause a violation, because parallel
+            // runs compete for the port.
             let is_port = kind == EscapeKind::Listener;
             self.run.report(Caveat {
                 text,
@@ -310,8 +315,8 @@ impl EscapeMonitor {
         }
     }
 
-    /// Handles a task's panic, which is often caused by a refused call. Resumes the panic unless the process has
-    /// exited.
+    /// Handles a panic in a task. Such panics often result from the simulator rejecting a call. The panic is propagated
+    /// unless the simulated process has already exited.
     pub(crate) fn after_panic(&self, panic: Box<dyn Any + Send>) {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| panic.downcast_ref::<&str>().copied());

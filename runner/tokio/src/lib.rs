@@ -1,8 +1,8 @@
-//! The API of tokio on the simulated network, disk and clock of [`sim_core`].
+//! An implementation of tokio's API on top of the simulated network, disk and clock in [`sim_core`].
 //!
-//! An unmodified tokio service can run as a node: [`run`] starts it, and all its calls to tokio go to this crate
-//! instead. Network traffic is sent as [`Packet`]s, so partitions, loss, crashes, schedules, shrinking and traces work
-//! as for any other protocol.
+//! This crate lets an unmodified tokio service run as a simulated node. [`run`] starts the service, and all its calls
+//! to tokio go to this crate instead. Network traffic is sent as [`Packet`]s, so partitions, message loss, crashes,
+//! schedules, shrinking and traces all work as they do for any other protocol.
 //!
 //! ```
 //! use sim_core::files::Call;
@@ -62,15 +62,16 @@
 //!
 //! | module | |
 //! |---|---|
-//! | [`io`], [`sync`] | tokio's own, because they need no runtime; the seed may delay a task at a lock or a channel |
+//! | [`io`], [`sync`] | tokio's real implementations, which need no runtime; the simulator may randomly delay a task when it uses a lock or channel |
 //! | [`time`], [`task`], [`select!`] | simulated time and tasks on the executor of [`sim_core::process`]; the seed decides which branch of `select!` is tried first |
-//! | [`net`] | TCP and UDP in packets between the nodes; addresses are `10.0.0.1` for the first node, and so on |
-//! | [`fs`] | the node's simulated disk, which loses what was not synced |
-//! | [`signal`] | no signal ever arrives |
-//! | [`escape`] | detects calls that leave the simulation |
-//! | [`hosts`] | simulations that a test writes as closures, without a protocol or a scenario |
+//! | [`net`] | TCP and UDP, sent as packets over the simulated network; the first node's address is `10.0.0.1`, and so on |
+//! | [`fs`] | the node's simulated disk, on which a crash can lose unsynced writes |
+//! | [`signal`] | signals can be awaited, but are never delivered |
+//! | [`escape`] | detects calls that bypass the simulator and reach the real system |
+//! | [`hosts`] | lets a test define a simulation with closures, without writing a protocol or a scenario |
 //!
-//! A panic in a task is a violation that ends the run, and does not become a `JoinError`.
+//! If a task panics, the run ends and the panic is reported as a violation. Unlike in tokio, it is not returned as a
+//! `JoinError`.
 
 pub mod clients;
 mod error;

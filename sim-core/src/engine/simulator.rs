@@ -19,7 +19,8 @@ use crate::values::id::{MachineId, RequestId};
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
-/// A type-erased [`Simulation`]. It runs plans for one protocol in sequence, reusing its buffers.
+/// A type-erased [`Simulation`] of one protocol. It can execute many runs, one after another, and reuses its buffers
+/// between them.
 ///
 /// ```
 /// use sim_core::engine::{self, Plan};
@@ -57,15 +58,19 @@ pub trait Simulator {
 
     /// Returns the environment of the run.
     fn world(&self) -> &World;
-    /// The time of the last event, or the end of the run once it has been reached.
+    /// Returns the current simulated time. This is the time of the most recent event, or the run's end time if that has
+    /// been reached.
     fn now(&self) -> Time;
-    /// The first violation, if there is one. It ends the run.
+    /// Returns the property violation that stopped the run, if any.
     fn violation(&self) -> Option<&Violation>;
-    /// Builds a violation of a history property, timestamped with the end of the run.
+    /// Creates a violation whose timestamp is the end of the run. This is for properties that are checked afterwards,
+    /// on the complete history.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
-    /// Returns the liveness properties that were checked, which are those whose deadline fell within the run.
+    /// Returns the names of the liveness properties that were checked. A property is only checked if its deadline
+    /// passed before the run ended.
     fn judged_goals(&self) -> Vec<&'static str>;
-    /// Returns a liveness property that could not be checked because a precondition was not met, and the reason.
+    /// If a liveness property could not be checked because its precondition was not met, returns the property's name
+    /// and the reason.
     fn unchecked_goal(&self) -> Option<(&'static str, String)> {
         None
     }
@@ -82,7 +87,8 @@ pub trait Simulator {
 
     /// Calls `show` with each client operation, in invocation order.
     fn operations(&self, show: &mut dyn FnMut(&Operation<'_>));
-    /// Returns the arrival times of the requests that are still queued at busy clients.
+    /// Returns the arrival time of each request that has not been sent yet because its client is busy with an earlier
+    /// request.
     fn waiting(&self) -> Vec<Time> {
         Vec::new()
     }
@@ -92,13 +98,12 @@ pub trait Simulator {
     }
     /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
     fn reading(&self, place: usize) -> Option<GenericOperation>;
-    /// Checks the run's history against the named property. If the checker panics, a new one is created for the next
-    /// run.
+    /// Checks the run's history against the named property. The checker is reused for later runs, unless it panics.
     ///
     /// # Panics
     /// If the protocol has no such property.
     fn judge(&mut self, property: &str) -> HistoryVerdict;
-    /// The value of one of the protocol's quantities in this run.
+    /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<QuantityValue>;
 }
 
@@ -125,7 +130,8 @@ pub struct Operation<'a> {
     pub id: RequestId,
     /// The operation that the client invoked.
     pub asked: &'a dyn Debug,
-    /// When the request arrived. This is earlier than `invoked` if the client was busy.
+    /// The time at which the workload handed the request to the client. This is earlier than `invoked` if the client
+    /// was still busy with another request.
     pub arrived: Time,
     /// When the operation was invoked.
     pub invoked: HistoryTimestamp,
@@ -147,7 +153,7 @@ pub struct Operation<'a> {
 pub enum QuantityValue {
     /// A ratio, as numerator and denominator.
     Share(u64, u64),
-    /// Any number of durations.
+    /// A list of measured durations, which may be empty.
     Lengths(Vec<Duration>),
 }
 
@@ -358,7 +364,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 
     fn judge(&mut self, property: &str) -> HistoryVerdict {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
-        // Take the checker out of the cache while it runs, so that it is dropped if it panics.
+        // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
         let (name, mut judge) = match place {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),

@@ -38,12 +38,13 @@ pub trait ValueStore {
     ///
     /// # Errors
     ///
-    /// If the input is not a valid config.
+    /// Returns an error if the input is not a valid config.
     fn config(
         &mut self,
         written: &mut dyn Deserializer<'_>,
     ) -> Result<ConfigId, erased_serde::Error>;
-    /// Looks up a flaw in [`Subject::MUTANTS`], the flaws that are not enabled through the config.
+    /// Looks up a deliberate bug (flaw) by name in [`Subject::MUTANTS`]. That list holds the flaws that the protocol's
+    /// config type cannot represent.
     fn mutant(&self, flaw: &str) -> Option<&'static str>;
     /// Enables a flaw from [`Subject::MUTANTS`] on all nodes that use `config`.
     fn mutate(&mut self, config: ConfigId, mutant: &'static str);
@@ -51,13 +52,13 @@ pub trait ValueStore {
     ///
     /// # Errors
     ///
-    /// If the text is invalid. The message describes the expected syntax.
+    /// Returns an error if `text` is not a valid task. The error message describes the expected syntax.
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String>;
     /// Parses and stores the expected result of an operation.
     ///
     /// # Errors
     ///
-    /// If the text is invalid. The message describes the expected syntax.
+    /// Returns an error if `text` is not a valid result. The error message describes the expected syntax.
     fn result(&mut self, text: &str) -> Result<ResultId, String>;
     /// Parses a task and prints it in canonical form. Returns `None` if the text is invalid.
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String>;
@@ -66,12 +67,13 @@ pub trait ValueStore {
         let _ = cluster;
         Vec::new()
     }
-    /// The number of nodes that must be up and connected so that clients are answered: see
+    /// Returns the number of nodes that must be up and connected for the cluster to answer client requests. See
     /// [`Subject::quorum`].
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::liars`].
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
-    /// Returns the theoretical value of a coverage point or quantity in this environment, with a citation.
+    /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
+    /// together with a citation for that prediction.
     fn law(
         &self,
         of: &str,
@@ -87,7 +89,7 @@ pub trait ValueStore {
         properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration>;
-    /// Creates a simulator for plans that refer to the values in this store.
+    /// Creates a simulator that uses this store to look up the config, task and result IDs in each run's `Plan`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 
@@ -147,7 +149,7 @@ impl<S: Subject> ValueStoreOf<S> {
         &self.tasks[task.0]
     }
 
-    /// Resolves the IDs in a script line to their values.
+    /// Converts a scripted request by replacing its task and result IDs with the values that they refer to.
     ///
     /// # Panics
     ///
@@ -247,7 +249,8 @@ where
         world: &World,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
-        // The last entry with this name wins, even if it does not apply to this run.
+        // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the
+        // last does not apply to this run.
         let law = S::LAWS.iter().rfind(|law| law.of == of)?;
         Some(((law.says)(world, &self.cluster(cluster))?, law.source))
     }

@@ -14,7 +14,7 @@ pub use self::disk_fault::DiskFault;
 #[doc(no_inline)]
 pub use DiskFault as Ailment;
 
-/// A fault at a fixed time.
+/// A fault that is scheduled to start at a fixed time.
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
@@ -42,7 +42,7 @@ pub struct Fault {
     pub kind: FaultKind,
 }
 
-/// A fault, or the repair of one.
+/// A kind of fault, such as a crash, or an action that ends a fault, such as a restart.
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
@@ -65,11 +65,12 @@ pub enum FaultKind {
         /// The sides of the partition.
         groups: Vec<Vec<Endpoint>>,
     },
-    /// No message passes in one direction; the other direction stays open.
+    /// Drops all messages from the endpoints in `from` to the endpoints in `to`. The opposite direction is not
+    /// affected.
     Cut {
         /// The endpoints whose outgoing messages are dropped.
         from: Vec<Endpoint>,
-        /// The endpoints that those messages no longer reach.
+        /// The endpoints that no longer receive messages from the endpoints in `from`.
         to: Vec<Endpoint>,
     },
     /// Messages are held back, and arrive when the fault ends.
@@ -92,7 +93,8 @@ pub enum FaultKind {
     Crash {
         /// The processes to crash.
         seats: Vec<MachineId>,
-        /// Whether to crash in the middle of the next step that has effects, rather than immediately.
+        /// If true, the process does not crash immediately. It crashes partway through the next step in which it
+        /// produces effects.
         mid_step: bool,
     },
     /// Crashed processes restart.
@@ -100,10 +102,11 @@ pub enum FaultKind {
         /// The processes to restart.
         seats: Vec<MachineId>,
     },
-    /// Crashes a process and restarts it with a new config, such as a new version or different settings. The restart
-    /// happens when the fault ends, or immediately if it has no end. The new config is permanent.
+    /// Crashes a process and restarts it with a new config, such as a new version or different settings. The process
+    /// restarts when the fault ends, or immediately if the fault has no end time. It keeps the new config afterwards.
     ///
-    /// Adding a variant would be a breaking change, so this one also encodes a [kill](Self::kill).
+    /// This variant is also used to represent a [kill](Self::kill), because adding a separate variant would be a
+    /// breaking change.
     Upgrade {
         /// The process to upgrade.
         seat: MachineId,
@@ -130,15 +133,15 @@ pub enum FaultKind {
         /// The nodes that leave.
         seats: Vec<MachineId>,
     },
-    /// Wall clocks jump.
+    /// Makes the nodes' wall clocks jump forwards or backwards.
     Jump {
         /// The affected nodes.
         seats: Vec<MachineId>,
         /// The size of the jump in nanoseconds. A negative value jumps backwards.
         by_nanos: i64,
     },
-    /// Clocks freeze, along with the timers that depend on them. They continue from the same reading when the fault
-    /// ends.
+    /// Freezes the nodes' clocks, and therefore their timers. When the fault ends, each clock resumes from the time at
+    /// which it stopped.
     ClockStops {
         /// The affected nodes.
         seats: Vec<MachineId>,
@@ -155,7 +158,8 @@ pub enum FaultKind {
         /// The name of the fault injection site, as declared by the protocol.
         site: &'static str,
     },
-    /// Nodes are Byzantine until the fault ends. Properties ignore them for the rest of the run.
+    /// Makes nodes Byzantine until the fault ends. These nodes are excluded from property checks for the rest of the
+    /// run, even after the fault has ended.
     Corrupt {
         /// The nodes that become Byzantine, each identified by its primary machine.
         seats: Vec<MachineId>,
@@ -166,13 +170,16 @@ pub enum FaultKind {
     Heal,
 }
 
-/// The sentinel value of `Upgrade::to` that marks a kill. No setup has this many upgrades.
+/// A sentinel value for `Upgrade::to`, meaning that the fault is a kill rather than an upgrade. It is too large to be a
+/// real upgrade index.
 const KILL: u32 = u32::MAX;
 
 impl FaultKind {
-    /// Kills a process, which restarts when the fault ends. Unlike in a crash, the machine keeps running: the new
-    /// process sees all writes to [files](crate::files), although a later crash can still lose those that were not
-    /// synced. Log records become durable. A kill is counted under [`FaultCategory::Crash`].
+    /// Creates a fault that kills a process and restarts it when the fault ends.
+    ///
+    /// Unlike a crash, a kill leaves the machine running. The new process therefore sees all earlier writes to
+    /// [files](crate::files), although unsynced writes can still be lost in a later crash. Any log records that the
+    /// process wrote become durable. In fault statistics, a kill counts as a [`FaultCategory::Crash`].
     ///
     /// ```
     /// use sim_core::MachineId;
@@ -222,7 +229,8 @@ impl FaultKind {
         }
     }
 
-    /// Returns the nodes that this fault makes run as two processes with one identity.
+    /// If this fault is a Twins attack, returns the affected nodes, each of which runs as two processes with the same
+    /// identity. Otherwise, returns an empty slice.
     pub(crate) fn doubles(&self) -> &[MachineId] {
         match self {
             Self::Corrupt { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
@@ -273,8 +281,8 @@ impl FaultKind {
         if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
-    /// Replaces each targeted machine with the machines that `by` returns for it. An upgrade keeps its target, and a
-    /// kill uses only the first replacement, if there is one.
+    /// Replaces each machine that this fault targets with the machines that `by` returns for it. There are two
+    /// exceptions: the target of an upgrade is never replaced, and a kill only uses the first machine returned, if any.
     pub fn replace_seats(&mut self, by: &mut dyn FnMut(MachineId) -> Vec<MachineId>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
@@ -338,7 +346,7 @@ pub enum Targets<'a> {
     All,
 }
 
-/// How the start of a fault changes the availability of its nodes. The end of the fault has the opposite effect.
+/// Whether the affected processes stop or resume running when a fault starts. The opposite happens when the fault ends.
 ///
 /// ```
 /// use sim_core::fault::{FaultCategory, AvailabilityChange};
@@ -372,7 +380,7 @@ pub enum FaultCategory {
     Partition,
     /// A link drops all messages in one direction.
     Cut,
-    /// A link that holds back its messages.
+    /// A link holds back its messages, and delivers them later.
     Clog,
     /// A change to a link's settings.
     Link,
@@ -384,11 +392,11 @@ pub enum FaultCategory {
     Upgrade,
     /// A process is suspended, and its inputs are queued.
     Pause,
-    /// A paused process resuming.
+    /// A paused process resumes.
     Resume,
-    /// A node starting late.
+    /// A node starts for the first time partway through the run.
     Start,
-    /// A node leaving the cluster.
+    /// A node leaves the cluster.
     Leave,
     /// A wall clock jumps forwards or backwards.
     Jump,
@@ -450,26 +458,28 @@ impl FaultCategory {
         Self::Copy,
     ];
 
-    /// The name in scenarios and traces.
+    /// Returns the name used for this category in scenarios and traces.
     #[must_use]
     pub const fn name(self) -> &'static str {
         self.row().0
     }
 
-    /// Whether faults in this family have a duration, rather than being instantaneous.
+    /// Returns whether faults in this category last for a period of time, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
         matches!(self.row().1, FaultDuration::Lasts)
     }
 
-    /// Whether a scenario can start faults in this family from a [trigger](crate::trap::Trigger).
+    /// Returns whether faults in this category can be started by a [trigger](crate::trap::Trigger), as well as at a
+    /// fixed time.
     #[must_use]
     pub const fn may_wait(self) -> bool {
         matches!(self.row().2, StartCondition::Any)
     }
 
-    /// Returns how this family affects the availability of existing cluster members. A failing disk does not count as
-    /// an outage, because it only stops a process that writes.
+    /// Returns whether faults in this category begin or end an outage of existing cluster members, or `None` if they do
+    /// neither. A disk failure does not count as an outage, because the process keeps running unless it writes to the
+    /// disk.
     #[must_use]
     pub const fn outage(self) -> Option<AvailabilityChange> {
         self.row().3

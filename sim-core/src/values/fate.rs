@@ -1,4 +1,4 @@
-//! What the network does with a message.
+//! The possible outcomes of sending a message over the simulated network.
 
 use crate::values::time::Duration;
 
@@ -28,7 +28,7 @@ pub enum DeliveryOutcome {
     Arrives {
         /// The time from sending to delivery.
         after: Duration,
-        /// The latency of a duplicate, if there is one.
+        /// If the network duplicates the message, the latency of the second copy.
         copy: Option<Duration>,
     },
 }

@@ -13,7 +13,7 @@ use sim_core::id::{ClientId, RequestId};
 use sim_core::world::{Endpoint, RequestPacing, World};
 use sim_core::{Context, Duration, NodeId, Setup, Simulation, Time};
 
-/// Replies to each request with its number plus one.
+/// A handler that replies to each request with the request's value plus one.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if let Input::Request(id, asked) = input {
         cx.reply(id, asked + 1);
@@ -38,7 +38,7 @@ fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
 /// A handler that ignores all inputs, so no request is ever answered.
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
-/// A setup with `count` clients that send requests at this pace.
+/// Returns a test setup with `count` clients, whose requests are timed according to `pace`.
 fn with_clients(mut world: World, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
     world.clients.count = count;
     world.clients.pace = pace;
@@ -68,12 +68,14 @@ const CLOSED: RequestPacing =
 fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers() {
     let pace = RequestPacing::Open { every: ms(20) };
     let (run, _) = simulate(with_clients(world(1, us(10), 100_000), 4, pace, answers));
-    // Expect 4 clients · 100 s / 20 ms = 20,000 with σ = 141, and allow 5σ.
+    // Four clients each send a request every 20 ms on average for 100 s, so expect 20,000 requests. Allow five standard
+    // deviations (σ = 141).
     let count = run.history().operations().len();
     assert!((19_293..20_707).contains(&count), "{count} operations");
     let arrivals: Vec<Time> = operations(&run).iter().map(|one| one.invoked.time).collect();
     let long = arrivals.windows(2).filter(|pair| pair[1].since(pair[0]) > ms(5)).count();
-    // A fraction e⁻¹ of the gaps exceed the 5 ms mean, so expect 7,358 of 20,000 with σ = 68.
+    // The gaps between requests are exponentially distributed, so each exceeds the 5 ms mean with probability 1/e.
+    // Expect about 7,358 of the 20,000 gaps to do so (σ = 68).
     assert!((6_750..7_970).contains(&long), "{long} long gaps");
 }
 
@@ -104,8 +106,7 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
     let script = (0..4).map(|line| request(10 + line, 1, 100 + line)).collect();
     let mut slow = world(2, ms(1), 1_000);
     slow.clients.timeout = ms(200);
-    // The client is co-located with n1. Both nodes are down: each operation lasts until its
-    // timeout.
+    // The client is co-located with n1. Both nodes are down, so every operation times out.
     let (run, _) = scripted(
         &with_permanent(
             slow,
@@ -265,7 +266,8 @@ fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
     let script = || vec![request(10, 0, 1), request(10, 1, 2)];
     let (_, log) = scripted(&apart, answers, script());
     assert_eq!(log.when("c1#1 ends 2"), [10_000], "no network between them");
-    // When n0 does not answer, its client tries the other nodes, but it is on n0's side of the partition.
+    // When n0 does not answer, the client co-located with n0 tries the other nodes. It cannot reach them, because it is
+    // on n0's side of the partition.
     let (run, log) = scripted(
         &apart,
         |me, cx, input| {
@@ -395,7 +397,7 @@ fn a_request_that_is_expected_to_fail_needs_no_answer() {
     assert_eq!(simulate(setup).0.violation(), None);
 }
 
-/// n0 stores a 1 in its memory after 600 ms, and removes it after 900 ms.
+/// A handler that stores the value 1 in the node's memory at 600 ms, and removes it at 900 ms.
 fn remembers(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => (1..=9).for_each(|timer| cx.set_timer(timer, ms(100 * u64::from(timer)))),
@@ -450,8 +452,8 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     assert_eq!(checked(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
     assert_eq!(checked(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
     assert_eq!(checked(&cut, Some(300), 500, 2_000), None, "the cut ended");
-    // When the run is short, the final period in which the property must hold shrinks to half the time since the last
-    // fault.
+    // The property must hold throughout a period at the end of the run. In a short run, that period is reduced to half
+    // the time between the last fault and the end.
     assert_eq!(checked(&cut, None, 1_000, 2_000), lost("900ms"));
     assert_eq!(checked(&cut, None, 1_300, 1_700), lost("750ms"));
     let never =
@@ -487,7 +489,8 @@ fn a_goal_is_notified_of_crashes() {
 
 #[test]
 fn messages_between_clients_and_nodes_are_never_duplicated() {
-    // If a request could be duplicated, one copy might be refused with a redirect while the other took effect.
+    // Requests must not be duplicated. Otherwise, one copy could take effect while the other was redirected, which
+    // tells the client that the request was not executed.
     let mut setup = with_clients(world(3, ms(1), 1_000), 3, CLOSED, answers);
     setup.world.network.link.duplicate = Chance::ALWAYS;
     let (run, log) = simulate(setup);

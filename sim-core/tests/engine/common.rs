@@ -23,7 +23,7 @@ pub(crate) enum Input {
     Disk(SyncOutcome),
 }
 
-/// The behaviour of a node: one function for all inputs.
+/// A function that defines a test node's behaviour. It is called for every input that the node receives.
 pub(crate) type Handler = fn(&mut TestNode, &mut Context<TestNode>, Input);
 
 /// A node that passes every input to a handler supplied by the test.
@@ -32,7 +32,7 @@ pub(crate) struct TestNode {
     handler: Handler,
     /// The records that were recovered from disk at startup.
     pub(crate) found: Vec<RecoveredEntry<u64>>,
-    /// Volatile memory, for whatever the test stores there.
+    /// Scratch space for the test's handler. It is lost when the node crashes.
     pub(crate) memory: Vec<u64>,
 }
 
@@ -82,7 +82,8 @@ impl fmt::Debug for TestNode {
 pub(crate) type TestSimulation = Simulation<TestNode, SingleReplyClient<TestNode>>;
 pub(crate) type TestSetup = Setup<TestNode, SingleReplyClient<TestNode>>;
 
-/// A setup in which all nodes have the same handler, which can tell them apart by `me`.
+/// Returns a setup in which every node runs `handler`. The handler can use `TestNode::me` to find out which node it is
+/// running on.
 pub(crate) fn test_setup(seed: u64, world: &World, handler: Handler) -> TestSetup {
     Setup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
 }
@@ -101,11 +102,11 @@ pub(crate) fn simulate(setup: TestSetup) -> (TestSimulation, EventLog) {
     (simulation, log)
 }
 
-/// The events of a run, one line each. All clones share the same lines.
+/// A text log of a run, with one line per event. Clones share the same underlying log.
 #[derive(Clone, Default)]
 pub(crate) struct EventLog {
     lines: Rc<RefCell<Vec<(Time, String)>>>,
-    /// The number and time of each event, and the fingerprint after it.
+    /// For each event, its sequence number, its time, and the run's fingerprint after the event.
     pub(crate) events: Rc<RefCell<Vec<(u64, Time, u64)>>>,
 }
 
@@ -120,12 +121,12 @@ impl EventLog {
         lines.iter().filter(|line| line.1.starts_with(with)).map(|line| line.1.clone()).collect()
     }
 
-    /// The times of the lines that equal this text, in microseconds.
+    /// Returns the times, in microseconds, at which the exact line `what` was logged.
     pub(crate) fn when(&self, what: &str) -> Vec<u64> {
         self.when_nanos(what).into_iter().map(|nanos| nanos / 1_000).collect()
     }
 
-    /// The times of the lines that equal this text, in nanoseconds.
+    /// Returns the times, in nanoseconds, at which the exact line `what` was logged.
     pub(crate) fn when_nanos(&self, what: &str) -> Vec<u64> {
         let lines = self.lines.borrow();
         lines.iter().filter(|line| line.1 == what).map(|line| line.0.as_nanos()).collect()
@@ -159,7 +160,8 @@ impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
     }
 }
 
-/// Formats an event. `s1 <- s0 7` is a message, `s1: …` is an effect, and `s1! …` is a change to the process or its
+/// Formats an event as a log line. For example, `s1 <- s0 7` means that machine 1 received the message 7 from
+/// machine 0. `s1: …` describes an effect of machine 1, and `s1! …` describes something that happened to its process or
 /// disk.
 fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
     let named = |endpoint: &Endpoint| match endpoint {
@@ -257,7 +259,7 @@ pub(crate) const fn at(millis: u64) -> Time {
     Time::from_nanos(millis * 1_000_000)
 }
 
-/// Returns a fault-free environment with a fixed latency that ends after `until` milliseconds.
+/// Returns an environment with no faults and a fixed network latency. The run ends after `until` milliseconds.
 pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> World {
     let mut world = World::calm(nodes, at(until));
     world.network.link.latency = latency.into();
@@ -297,7 +299,7 @@ pub(crate) fn seats(seats: &[u32]) -> Vec<Endpoint> {
     seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect()
 }
 
-/// Builds a scripted request from a node's colocated client, with no expected outcome.
+/// Builds a scripted request that is sent by the client co-located with node `through`. Its reply is not checked.
 pub(crate) fn request(millis: u64, through: u32, task: u64) -> ScriptedTask<u64, u64> {
     ScriptedTask { at: at(millis), through: NodeId(through), task, expect: None }
 }

@@ -13,7 +13,8 @@ fn disk(fsync: impl Into<Delay>) -> World {
     world
 }
 
-/// Writes a record on each timer. Timers 1 and 2 sync asynchronously, timer 3 writes a checkpoint, and timer 4 flushes.
+/// A handler that writes a record each time a timer fires. It syncs asynchronously for timers 1 and 2, writes a
+/// checkpoint for timer 3, and flushes for timer 4.
 fn saves(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if me.found.is_empty() => {
@@ -93,7 +94,7 @@ fn each_fsync_draws_its_own_duration() {
     assert!(lengths.len() > 400);
     assert!(lengths.iter().all(|length| (1_000_000..=3_000_000).contains(length)));
     let mean = lengths.iter().sum::<u64>() / lengths.len() as u64;
-    // The mean of about 500 samples is 2 ms with σ = 26 µs.
+    // The mean should be close to 2 ms. With about 500 samples, its standard deviation is 26 µs.
     assert!((1_870_000..2_130_000).contains(&mean), "{mean} ns");
 }
 
@@ -106,7 +107,8 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
         run.process(MachineId(0)).unwrap().found == [RecoveredEntry::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
-    // 30% of the 1,000 crashes should tear the record, with σ = 14.5. Allow 5σ.
+    // About 30% of the 1,000 crashes should leave a partially written record. Allow five standard deviations (σ =
+    // 14.5).
     assert!((227..=373).contains(&torn), "{torn} of 1,000");
 }
 

@@ -9,7 +9,7 @@ use sim_core::id::ClientId;
 use sim_core::world::{Endpoint, LinkSettings, World};
 use sim_core::{Context, Duration, MachineId, NodeId};
 
-/// Each node broadcasts its next number every millisecond.
+/// A handler that increments a counter and broadcasts its value every millisecond.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
@@ -20,7 +20,7 @@ fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// n0 sends 10,000 messages to n1, one per microsecond.
+/// A handler in which node 0 sends 10,000 messages to node 1, at a rate of one per microsecond.
 fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start | Input::Timer(_) if cx.me() == NodeId(0) && me.memory.len() < 10_000 => {
@@ -33,7 +33,8 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// Runs `streams`, and returns the numbers that n1 received, in order, and the run's counters.
+/// Runs the `streams` handler with the given link settings. Returns the numbers that node 1 received, in order of
+/// arrival, together with the run's counters.
 fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::Counters) {
     let world = with_link(world(2, Duration::ZERO, 1_000), link);
     let (run, _) = simulate(test_setup(1, &world, streams));
@@ -90,11 +91,12 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
     let exponential = lasting(Delay::Exponential { mean: us(500), max: ms(3) });
     assert_eq!(exponential[9_999], longest, "limited to the maximum");
     let mean = exponential.iter().sum::<u64>() / 10_000;
-    // With the cap at six times the mean, expect 500 µs · (1 − e⁻⁶) = 498.8 µs with σ = 5 µs, and allow 5σ.
+    // Latencies are capped at six times the 500 µs mean, so their expected mean is 500 µs · (1 − e⁻⁶) = 498.8 µs. Allow
+    // five standard errors of 5 µs each.
     assert!((473_800..523_800).contains(&mean), "a mean of {mean} ns");
     let log_normal = lasting(Delay::LogNormal { median: us(500), p99: ms(2), max: ms(3) });
-    // The sample median is 500 µs with a standard error of 3.7 µs (a fraction 1.253·σ/100, where σ = ln 4 / 2.326).
-    // Allow five standard errors.
+    // The sample median should be within five standard errors of 500 µs. The standard error is 500 µs · 1.253 · σ /
+    // √10,000 = 3.7 µs, where σ = ln 4 / 2.326 is the shape parameter of the log-normal distribution.
     assert!((481_000..519_000).contains(&log_normal[5_000]), "{} ns", log_normal[5_000]);
     assert!(log_normal[9_999] <= longest);
 }
@@ -103,7 +105,7 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
 fn the_share_of_messages_lost_is_what_the_link_says() {
     let (received, counted) =
         stream(LinkSettings { loss: Chance::from_percent(20), ..LinkSettings::default() });
-    // With 20% loss, 8,000 messages should arrive, with σ = 40. Allow 5σ.
+    // With 20% loss, about 8,000 of the 10,000 messages should arrive. Allow five standard deviations (σ = 40).
     assert!((7_800..8_200).contains(&received.len()), "{} of 10,000", received.len());
     assert_eq!(counted.lost as usize + received.len(), 10_000);
     assert!(received.is_sorted());
@@ -130,7 +132,8 @@ fn a_reordered_message_takes_ten_times_as_long_and_others_overtake_it() {
     let calm: Vec<u64> =
         stream(LinkSettings { latency: ms(1).into(), ..LinkSettings::default() }).0;
     assert!(calm.is_sorted(), "without reordering they arrive in order");
-    // Only delayed messages arrive later than their position in the stream. Expect 1,000 with σ = 30.
+    // Count the messages that were overtaken by later messages, which only happens if the network delayed them. Expect
+    // about 1,000, with a standard deviation of 30.
     let ahead =
         received.iter().enumerate().filter(|(place, number)| **number < *place as u64).count();
     assert!((850..1_150).contains(&ahead), "{ahead} of 10,000 were overtaken");

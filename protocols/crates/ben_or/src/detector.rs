@@ -1,5 +1,5 @@
-//! An eventually perfect failure detector. If message delays are bounded, even by an unknown bound, correct nodes are
-//! eventually no longer suspected (Chandra and Toueg 1996, Figure 10).
+//! An eventually perfect failure detector (Chandra and Toueg 1996, Figure 10). As long as message delays are bounded,
+//! it eventually stops suspecting nodes that have not crashed. The bound does not need to be known.
 
 use sim_protocol_parts::prelude::*;
 
@@ -30,7 +30,7 @@ impl FailureDetector {
 }
 
 impl BenOr {
-    /// Starts sending heartbeats and monitoring those of the peers.
+    /// Starts sending heartbeats, and starts monitoring each peer for missed heartbeats.
     pub(super) fn start_failure_detector(&mut self, cx: &mut Context<Self>) {
         for node in cx.peers() {
             cx.set_timer(Timer::Silence(node), self.config.timeout);

@@ -11,7 +11,8 @@ use super::wire::{BinaryValue, Phase};
 use super::{BenOr, TerminationStrategy, quorum};
 
 impl BenOr {
-    /// Starts the node without a value. It must not report one until it has received one from a client or a peer.
+    /// Starts the node with no initial value. The node must not report a value until it has received one from a client
+    /// or a peer.
     #[track_caller]
     pub(super) fn start(&mut self, cx: &mut Context<Self>) {
         if self.config.escape == TerminationStrategy::Detector {
@@ -28,7 +29,8 @@ impl BenOr {
         if self.flaw != Some(Flaw::WaitsForAll) { quorum(self.nodes) } else { self.nodes }
     }
 
-    /// Returns the phase that a message counts towards, or `None` if its phase is already over.
+    /// Given the round and phase in which a message was sent, returns the round and phase in which to count it. Returns
+    /// `None` if this node has already finished that phase.
     pub(super) fn effective_phase(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
         if self.flaw != Some(Flaw::LateOnesCounted) {
@@ -38,8 +40,8 @@ impl BenOr {
         }
     }
 
-    /// Returns the value that a majority reported, if any. This must be a majority of all nodes, not just of the
-    /// reports received, or two values could win the same round.
+    /// Returns the value that a majority of nodes reported, if any. A majority of just the reports received so far is
+    /// not enough, because two different values could then win the same round.
     pub(super) fn majority(&self, reports: &PhaseMessages) -> Option<BinaryValue> {
         let majority_of =
             |total| BinaryValue::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
@@ -61,14 +63,15 @@ impl BenOr {
         }
     }
 
-    /// Returns f + 1, the number of votes needed to decide. Any n − f nodes include one of the voters, so every other
-    /// node adopts the value.
+    /// Returns the number of matching votes needed to decide a value. This is f + 1, where f of the n nodes may crash.
+    /// Every other node waits for n − f votes, so it sees at least one vote for the decided value and adopts that
+    /// value.
     pub(super) fn votes_to_decide(&self) -> usize {
         let enough = self.nodes - quorum(self.nodes) + 1;
         if self.flaw == Some(Flaw::DecidesByOneVote) { 1 } else { enough }
     }
 
-    /// Tosses a coin, whose result the scheduler cannot predict.
+    /// Picks a random binary value. The adversarial scheduler cannot predict the result.
     #[track_caller]
     pub(super) fn toss(&self, cx: &mut Context<Self>) -> BinaryValue {
         let toss = BinaryValue::BOTH[usize::from(cx.choose(2) == 1)];
@@ -76,7 +79,8 @@ impl BenOr {
     }
 }
 
-/// Counts each node once, even if its message is duplicated. Returns whether the message is new.
+/// Records a message in `received`, ignoring duplicates so that each sender is counted only once. Returns whether the
+/// message was new.
 pub(super) fn receive(
     received: &mut PhaseMessages,
     from: NodeId,

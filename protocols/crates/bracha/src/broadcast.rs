@@ -52,14 +52,16 @@ impl BroadcastState {
         self.readies.get(&value).map_or(0, NodeSet::len)
     }
 
-    /// Returns whether enough nodes have sent `Echo` or `Ready` for `value` that this node should send them too.
+    /// Returns whether this node has received enough `Echo` or `Ready` messages for `value` to send its own `Echo` and
+    /// `Ready`.
     fn has_support(&self, value: Value, thresholds: QuorumThresholds) -> bool {
         self.echoes(value) >= thresholds.echoes_to_send
             || self.readies(value) >= thresholds.readies_to_send
     }
 
-    /// Sends `Echo` and `Ready` as their thresholds are reached, and returns whether to deliver `value` now. This
-    /// node's own messages count immediately, so one step can enable the next.
+    /// Sends `Echo` and `Ready` if their thresholds have been reached, and returns whether `value` should now be
+    /// delivered. This node's own messages count towards the thresholds immediately, so a single call can pass several
+    /// thresholds.
     fn advance(
         &mut self,
         cx: &mut Context<Bracha>,

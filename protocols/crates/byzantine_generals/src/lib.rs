@@ -1,27 +1,28 @@
-//! The Byzantine generals (Lamport, Shostak and Pease 1982): synchronous agreement on one order
-//! despite traitors.
+//! The Byzantine generals problem (Lamport, Shostak and Pease 1982). Nodes, called generals, must agree on an order
+//! over a synchronous network, even though some of them are traitors.
 //!
 //! # Guarantees
 //!
-//! One general is the commander. All loyal lieutenants obey the same order (*IC1*), which is the commander's order if
-//! he is loyal (*IC2*). With oral messages, this holds if more than two thirds of the generals are loyal, and no
-//! protocol can guarantee it with fewer. With signed messages, it holds for any number of traitors, provided that an
-//! upper bound is known.
+//! One general is the commander, and the rest are lieutenants. All loyal lieutenants obey the same order (*IC1*). If
+//! the commander is loyal, they obey the order that he gave (*IC2*). With oral (unsigned) messages, these guarantees
+//! hold if more than two thirds of the generals are loyal, and no protocol can do better. With signed messages, they
+//! hold for any number of traitors, provided that an upper bound on that number is known.
 //!
 //! # How it works
 //!
-//! In the first of m + 1 rounds, the commander broadcasts his order. In each later round, every lieutenant relays each
-//! order from the previous round to the generals who have not yet relayed it. After the last round, all generals
-//! decide.
+//! To tolerate m traitors, the protocol runs for m + 1 rounds. In the first round, the commander broadcasts his order.
+//! In each later round, every lieutenant relays the orders that he received in the previous round, sending each order
+//! to the generals who have not yet relayed it. After the last round, all generals decide.
 //!
-//! With *oral* messages, OM(m), each message lists the generals who relayed the order (`oral`). To determine what a
-//! general sent, a lieutenant takes the majority of the order that he received himself and the orders that the other
-//! lieutenants received. He determines those recursively from the next round.
+//! In the algorithm for *oral* messages, OM(m), each message lists the generals who have relayed the order (see the
+//! `oral` module). To decide which order a general sent, a lieutenant takes a majority vote over what he and each other
+//! lieutenant received from that general. He works out what the other lieutenants received by applying the same rule
+//! recursively to the next round's messages.
 //!
-//! With *signed* messages, SM(m), each message carries the signatures of everyone who relayed the order (`signed`). If
-//! an order arrives in round k with k signatures, then either a loyal lieutenant has already sent it to everyone, or
-//! there is still time to relay it. All loyal lieutenants therefore know the same set of orders, and they retreat
-//! unless it contains exactly one.
+//! In the algorithm for *signed* messages, SM(m), each message carries the signatures of everyone who has relayed the
+//! order (see the `signed` module). If an order arrives in round k with k signatures, then either a loyal lieutenant
+//! has already sent it to everyone, or there is still time to relay it. All loyal lieutenants therefore end up with the
+//! same set of orders. If that set contains exactly one order, they obey it. Otherwise, they retreat.
 //!
 //! # Assumptions
 //!
@@ -32,7 +33,8 @@
 //! # Differences from the paper
 //!
 //! * Only one order is agreed on, and the first general is the commander. A general who receives no order retreats.
-//! * In the paper, a lieutenant reports that he received nothing. Here he stays silent, which is equivalent.
+//! * In the paper, a lieutenant who received no order explicitly says so. In this implementation he sends nothing,
+//!   which has the same effect.
 //! * A general signs only the order, not the preceding signatures. Only the number of signers matters.
 //!
 //! # Read first
@@ -63,7 +65,7 @@ pub use self::wire::{Message, Order, Request, Timer};
 
 sim_protocol_parts::engine!(ByzantineGenerals);
 
-/// The commander: the first node. All others are lieutenants.
+/// The ID of the commander, which is always the first node. All other nodes are lieutenants.
 pub const COMMANDER: NodeId = NodeId(0);
 
 /// The configuration of a node.

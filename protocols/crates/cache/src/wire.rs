@@ -24,17 +24,18 @@ impl fmt::Debug for Row {
     }
 }
 
-/// A unique token that a replica issues on a miss, which permits the holder to fill the entry.
+/// A unique token that a replica issues on a cache miss. The token must be presented later in order to fill the missing
+/// entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Lease(pub u64);
 
-/// The leases that a coordinator has received, by replica.
+/// The leases that a coordinator has received, keyed by the replica that issued them.
 pub type Leases = Rc<BTreeMap<NodeId, Lease>>;
 
-/// A message between nodes. Each one belongs to a client request.
+/// A message between nodes. Every message carries the ID of the client request that caused it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
-    /// A coordinator asks a replica for its copy.
+    /// Sent by a coordinator to ask a replica for its cached copy of a key.
     Get(RequestId, Key),
     /// A replica reports a cache hit, and returns its copy.
     Hit(RequestId, Row),
@@ -44,13 +45,14 @@ pub enum Message {
     Read(RequestId, Key, Leases),
     /// A coordinator sends a write to the database.
     Write(RequestId, Command),
-    /// The database returns the row that it read or wrote, and echoes the leases that were issued before the read.
+    /// The database's reply, containing the row that it read or wrote. A reply to `Read` also returns the leases from
+    /// that request, all of which were issued before the row was read.
     Row(RequestId, Key, Row, Leases),
     /// Tells a replica to cache this row if the lease is still valid.
     Fill(RequestId, Key, Row, Lease),
     /// Tells a replica to drop any copy older than this version.
     Invalidate(RequestId, Key, u64),
-    /// Confirms that the replica holds nothing older than this version.
+    /// Confirms that the replica has no cached copy of the key that is older than this version.
     Ack(RequestId, Key, u64),
 }
 

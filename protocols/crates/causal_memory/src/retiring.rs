@@ -6,15 +6,16 @@ use sim_protocol_parts::prelude::*;
 use super::CausalMemory;
 use super::wire::{Message, Record, Reply, Write};
 
-/// A node's progress in leaving the cluster (retiring).
+/// How far a node has got in retiring, that is, permanently leaving the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum RetirementStatus {
     /// The node accepts writes.
     Member,
-    /// The node rejects writes, and is waiting for a node that stays in the cluster to receive all of its data. The
-    /// field is the administrator's request to answer, which is `None` after a restart until the request is retried.
+    /// The node rejects new writes, and is waiting until a non-retiring node has received all of its data. Holds the ID
+    /// of the `retire` request, which is answered at that point. After a restart, the ID is `None` until the
+    /// administrator retries the request.
     Retiring(Option<RequestId>),
-    /// A node that stays in the cluster has all of this node's writes, so this node may be shut down.
+    /// A non-retiring node has received all of this node's writes, so this node can safely be shut down.
     Retired,
 }
 
@@ -32,7 +33,8 @@ impl CausalMemory {
         if self.accepts_writes() {
             let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
             let last = Rc::new(Write::retirement(dot, id, self.known.clone(), self.clock + 1));
-            // Persist the retirement, so that a refused write cannot be executed after a restart.
+            // Persist the fact that this node is retiring. Otherwise, after a restart, it could execute a write that it
+            // had already rejected.
             cx.persist(Record::Write(Rc::clone(&last)));
             self.apply(last);
         }
@@ -40,8 +42,8 @@ impl CausalMemory {
         cx.broadcast(Message::Known(self.known.clone()));
     }
 
-    /// Completes retirement if the peer's version vector shows that it has all of this node's writes and is not
-    /// retiring itself.
+    /// Completes this node's retirement if the peer `from` is not itself retiring, and its version vector shows that it
+    /// has all of this node's writes.
     pub(super) fn try_finish_retirement(
         &mut self,
         cx: &mut Context<Self>,

@@ -9,7 +9,8 @@ use super::{CausalStore, Siblings};
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct Convergence {
     nodes: SortedMap<NodeId, BTreeMap<Key, Siblings>>,
-    /// The keys that have not been found equal on all nodes since they were last written.
+    /// The keys that may differ between nodes. A key is added when it is written, and removed once all nodes are seen
+    /// to have the same value for it.
     unconfirmed: BTreeSet<Key>,
     since: Option<Time>,
 }
@@ -41,8 +42,9 @@ impl LivenessChecker<CausalStore> for Convergence {
                 }
             }
             None => {
-                // A node has started, so all keys must be compared again. The other nodes agree on every key that is
-                // not already in `unconfirmed`, so it is enough to list the keys of one of them.
+                // A node has just started, so every key must be compared again. It is enough to add this node's keys
+                // and the keys of any one other node, because the other nodes agree on every key that is not already in
+                // `unconfirmed`.
                 let others = self.nodes.values().take(1).flat_map(BTreeMap::keys);
                 self.unconfirmed.extend(others.chain(state.copies.keys()));
                 self.nodes.insert(step.node, state.copies.clone());

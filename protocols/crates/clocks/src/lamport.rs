@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A Lamport timestamp. If one event happened before another, it has a lower timestamp.
+/// A Lamport timestamp. If event A happened before event B, then A has a lower timestamp than B.
 ///
-/// The converse does not hold: an event with a lower timestamp may be concurrent with the other. Breaking ties by node
-/// ID gives a total order.
+/// A lower timestamp does not imply that an event happened before another, because the two may be concurrent. Events
+/// can be totally ordered by comparing their timestamps and breaking ties by node ID.
 ///
 /// ```
 /// use sim_clocks::LamportTimestamp;

@@ -1,4 +1,4 @@
-//! The hash ring, and the placement of the sample keys on it.
+//! The hash ring. It also tracks which servers hold each key in a fixed sample of keys.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,7 +8,7 @@ use super::wire::{Reply, Weight};
 /// A shared reference to a server's name.
 pub(super) type SharedServerName = Rc<ServerName>;
 
-/// A server's name, preceded by its hash so that unequal names compare quickly.
+/// A server's name and the hash of that name. The hash is compared first, so comparing two different names is fast.
 #[derive(PartialEq, Eq, Hash, Display)]
 #[display("{name}")]
 pub(super) struct ServerName {
@@ -52,7 +52,8 @@ impl HashRing {
 
     /// Returns a ring with the same configuration and the given servers.
     pub(super) fn with(&self, servers: BTreeMap<Rc<str>, Weight>) -> Self {
-        // Only the servers that have changed need to be hashed.
+        // Reuse the existing virtual nodes, and only recompute positions for servers that were added or whose weight
+        // changed.
         let mut virtual_nodes = self.virtual_nodes.clone();
         for (name, weight) in &self.servers {
             if servers.get(name) != Some(weight) {
@@ -66,7 +67,7 @@ impl HashRing {
             }
             let server = Rc::new(ServerName::new(name));
             let usual = u64::from(self.config.virtual_nodes.get());
-            // Every server gets at least one virtual node, however low its weight.
+            // Give every server at least one virtual node, no matter how low its weight is.
             let count = (usual * u64::from(weight.thousandths) / 1_000).max(1);
             let positions = (0..count).map(|number| position(&format!("{name}:vnode{number}")));
             virtual_nodes.extend(positions.map(|position| (position, Rc::clone(&server))));
@@ -99,7 +100,8 @@ impl HashRing {
         self.config.replicas.get().min(self.servers.len())
     }
 
-    /// Fills `replicas` with the first distinct servers clockwise from a position, wrapping around the ring.
+    /// Walks clockwise around the ring from `position`, and adds each distinct server to `replicas` until there are
+    /// enough replicas.
     fn find_replicas(&self, position: u128, replicas: &mut Vec<SharedServerName>) {
         let (before, after) = self.virtual_nodes.split_at(self.first_virtual_node(position));
         replicas.clear();
@@ -113,7 +115,7 @@ impl HashRing {
         }
     }
 
-    /// Returns the replicas of `key`, which need not be in the sample.
+    /// Returns the servers that replicate `key`. This works for any key, not just the sample keys.
     pub(super) fn replicas_of(&self, key: &str) -> Reply {
         let mut replicas = Vec::new();
         self.find_replicas(position(key), &mut replicas);
@@ -139,7 +141,7 @@ impl HashRing {
         Reply::Distribution(self.servers.keys().map(count).collect())
     }
 
-    /// Counts the sample keys whose replicas are different on `next`.
+    /// Counts the sample keys whose replicas would change if this ring were replaced by `next`.
     pub(super) fn affected_by(&self, next: &Self) -> usize {
         self.placement
             .iter()

@@ -7,12 +7,14 @@ use sim_protocol_parts::ring::place;
 use super::wire::{Message, SiblingsByKey};
 use super::{Dynamo, ReplicaPlacement, Siblings};
 
-/// The number of separately hashed parts into which the key space is divided.
+/// The number of parts into which the key space is divided for anti-entropy. Each part has its own hash.
 const PARTS: usize = 64;
 
-/// For each peer, one hash per part of the key space, covering the keys that both nodes replicate.
+/// The hashes that this node compares with each peer during anti-entropy. For each peer, there is one hash per part of
+/// the key space, computed over the keys that both this node and that peer replicate.
 ///
-/// A write updates one hash per replica, so the cost of a comparison does not depend on the number of keys.
+/// The hashes are maintained incrementally: a write updates one hash for each peer that replicates the key. The cost of
+/// comparing hashes with a peer therefore does not depend on the number of keys.
 #[derive(Clone, Default)]
 pub(super) struct PeerDigests(SortedMap<NodeId, Rc<[u64; PARTS]>>);
 
@@ -71,8 +73,8 @@ impl Dynamo {
         }
     }
 
-    /// Compares a peer's hashes with the local ones, and sends the peer the keys and values in every part of the key
-    /// space where they differ.
+    /// Compares a peer's hashes with this node's hashes. For each part of the key space whose hashes differ, sends the
+    /// peer the keys and values in that part.
     pub(super) fn on_hashes(
         &self,
         cx: &mut Context<Self>,

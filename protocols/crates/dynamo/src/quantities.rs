@@ -1,5 +1,5 @@
-//! Metrics such as how evenly keys are spread and how many move when the ring changes, and formulas for their expected
-//! values.
+//! Defines metrics, such as how evenly keys are distributed and how many keys move when the ring changes. Also computes
+//! the values that theory predicts for these metrics.
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
@@ -21,10 +21,11 @@ pub(super) struct NodeMetrics {
     first: Option<Rc<ReplicaPlacement>>,
     /// The number of keys that moved to this node in membership changes.
     moved: u64,
-    /// The number of keys that this node replicated after each membership change, summed over all changes.
+    /// A running total. After each membership change, it increases by the number of keys that this node then
+    /// replicates.
     copies: u64,
-    /// The number of keys for which this node was the first replica after each membership change, summed over all
-    /// changes.
+    /// A running total. After each membership change, it increases by the number of keys for which this node is then
+    /// the first replica.
     keys: u64,
 }
 
@@ -37,7 +38,7 @@ impl NodeMetrics {
 }
 
 impl Dynamo {
-    /// Updates the measurements if `later` completes a membership change.
+    /// Updates the key movement metrics if switching to the membership `later` completes a membership change.
     pub(super) fn count_moves(&mut self, later: &Membership) {
         let now = self.placement.membership();
         if later.next.is_some() || now.next.as_ref() != Some(&later.members) {
@@ -107,8 +108,8 @@ pub(super) const QUANTITIES: &[Quantity<DynamoSubject>] = &[
     },
 ];
 
-/// Returns the number of acknowledged writes that would be lost if each key were a counter, and the total number of
-/// acknowledged writes.
+/// Counts lost updates, treating each key as a counter. Returns the number of acknowledged writes that would have been
+/// lost, and the total number of acknowledged writes.
 ///
 /// Each write is treated as an increment of the value that its client last read. Conflicts between concurrent values
 /// are resolved by taking the maximum.
@@ -175,23 +176,24 @@ pub(super) const LAWS: &[TheoreticalValue<DynamoSubject>] = &[
     },
 ];
 
-/// Returns every node's configuration if ring positions are randomised for each run. The formulas describe the mean
-/// over random rings, so they do not apply to a fixed ring.
+/// Returns every node's configuration, but only if ring positions are chosen randomly in each run. The theoretical
+/// values are averages over random rings, so they do not apply to a fixed ring.
 fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
     let first = cluster.config(NodeId(0));
     let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)));
     (first.random_places && first.flaw.is_none()).then_some(configs)
 }
 
-/// Returns the number of nodes, including the one that joins or leaves. Returns `None` unless all nodes have equal
-/// weight and only a single node can join or leave.
+/// Returns the cluster size if all nodes have equal weight and only one node can join or leave the ring. The size
+/// includes that node. Returns `None` for any other scenario.
 fn size_for_single_change(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
     (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))
 }
 
-/// Returns the expected largest share of a ring with random positions, given each node's number of positions.
+/// Returns the expected fraction of the ring owned by the node that owns the most, assuming that virtual nodes are
+/// placed at random. `places` gives each node's number of virtual nodes.
 ///
 /// The arcs between `V` random positions are distributed as `V` exponential variables divided by their sum. The share
 /// of a node with `v` positions is therefore a gamma variable of shape `v` divided by that sum. The sum has mean `V`
@@ -204,7 +206,8 @@ fn largest_share(places: &[u32]) -> f64 {
     let end = most + 12.0 * most.sqrt() + 40.0;
     let steps = 4_000;
     let width = end / f64::from(steps);
-    // Trapezoidal rule: the integrand is 1 at zero and negligible at `end`.
+    // Integrate using the trapezoidal rule. The two endpoints need not be evaluated, because the integrand is 1 at zero
+    // and negligible at `end`.
     let inner = (1..steps).map(|step| {
         let x = width * f64::from(step);
         let all_below: f64 = nodes
@@ -272,7 +275,8 @@ mod tests {
 
     #[test]
     fn the_largest_share_is_that_of_random_rings() {
-        // The expected length of the largest of `n` arcs is the `n`-th harmonic number divided by `n`.
+        // If a ring is cut at `n` random points, the expected size of the largest arc is H(n) / n, where H(n) is the
+        // `n`-th harmonic number.
         for nodes in [1_usize, 2, 10] {
             let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
             assert!((largest_share(&vec![1; nodes]) - harmonic / nodes as f64).abs() < 1e-3);

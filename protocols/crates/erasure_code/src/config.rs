@@ -28,7 +28,8 @@ impl Default for Config {
 pub struct QuorumSizes {
     /// The read quorum, which equals the number of data shards.
     pub read: usize,
-    /// The write quorum: the number of data shards, or one more if there are as many parity shards as data shards.
+    /// The write quorum. It normally equals the number of data shards. If there are equally many data and parity
+    /// shards, it is one higher, so that it is still a majority.
     pub write: usize,
 }
 

@@ -14,7 +14,7 @@ pub struct LocalCopy {
     pub since: Time,
 }
 
-/// A node's replica of the map, and the digest that summarises it for peers.
+/// A node's replica of the key-value map, together with a digest of its contents that is sent to peers for comparison.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct LocalReplica {
     pub(super) copies: BTreeMap<ItemKey, LocalCopy>,
@@ -36,8 +36,8 @@ impl LocalReplica {
         }
     }
 
-    /// Treats every entry as received at `now`, which restarts the tombstones' grace periods. This is needed after a
-    /// restart, because the process does not know how long it was down.
+    /// Marks every entry as received at `now`, so that each tombstone is kept for another full grace period. This is
+    /// needed after a restart, because the process does not know how long it was down.
     pub(super) fn reset_ages(&mut self, now: Time) {
         self.copies.values_mut().for_each(|copy| copy.since = now);
         self.tombstones.iter_mut().for_each(|(since, ..)| *since = now);
@@ -58,7 +58,8 @@ fn checksum_term(item: ItemKey, stored: Option<VersionedValue>) -> u64 {
 }
 
 impl GossipNode {
-    /// Stores and persists the copies that are newer than this node's, and returns the updated items.
+    /// Merges `copies` into the local replica, keeping and persisting each copy that is newer than the local version.
+    /// Returns the items that were updated.
     pub(super) fn merge(
         &mut self,
         cx: &mut Context<Self>,

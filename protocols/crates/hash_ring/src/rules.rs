@@ -12,16 +12,17 @@ use super::wire::{KeyEntry, Record};
 use super::{HashRingNode, MembershipManager, Ring, Server};
 
 impl MembershipManager {
-    /// Returns whether a new change may start. Changes must not overlap, or the second would look for keys on nodes
-    /// that have not received them yet.
+    /// Returns whether a new membership change may start. The previous change must have finished first. Otherwise, the
+    /// new change could try to transfer keys from nodes that have not received them yet.
     pub(super) fn may_change(&self) -> bool {
         self.unsettled().is_empty() || self.flaw == Some(Flaw::NextTooSoon)
     }
 }
 
 impl RingView {
-    /// Returns the owner of `key`: the node at the next position clockwise, wrapping around at the end. A joining or
-    /// leaving node therefore affects only the keys just before its positions.
+    /// Returns the owner of `key`, which is the first node clockwise from the key's position on the ring, wrapping
+    /// around at the end. When a node joins or leaves, only the keys immediately before that node's positions change
+    /// owner.
     pub(super) fn owner_on(&self, ring: &Ring, table: &Places, key: Key) -> Option<NodeId> {
         let owner = table.owner(place(&key));
         match self.flaw {
@@ -31,14 +32,15 @@ impl RingView {
         }
     }
 
-    /// Returns whether the new owner may serve `key`. Until the transfer arrives, only the old owner has the latest
-    /// value.
+    /// Returns whether this node may start serving a key that it now owns. It must wait until the key has been
+    /// transferred, because until then only the previous owner has the latest value.
     pub(super) fn may_serve(&self, key: Key) -> bool {
         !self.is_awaited(key) || self.flaw == Some(Flaw::AnswersAtOnce)
     }
 }
 
-/// Picks an owner by hash modulo the number of members, so that any membership change moves nearly every key.
+/// Picks the owner of `key` by taking its hash modulo the number of members. This is deliberately flawed, because any
+/// membership change then moves nearly every key.
 pub(super) fn owner_by_remainder(ring: &Ring, key: Key) -> Option<NodeId> {
     let nth = place(&key) % ring.members.len().max(1) as u64;
     ring.members.iter().nth(nth as usize)
@@ -60,8 +62,8 @@ impl Server {
         }
     }
 
-    /// Copies an entry for transfer, including its client sessions. Without them, the new owner would execute retries a
-    /// second time.
+    /// Copies a key's entry so that it can be sent to the key's new owner. The copy must include the client sessions,
+    /// or the new owner would re-execute requests that clients retry.
     pub(super) fn entry_for_transfer(&self, entry: &KeyEntry) -> KeyEntry {
         let mut entry = entry.clone();
         if self.flaw == Some(Flaw::LeavesSessionsBehind) {

@@ -1,4 +1,5 @@
-//! Iterative lookups, which query successively closer nodes until the closest ones have replied.
+//! Iterative lookups. A lookup queries nodes that are successively closer to a target ID, and ends when the closest
+//! known nodes have all replied.
 
 use sim_protocol_parts::prelude::*;
 
@@ -17,7 +18,7 @@ pub struct Lookup {
     pub began: Time,
     /// The contacts discovered so far, keyed by their distance to the target.
     candidates: SortedMap<u64, LookupCandidate>,
-    /// The number of consecutive replies that contained no closer node.
+    /// The number of consecutive replies that did not reveal any node closer to the target.
     pub(super) stalled: u32,
 }
 
@@ -89,8 +90,9 @@ impl Kademlia {
         let is_join = purpose == LookupPurpose::Join;
         let own = if is_join { QueryState::Silent } else { QueryState::Answered };
         lookup.add(self.me, 0, own, flaw);
-        // A join starts with only the bootstrap node. After a partition, that node may be in a separate network, which
-        // the lookup would never reach if it started from closer contacts.
+        // When joining, start the lookup from the bootstrap node only. A partition may have split the nodes into
+        // separate networks, and starting from the closest known contacts might never reach the bootstrap node's
+        // network.
         let known = if is_join { self.bootstrap_node(cx) } else { None };
         let first =
             known.map_or_else(|| self.table.closest(target, self.config.k()), |peer| vec![peer]);
@@ -103,7 +105,8 @@ impl Kademlia {
         self.advance(cx, number, lookup);
     }
 
-    /// Queries the next candidates, or ends the lookup if the closest ones have all replied.
+    /// Queries the closest candidates that have not been queried yet. If the closest candidates have all replied,
+    /// finishes the lookup instead.
     fn advance(&mut self, cx: &mut Cx, number: OperationId, mut lookup: Lookup) {
         let (k, alpha) = (self.config.k(), self.config.alpha.get());
         let (mut in_flight, mut unasked) = (0, 0);
@@ -148,7 +151,7 @@ impl Kademlia {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
         let closest = lookup.candidates.keys().next().copied();
         if let Some(candidate) = lookup.find(from) {
-            // A reply counts even after its query has timed out.
+            // Accept the reply even if the query has already timed out.
             candidate.progress = QueryState::Answered;
             let hops = candidate.hops + 1;
             for contact in contacts {
@@ -196,7 +199,8 @@ impl Kademlia {
             LookupPurpose::Store(request, document) => {
                 self.store(cx, request, document, self.holders(&lookup));
             }
-            // Without a single reply, the node cannot claim that the document does not exist.
+            // No other node replied, so this node cannot conclude that the document does not exist. Tell the client to
+            // try another node.
             LookupPurpose::Find(request, _) if others == 0 && is_cut_off => {
                 cx.redirect(request, None);
             }
@@ -221,7 +225,8 @@ impl Kademlia {
         if let LookupPurpose::Find(request, _) = lookup.purpose {
             cx.reply(request, Reply::Found(document));
         }
-        // Cache the document on the closest node that lacked it, to shorten later lookups along the same path.
+        // Cache the document on the closest queried node that did not have it, so that later lookups along the same
+        // path finish sooner.
         let mut without = lookup.answered().filter(|candidate| candidate.contact.node != from);
         if !self.config.cache.is_zero()
             && let Some(closest) = without.next().filter(|closest| closest.contact != self.me)

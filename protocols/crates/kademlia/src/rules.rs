@@ -10,16 +10,16 @@ use super::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
 use super::table::BucketEntry;
 use super::{Contact, Cx, Document, DocumentCopy, Id, Kademlia, Message};
 
-/// Returns the distance between two identifiers, which is their XOR. A longer common prefix then means a smaller
-/// distance, which matches the routing table's one bucket per prefix length. Subtraction would be wrong, because
-/// numerically close identifiers may have no common prefix.
+/// Returns the XOR distance between two IDs. With this metric, IDs that share a longer prefix are closer. The routing
+/// table relies on this, because it has one bucket per prefix length. Using the numeric difference would be wrong,
+/// because two IDs can be numerically close without sharing any prefix.
 pub(super) fn distance(one: Id, other: Id, flaw: Option<Flaw>) -> u64 {
     let distance = one.distance(other);
     if flaw == Some(Flaw::SubtractsIds) { one.0.abs_diff(other.0) } else { distance }
 }
 
-/// Moves a contact that was just seen to the end of its bucket, so that the first contact is the most likely to be
-/// down.
+/// Moves a contact that was just seen to the end of its bucket. This keeps the least recently seen contact, which is
+/// the most likely to be down, at the front.
 pub(super) fn move_to_end(
     contacts: &mut Vec<BucketEntry>,
     at: usize,
@@ -34,8 +34,8 @@ pub(super) fn move_to_end(
     }
 }
 
-/// Returns the index of a contact to evict from a full bucket. Only unresponsive contacts qualify, because nodes with a
-/// long uptime are the most likely to stay up.
+/// Returns the index of a contact that may be evicted from a full bucket. A responsive contact is never evicted to make
+/// room for a new contact, because nodes that have been up longer are more likely to stay up.
 pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Option<usize> {
     let silent = contacts.iter().position(|entry| entry.silent);
     if flaw == Some(Flaw::ReplacesTheOldest) { Some(0) } else { silent }
@@ -43,8 +43,8 @@ pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Optio
 
 /// Rules for lookups.
 impl Kademlia {
-    /// Looks up this node's own identifier. That announces it to the closest nodes, which is where others will search
-    /// for it.
+    /// Looks up this node's own ID. As a side effect, the nodes closest to that ID learn about this node, so later
+    /// lookups for the ID can find it.
     #[track_caller]
     pub(super) fn look_up_self(&mut self, cx: &mut Cx) {
         if self.flaw != Some(Flaw::JoinsHalfway) {
@@ -56,15 +56,17 @@ impl Kademlia {
         }
     }
 
-    /// Returns whether a contact counts towards the `k` closest nodes that a lookup waits for. Unresponsive nodes do
-    /// not count. Neither does the local node, because it must still ask peers whether they know of closer nodes.
+    /// Returns whether a contact counts as one of the `k` closest nodes whose replies a lookup waits for. Unresponsive
+    /// nodes do not count. The local node does not count either, because even if it is the closest known node, it must
+    /// still ask its peers for closer nodes.
     pub(super) fn counts_towards_k(&self, candidate: &LookupCandidate) -> bool {
         let is_up =
             candidate.progress != QueryState::Silent || self.flaw == Some(Flaw::CountsTheSilent);
         is_up && candidate.contact != self.me
     }
 
-    /// A lookup ends only when all the closest nodes have replied, because any of them may know a closer one.
+    /// Returns whether a lookup is finished. It must wait until all the closest known nodes have replied, because any
+    /// of them may know of a node that is closer still.
     pub(super) fn is_finished(&self, lookup: &Lookup, have_answered: bool) -> bool {
         have_answered || self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
     }
@@ -78,7 +80,8 @@ impl Kademlia {
 
 /// Rules for storing and serving documents.
 impl Kademlia {
-    /// Returns the nodes that should store a document: those closest to its key, because lookups end there.
+    /// Returns the nodes that should store a document. These are the nodes closest to the document's key, because they
+    /// are the nodes that a lookup for the key will find.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
         let mut closest: Vec<&LookupCandidate> = lookup.answered().collect();
         if self.flaw == Some(Flaw::StoresAtTheFirst) {
@@ -100,8 +103,8 @@ impl Kademlia {
         self.copies.keys().min_by_key(distance).copied()
     }
 
-    /// Sends a newly discovered node the documents for which it is among the closest nodes, because lookups for them
-    /// will now end there.
+    /// Handles the discovery of a new node. If it is among the closest nodes to a document's key, sends it that
+    /// document, because lookups for the key will now reach the new node.
     #[track_caller]
     pub(super) fn on_new_contact(&mut self, cx: &mut Cx, newcomer: Contact) {
         if self.flaw != Some(Flaw::IgnoresNewcomers) {
@@ -109,8 +112,8 @@ impl Kademlia {
         }
     }
 
-    /// Returns whether a replica is due for republishing. Without that, a document would be lost once its original
-    /// holders had failed.
+    /// Returns whether it is time to republish a stored document. Without periodic republishing, a document would be
+    /// lost once all the nodes that originally stored it had failed.
     pub(super) fn needs_republishing(&self, stored: Time, now: Time) -> bool {
         let is_due = now.since(stored) >= self.config.republish;
         is_due && self.flaw != Some(Flaw::NeverRepublishes)

@@ -1,4 +1,5 @@
-//! Wraps a `replicated_log` broker, so that it holds a replica only while the metadata assigns it one.
+//! Wraps a broker from `replicated_log`, so that it stores the partition only while the cluster metadata lists it as a
+//! replica.
 
 use sim_core::context::EffectAdapter;
 use sim_core::protocol::RecoveredEntry;
@@ -22,7 +23,8 @@ pub struct Broker {
     pub(super) log: ReplicatedLog,
 }
 
-/// Translates the embedded log's effects into the broker's, given the broker's current metadata.
+/// Converts the effects of the embedded `ReplicatedLog` into effects of the enclosing broker. Holds a reference to the
+/// broker's current metadata.
 struct LogAdapter<'a>(&'a PartitionState);
 
 impl EffectAdapter<ReplicatedLog> for LogAdapter<'_> {
@@ -36,7 +38,8 @@ impl EffectAdapter<ReplicatedLog> for LogAdapter<'_> {
         Timer::Broker(timer)
     }
 
-    /// Stores the leader and the replica assignment in one record, so that they survive a crash together.
+    /// Converts a disk record. The leader and the replica assignment are stored in a single record, so that a crash
+    /// cannot preserve one and lose the other.
     fn record(&mut self, record: DiskRecord) -> Record {
         match record {
             DiskRecord::LeaderAndIsr(_) => Record::Partition(self.0.clone()),
@@ -104,8 +107,8 @@ impl Broker {
         self.run(cx, |log, cx| log.on_message(cx, CONTROLLER, message));
         match (was_replica, self.is_replica()) {
             (true, false) => cx.reached("replica_deleted"),
-            // This broker has just become a replica, so start fetching explicitly. The embedded log would start by
-            // itself only if the leader epoch had changed.
+            // This broker has just become a replica, so make it start fetching from the leader. The embedded log only
+            // does so automatically when the leader epoch changes, and here it has not changed.
             (false, true) if epoch == self.partition.state.epoch => {
                 self.run(cx, |log, cx| log.on_timer(cx, sim_replicated_log::Timer::Fetch));
             }
@@ -113,8 +116,8 @@ impl Broker {
         }
     }
 
-    /// Stores the metadata and returns the part that the embedded log needs. A broker that is not a replica deletes its
-    /// records and stops following the leader.
+    /// Stores new metadata, and returns the leader and in-sync replicas to pass to the embedded log. If this broker is
+    /// not listed as a replica, it deletes its records and stops following the leader.
     fn adopt(&mut self, partition: PartitionState) -> LeaderAndIsr {
         self.partition = partition;
         let state = self.partition.state.clone();
@@ -129,8 +132,8 @@ impl Broker {
         self.log.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(stored)]));
     }
 
-    /// Runs a handler of the embedded log. That log assumes a single controller, so its messages to the controller are
-    /// sent to all controllers instead.
+    /// Runs a handler of the embedded `ReplicatedLog`. That protocol assumes that there is only one controller, so any
+    /// message that it addresses to the controller is sent to all the controllers here.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<Kraft>,

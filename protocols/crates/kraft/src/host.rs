@@ -1,4 +1,4 @@
-//! Embeds Raft in the controllers.
+//! Implements `Host`, so that each controller can run an embedded Raft node.
 
 use sim_protocol_parts::embed::{self, GuestRecords, Host};
 use sim_protocol_parts::prelude::*;

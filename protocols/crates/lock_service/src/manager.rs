@@ -1,5 +1,5 @@
-//! Lock managers, which replicate the lock table with Raft. The leader also runs the timers for leases and for waiting
-//! requests.
+//! The lock managers, which replicate the lock table using Raft. The Raft leader is also responsible for expiring
+//! leases, and for timing out requests that are waiting for a lock.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
@@ -16,9 +16,9 @@ pub struct Manager {
     pub(super) raft: Raft<LockTable>,
     /// Whether this node was the leader after its previous step.
     was_leader: bool,
-    /// The applied index after the previous step.
+    /// The index of the last log entry that had been applied at the end of this node's previous step.
     last_applied: Index,
-    /// Each client's latest request that still awaits a reply (leader only).
+    /// The latest unanswered request from each client. Only used while this node is the leader.
     awaited: SortedMap<ClientId, RequestId>,
 }
 
@@ -98,7 +98,8 @@ impl Manager {
         self.after_raft_step(cx);
     }
 
-    /// Handles an expired lease. The expiry goes through the log, so that all managers release the same locks.
+    /// Handles the expiry of a client's lease. The expiry is replicated through the Raft log, so that all managers
+    /// release the same locks.
     pub(super) fn on_lease_timer(&mut self, cx: &mut Context<LockService>, client: ClientId) {
         if !self.raft.is_leader() {
             return;
@@ -107,7 +108,8 @@ impl Manager {
         if owner.is_none() && self.raft.log().last().index == self.raft.commit() {
             return;
         }
-        // Check again later, because an uncommitted request may still grant the client a lock that must also expire.
+        // Set the timer again. A request that is not yet committed may still grant this client a lock, and that lock
+        // will need to expire too.
         cx.set_timer(Timer::Lease(client), self.config.lease);
         if let Some(id) = owner {
             cx.reached("lease_over");
@@ -138,7 +140,8 @@ impl Manager {
         }
     }
 
-    /// Restarts all leases and timeouts, because a new leader does not know when each client was last active.
+    /// Restarts all lease and request timers when this node becomes leader. They start from the beginning, because a
+    /// new leader does not know when each client was last active.
     fn take_over(&mut self, cx: &mut Context<LockService>) {
         let mut owners: SortedMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();

@@ -8,7 +8,8 @@ use super::Mvcc;
 use super::versions::VersionLookup;
 use super::wire::{Commit, Reply, Request, Timestamp, Value};
 
-/// Returns the commits that the primary has logged since the previous call, and advances `known`.
+/// Returns the commits that the primary has logged since the previous call. `known` counts the commits seen so far, and
+/// is updated.
 fn new_commits<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
     let Some(Mvcc::Primary(primary)) = step.state else { return &[] };
     let log = primary.log();
@@ -82,7 +83,8 @@ impl Invariant<Mvcc> for FirstCommitterWins {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoFalseConflict {
     known: usize,
-    /// The last two writes to each key. Two are needed because one may belong to the refused transaction itself.
+    /// The last two writes to each key. The latest write may have been made by the rejected transaction itself, in
+    /// which case the write before it must be checked.
     last: SortedMap<Key, [Option<(Timestamp, RequestId)>; 2]>,
 }
 
@@ -116,7 +118,8 @@ impl Invariant<Mvcc> for NoFalseConflict {
 pub struct OpenSnapshotRetention {
     incarnation: u32,
     horizon: Timestamp,
-    /// For each client's open transaction, the request number of its `Begin`, its snapshot, and the time of the reply.
+    /// Each client's open transaction, as the request number of its `Begin`, its snapshot timestamp, and the time at
+    /// which the primary answered the `Begin`.
     open: SortedMap<ClientId, (u32, Timestamp, Time)>,
 }
 
@@ -140,7 +143,7 @@ impl Invariant<Mvcc> for OpenSnapshotRetention {
         if std::mem::replace(&mut self.horizon, horizon) == horizon {
             return Ok(());
         }
-        // Allow a margin of 1%, because the primary's clock may run that much too fast.
+        // Shorten the timeout by 1%, because the primary's clock may run up to 1% fast.
         let patience = Duration::from_nanos(primary.config.patience.as_nanos() / 100 * 99);
         for (client, (_, start, began)) in &self.open {
             if *start < horizon && step.time.since(*began) < patience {
@@ -154,7 +157,8 @@ impl Invariant<Mvcc> for OpenSnapshotRetention {
     }
 }
 
-/// Every reply must match the node's versions, or the outcome that the primary has recorded.
+/// Checks that each reply is consistent with the versions stored on the node, or with the transaction outcome that the
+/// primary recorded.
 impl ReplyOracle for Mvcc {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let versions = self.versions();
@@ -184,7 +188,8 @@ impl ReplyOracle for Mvcc {
 
 /// `collected`: eventually every version that no transaction needs is garbage collected.
 ///
-/// From some point on, no node holds unneeded versions or tombstones, or delays a read that it could answer.
+/// More precisely, there must be a time after which no node stores unneeded versions or tombstones, and no node delays
+/// a read that it could answer.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualGarbageCollection {
     waiting: BlockedNodeTracker<()>,

@@ -34,7 +34,7 @@ impl Subject for MultiVersionStore {
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// Returns 1, because the primary can serve every request without any replica.
+    /// Returns 1, because the primary can serve every request even if all the other replicas are down.
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }

@@ -1,22 +1,25 @@
-//! The proposer: begins ballots until it knows the chosen value (Paxos Made Simple §2.2).
+//! The proposer role. A proposer keeps starting new ballots until it learns which value was chosen (Paxos Made Simple
+//! §2.2).
 
 use sim_protocol_parts::prelude::*;
 
 use super::rules::{count, matches_ballot, may_be_chosen};
 use super::{Ballot, Message, Paxos, Proposal, Record, Timer, Value};
 
-/// A ballot that a proposer has begun.
+/// The proposer's state for its current ballot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct BallotAttempt {
     pub(super) ballot: Ballot,
-    /// The acceptors that have promised. Promises after a majority are ignored.
+    /// The acceptors that have sent a promise for this ballot. Once a majority has done so, further promises are
+    /// ignored.
     pub(super) promises: NodeSet,
-    /// The highest-ballot proposal that those acceptors reported as accepted.
+    /// Of the accepted proposals reported in the promises so far, the proposal with the highest ballot.
     pub(super) highest: Option<Proposal>,
 }
 
 impl Paxos {
-    /// Proposes the value of a client, or replies at once if a value is chosen.
+    /// Handles a client's request to propose `value`. If a value has already been chosen, replies with that value
+    /// immediately.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, value: Value) {
         if let Some(chosen) = self.chosen {
             return cx.reply(id, chosen);
@@ -44,7 +47,8 @@ impl Paxos {
         self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
-    /// Counts a promise, and records the accepted proposal that it reports.
+    /// Handles an acceptor's promise. Counts it towards the majority, and takes note of any proposal that the acceptor
+    /// has already accepted.
     pub(super) fn on_promise(
         &mut self,
         cx: &mut Context<Self>,
@@ -82,7 +86,8 @@ impl Paxos {
         }
     }
 
-    /// Phase 2a: proposes the only value that may already be chosen, or its own if there is none.
+    /// Runs phase 2a. If the promises reported any accepted proposals, proposes the value with the highest ballot,
+    /// because that value may already have been chosen. Otherwise, proposes a client's value.
     fn propose(&mut self, cx: &mut Context<Self>) {
         let Some(&BallotAttempt { ballot, highest, .. }) = self.attempt.as_ref() else { return };
         let own = self.waiting.first().map(|&(_, value)| value);
@@ -102,7 +107,8 @@ impl Paxos {
         self.multicast(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
-    /// Backs off, because an acceptor has promised a higher ballot and the current one may fail.
+    /// Handles a rejection from an acceptor that has promised a higher ballot. The current ballot may now fail, so the
+    /// proposer backs off before trying again.
     pub(super) fn on_refused(&mut self, cx: &mut Context<Self>, promised: Ballot) {
         if self.attempt.as_ref().is_none_or(|attempt| promised <= attempt.ballot)
             || self.preempted_by >= Some(promised)
@@ -123,7 +129,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
-    /// Returns node 0 after a client has asked it to propose 7. It has started its first ballot and promised it.
+    /// Returns node 0 after a client has asked it to propose the value 7. The node has started its first ballot, and
+    /// has promised that ballot in its role as an acceptor.
     fn proposing(flaw: Option<Flaw>) -> TestNode<Paxos> {
         let mut node = node(flaw);
         node.deliver_request(1, Request(Value(7)));

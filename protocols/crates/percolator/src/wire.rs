@@ -24,10 +24,10 @@ pub enum Request {
     Prewrite {
         /// The transaction's start timestamp.
         start: Timestamp,
-        /// The keys, with their new lists.
+        /// The keys to lock, each with the new value (a list) that the transaction will write.
         lock: Lock,
     },
-    /// Requests a commit timestamp from the oracle, once all locks are held.
+    /// Requests a commit timestamp from the timestamp oracle. The client sends this once it holds all of its locks.
     #[debug("End({start:?})")]
     End {
         /// The transaction's start timestamp.
@@ -55,7 +55,7 @@ pub enum Reply {
     /// The oracle has issued this start timestamp.
     #[debug("Start({_0:?})")]
     Start(Timestamp),
-    /// The requested lists.
+    /// The reply to a successful `Read`, containing the list stored under each requested key.
     #[debug("Found({found:?} at {at:?})")]
     Found {
         /// The snapshot's timestamp.
@@ -63,13 +63,13 @@ pub enum Reply {
         /// The value of each requested key.
         found: ReadResults,
     },
-    /// A requested version is no longer kept.
+    /// The read failed because a version that it needs has been garbage collected.
     #[debug("Forgotten({at:?})")]
     Forgotten {
         /// The snapshot's timestamp.
         at: Timestamp,
     },
-    /// The keys on this node are locked.
+    /// The prewrite succeeded. This node has locked those of the transaction's keys that it stores.
     #[debug("Prewritten({start:?})")]
     Prewritten {
         /// The transaction's start timestamp.
@@ -117,7 +117,7 @@ pub enum TransactionOutcome {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Asks the node that stores a transaction's primary key for the outcome.
+    /// Asks whether a transaction committed or aborted. Sent to the node that stores the transaction's primary key.
     #[debug("Inquire({start:?})")]
     Inquire {
         /// The transaction's start timestamp.
@@ -136,7 +136,7 @@ pub enum Message {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The locks of the transaction with this start timestamp have timed out.
+    /// Fires when a transaction has held its locks for too long. The transaction is identified by its start timestamp.
     Doubt(Timestamp),
 }
 
@@ -150,7 +150,7 @@ pub enum Record {
     Locked {
         /// The transaction's start timestamp.
         start: Timestamp,
-        /// The keys, with their new lists.
+        /// The locked keys, each with the new value (a list) that the transaction will write.
         lock: Lock,
     },
     /// The outcome of a transaction.

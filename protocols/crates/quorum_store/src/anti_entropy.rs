@@ -1,4 +1,5 @@
-//! Anti-entropy: replicas that could not be reached receive the writes later (Demers et al. 1987).
+//! Anti-entropy. Replicas periodically exchange their data, so a replica that missed a write while it was unreachable
+//! eventually receives it (Demers et al. 1987).
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,8 +7,8 @@ use super::QuorumStore;
 use super::wire::{Message, Record, Timer, VersionedValue};
 
 impl QuorumStore {
-    /// Sends all local copies to a random peer. A store with more than a few keys would first compare hashes to find
-    /// the differences (DeCandia et al. 2007, §4.7).
+    /// Sends this node's copy of every key to a random peer. This is only practical with few keys. A larger store would
+    /// first compare hashes to find out which keys differ (DeCandia et al. 2007, §4.7).
     pub(super) fn send_copies(&self, cx: &mut Context<Self>) {
         let another = cx.sample(1);
         cx.multicast(another, Message::Copies(Rc::new(self.copies.clone())));

@@ -20,8 +20,9 @@ impl<M: Machine> DurableProtocol for Raft<M> {
         state.part("index of the configuration", &since);
     }
 
-    /// A leader need not wait for its own disk (dissertation §10.2.1), so entries must be durable only before they are
-    /// acknowledged.
+    /// Allows any message except an `Appended` acknowledgement to be sent before new log entries are synced. This is
+    /// safe because a leader may replicate entries while it is still writing them to its own disk (dissertation
+    /// §10.2.1).
     fn may_overtake(effect: &Effect<Self>, record: &Record<M>) -> bool {
         let is_acknowledgement =
             matches!(effect, Effect::Send { message: Message::Appended { .. }, .. });
@@ -34,7 +35,8 @@ impl<M: Machine> DurableProtocol for Raft<M> {
 }
 
 impl<M: Machine> QuorumProtocol for Raft<M> {
-    /// The term and the number of the read confirmation round within it. Elections use round 0.
+    /// Identifies a round of requests and replies as `(term, round number)`. Round 0 is the election, and later rounds
+    /// confirm leadership for reads.
     type Round = (Term, u64);
 
     fn exchange(message: &Message<M>) -> Option<RoundMessageKind<Self::Round>> {
@@ -58,8 +60,8 @@ impl<M: Machine> QuorumProtocol for Raft<M> {
                 Some(ReplyTally::new((self.term, 0), votes.len()))
             }
             (Role::Leader(_), Message::Confirmed { .. }) => {
-                // Track each member separately. Only a reply to a round later than the last one that it confirmed may
-                // change its confirmed round.
+                // Confirmations are tracked separately for each member. A reply only counts if it is for a later round
+                // than any that this member has already confirmed.
                 Some(ReplyTally::new((self.term, self.reads.confirmed_by(from) + 1), 0))
             }
             _ => None,
@@ -70,7 +72,7 @@ impl<M: Machine> QuorumProtocol for Raft<M> {
 impl<M: Machine> RequiredTimers for Raft<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if !self.is_leader() {
-            // A non-voter needs no timer, because it waits for a leader to promote it.
+            // Only voters need an election timer. A non-voting member just waits for a leader to promote it.
             if self.members.has_voter(self.me) {
                 needs(Timer::Election);
             }

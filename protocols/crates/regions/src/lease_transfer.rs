@@ -1,4 +1,4 @@
-//! Lease transfer, either after the leaseholder fails or on request.
+//! Transfers a shard's lease to another node, either on request or because the leaseholder has failed.
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,23 +9,24 @@ use super::{
 };
 
 impl Server {
-    /// Returns how many nodes get to claim the shard before this one. The order rotates with each epoch.
+    /// Returns this node's position in the order in which nodes try to claim the shard's lease, where 0 is first. The
+    /// order rotates with each epoch.
     pub(super) fn rank(&self, shard: ShardId) -> u64 {
         let (replica, nodes) = (&self.replicas[&shard], u64::from(self.nodes));
         let next = replica.promised.max(replica.highest_epoch).0 + 1;
         (u64::from(self.me.0) + nodes - next % nodes) % nodes
     }
 
-    /// Schedules this node's next attempt to claim the lease. It waits for one lease period, plus a fraction of another
-    /// that depends on its rank, so that nodes do not all claim at once.
+    /// Schedules this node's next attempt to claim the lease. The delay is between one and two lease periods, depending
+    /// on the node's `rank`, so that the nodes do not all try at once.
     pub(super) fn wait_for_turn(&mut self, cx: &Cx, shard: ShardId) {
         let lease = self.config.lease.as_nanos();
         let after = lease + lease / u64::from(self.nodes) * self.rank(shard);
         self.replica(shard).next_claim_at = cx.now().saturating_add(Duration::from_nanos(after));
     }
 
-    /// Claims the shard if its lease has expired and it is this node's turn. A leaseholder whose own lease has expired
-    /// does so only if it knows of a later epoch.
+    /// Claims the shard's lease if it has expired and it is this node's turn to try. If this node held the expired
+    /// lease itself, it only makes a new claim if it has seen a later epoch.
     pub(super) fn claim_in_turn(&mut self, cx: &mut Cx, shard: ShardId) {
         let (now, clock, has_lease) = (cx.now(), self.clock(cx), self.has_lease(shard, cx.now()));
         let replica = self.replica(shard);
@@ -44,7 +45,8 @@ impl Server {
         }
     }
 
-    /// Claims the shard in an epoch that is unique to this node and higher than any it has seen.
+    /// Asks the other replicas to make this node the shard's leaseholder. The claim uses a new epoch that no other node
+    /// can choose, and that is higher than any epoch this node has seen.
     pub(super) fn claim(
         &mut self,
         cx: &mut Cx,
@@ -57,7 +59,8 @@ impl Server {
         let committed = replica.rows.version.length;
         let claim = LeaseClaim { epoch, given_up, asked, committed };
         (replica.lease, replica.leaseholder_state, replica.leaseholder) = (cx.now(), None, None);
-        // Replicas that promise this epoch would reject it a second time, so the next claim must use a later one.
+        // Remember this epoch, so that the next claim uses a higher epoch. A replica that has already promised this
+        // epoch would reject a second claim for it.
         replica.highest_epoch = epoch;
         replica.claim = Some((claim, SortedMap::new()));
         for to in self.others(shard) {
@@ -67,7 +70,8 @@ impl Server {
         self.take_over(cx, shard);
     }
 
-    /// Handles another node's claim by promising to reject older epochs, unless a lease is still in force.
+    /// Handles another node's attempt to claim the lease. Unless an existing lease is still valid, this replica
+    /// promises to reject all epochs older than the claimed epoch.
     pub(super) fn on_claim(
         &mut self,
         cx: &mut Cx,
@@ -143,8 +147,8 @@ impl Server {
         self.advance_commit(cx, shard);
     }
 
-    /// Gives up the lease, so that `to` can claim the shard without waiting for it to expire. Does nothing if `to` is
-    /// unresponsive.
+    /// Gives up the shard's lease, so that the node `to` can claim it immediately instead of waiting for it to expire.
+    /// Does nothing if `to` is unresponsive.
     pub(super) fn hand_over(
         &mut self,
         cx: &mut Cx,

@@ -1,4 +1,4 @@
-//! A map keyed by edit ID, which exploits the fact that each node numbers its edits consecutively.
+//! A map keyed by edit ID. Each node numbers its edits consecutively, so the entries can be stored compactly in arrays.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,7 +6,8 @@ use super::EditId;
 
 const PAGE_SIZE: usize = 32;
 
-/// A map that stores consecutive IDs together in pages. Empty pages are freed, so memory use shrinks with the text.
+/// A map that stores the entries for consecutive edit IDs together in fixed-size pages. A page is freed when it becomes
+/// empty, so the map uses less memory as the text gets shorter.
 #[derive(Clone, Hash, Debug)]
 pub(super) struct EditMap<T> {
     pages: SortedMap<u64, Box<[Option<T>; PAGE_SIZE]>>,

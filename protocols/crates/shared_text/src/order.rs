@@ -1,12 +1,13 @@
-//! The sequence of letters, stored as a counted B-tree so that any position can be found in logarithmic time. Each leaf
-//! caches its part of the visible text, which makes assembling the whole text fast.
+//! The sequence of characters in the text. It is stored in a B-tree that tracks the size of each subtree, so any
+//! position can be found in logarithmic time. Each leaf caches its part of the visible text, so the full text can be
+//! assembled quickly.
 
 use super::wire::ChildSide;
 
 /// The maximum number of entries in a B-tree node.
 const MAX_ENTRIES: usize = 32;
 
-/// Letters in reading order, each identified by a number that the caller chooses.
+/// The characters of a text, in document order. Each character is identified by a numeric ID that the caller assigns.
 #[derive(Clone, Debug)]
 pub(super) struct LetterSequence {
     nodes: Vec<BTreeNode>,
@@ -21,10 +22,10 @@ pub(super) struct LetterSequence {
 struct BTreeNode {
     parent: Option<u32>,
     is_leaf: bool,
-    /// Letters if this is a leaf, or child nodes otherwise.
+    /// In a leaf, the IDs of its characters. In an internal node, the indexes of its children.
     entries: Vec<u32>,
     below: LetterCount,
-    /// The visible letters of a leaf.
+    /// In a leaf, a cached string of its visible characters.
     text: String,
 }
 
@@ -52,7 +53,7 @@ impl LetterSequence {
         Self { nodes: vec![leaf], root: 0, unused: Vec::new(), locations: vec![position] }
     }
 
-    /// The number of letters, and how many of them are visible.
+    /// Returns the total number of letters and the number of visible letters.
     pub(super) fn size(&self) -> (usize, usize) {
         let LetterCount { letters, visible } = self.nodes[self.root as usize].below;
         (letters as usize, visible as usize)
@@ -66,7 +67,8 @@ impl LetterSequence {
         self.locations.get(letter as usize).and_then(|position| position.leaf)
     }
 
-    /// Inserts a visible letter on the given side of the letter `beside`.
+    /// Inserts `character` with the ID `letter`. It is placed immediately before or after the letter `beside`,
+    /// depending on `side`.
     pub(super) fn insert(&mut self, letter: u32, character: char, side: ChildSide, beside: u32) {
         let leaf = self.leaf(beside).expect("the neighbour is in the sequence");
         let entries = &mut self.nodes[leaf as usize].entries;
@@ -109,7 +111,8 @@ impl LetterSequence {
             self.unused.push(node);
             (node, entry) = (parent, node);
         }
-        // Collapse roots with a single child, so that the tree gets shallower as it shrinks.
+        // While the root has only one child, make that child the root. This reduces the tree's height as the text
+        // shrinks.
         while let BTreeNode { is_leaf: false, entries, .. } = &self.nodes[self.root as usize]
             && let &[only] = entries.as_slice()
         {
@@ -293,7 +296,7 @@ mod tests {
         let mut list = vec![(0, false)];
         let mut letters = 1;
         let read = |letter| char::from_u32(u32::from('a') + letter % 100).expect("a letter");
-        // The sequence grows to a thousand letters and shrinks to a handful, twice.
+        // Grow the sequence to about a thousand letters and shrink it back to a few, and then repeat this once more.
         for step in 0..8_000 {
             let at =
                 usize::try_from(draw.below(list.len() as u64)).expect("the index fits in usize");

@@ -1,4 +1,5 @@
-//! Replication, which delivers every edit to all nodes and applies it after its dependencies.
+//! Replicates edits. Every edit is delivered to all nodes, and a node only applies an edit after the edits that it
+//! depends on.
 
 use sim_protocol_parts::prelude::*;
 
@@ -36,7 +37,8 @@ impl<C: NodeConfig> SharedText<C> {
     /// Sends this node's version vector to peers, which reply with any missing edits.
     fn report(&self, cx: &mut Context<Self>, to: NodeSet) {
         if self.settings().collect_tombstones {
-            // Peers discard tombstones based on this report, so the reported edits must survive a crash.
+            // Flush before sending the version vector. Peers use it to decide which tombstones to discard, so the edits
+            // that it covers must not be lost in a crash.
             cx.flush();
         }
         cx.multicast(to, Message::Known(self.known.as_slice().into()));
@@ -59,8 +61,9 @@ impl<C: NodeConfig> SharedText<C> {
             self.edits.iter().rev().filter(lacks).take(missing).copied().collect();
         edits.reverse();
         if edits.is_empty() {
-            // If this node is the one that is behind, ask the peer in return. Edits then spread by both push and pull,
-            // reaching all nodes in a logarithmic number of rounds.
+            // If the peer has edits that this node lacks, request them by replying with this node's version vector.
+            // This makes the exchange push-pull gossip, which spreads an edit to all nodes in a logarithmic number of
+            // rounds.
             if self.known.iter().zip(known).any(|(has, other)| has < other) {
                 self.report(cx, NodeSet::from_iter([from]));
             }
@@ -79,12 +82,14 @@ impl<C: NodeConfig> SharedText<C> {
                     new.push(*edit);
                 }
                 ApplyOutcome::Known => cx.reached("heard_again"),
-                // Anti-entropy will deliver this edit again, together with its dependencies.
+                // Drop the edit, because its dependencies are missing. Anti-entropy will deliver it again, together
+                // with those dependencies.
                 ApplyOutcome::TooEarly => cx.reached("heard_too_early"),
             }
         }
         if !new.is_empty() {
-            // No flush is needed: the author has these edits on disk, so anti-entropy redelivers them after a crash.
+            // No flush is needed. The nodes that made these edits have them on disk, so if this copy is lost in a
+            // crash, anti-entropy will deliver them again.
             cx.write(Record { edits: new.into(), asked: None });
         }
     }
@@ -116,7 +121,7 @@ impl<C: NodeConfig> SharedText<C> {
         ApplyOutcome::New
     }
 
-    /// Whether every letter that an edit refers to is known.
+    /// Returns whether this node has received every character that `edit` refers to.
     pub(super) fn knows_letters_of(&self, edit: &Edit) -> bool {
         let knows = |letter: EditId| letter.number <= self.known[letter.by.index()];
         match edit.change {
@@ -203,7 +208,8 @@ mod tests {
         };
         nodes[0].deliver_message(1, Message::Known([4, 0, 0].into()));
         assert_eq!(tombstones(&mut nodes), 1, "the third node has not reported");
-        // The third node made an edit before reporting, possibly next to the erased letter.
+        // The third node's version vector shows an edit that node 0 has not received. That edit might refer to the
+        // deleted character, so the tombstone must be kept.
         nodes[0].deliver_message(2, Message::Known([4, 0, 1].into()));
         assert_eq!(tombstones(&mut nodes), 1, "an edit of the third node is missing");
         let d = Message::Edits(nodes[2].edits[4..].into());

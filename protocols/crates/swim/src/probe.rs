@@ -1,18 +1,19 @@
-//! The failure detector. It pings one peer per period, first directly and then, if necessary, through other members
-//! (§3.1).
+//! The failure detector. In each period, a member pings one peer directly. If the peer does not reply, the member asks
+//! other members to ping it (SWIM paper, §3.1).
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Payload, Timer};
 use super::{Swim, TargetSelection};
 
-/// The current probe, and the position in the round-robin cycle.
+/// Tracks the probe in progress, and how far this member has got in pinging all its peers in round-robin order.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct ProbeState {
     number: u32,
-    /// The member that was pinged, until it answers.
+    /// The member that was pinged and has not replied yet, if any.
     awaited: Option<NodeId>,
-    /// The number of peers left in this cycle. `position` is the index of the last target, and advances by `stride`.
+    /// The number of peers still to be pinged in the current round-robin cycle. `position` is the index of the last
+    /// peer pinged, and is advanced by `stride` to select the next peer.
     left: u32,
     position: u32,
     stride: u32,
@@ -102,7 +103,7 @@ impl Swim {
                 u32::try_from(cx.choose(u64::from(others))).expect("the group size fits in a u32")
             };
             self.probe.position = draw();
-            // A stride that is coprime to the number of peers visits each of them exactly once.
+            // Choose a stride that is coprime to the number of peers, so that a cycle visits each peer exactly once.
             let is_coprime = |stride: &u32| gcd(*stride, others) == 1;
             self.probe.stride =
                 (draw() + 1..).find(is_coprime).expect("some number is coprime to `others`");

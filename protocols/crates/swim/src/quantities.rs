@@ -1,4 +1,4 @@
-//! The quantities of a failure detector that a sweep can measure.
+//! Failure detector metrics, such as detection time, that can be measured over many runs.
 
 use sim_core::fault::FaultKind;
 use sim_protocol_parts::prelude::*;
@@ -43,7 +43,8 @@ fn suspicion_times(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Tim
     run.processes().map(move |other| other.views().get(&member).and_then(|view| view.doubted))
 }
 
-/// Counts whole periods from the first period boundary after each crash. All members start their periods together.
+/// Returns the time taken to detect each crash, as a whole number of protocol periods. The time is measured from the
+/// start of the first period after the crash. Periods start at the same time on all members.
 fn detection_times(run: &Run) -> Vec<Duration> {
     let Some(period) = run.processes().next().map(|member| member.config.period.as_nanos().max(1))
     else {

@@ -41,12 +41,12 @@ impl Subject for TableCommitsSubject {
     }];
     const NUMBERS: &'static [&'static str] = &["files"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Clocks must keep running, because a query engine derives unique file names from its clock.
+        // Never stop clocks, because a query engine uses the current time to generate unique file names.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(PermanentFailures::OneAfter(2))
-        // Use a retention period so long that no injected fault can delay a commit for half of it, as the protocol
-        // assumes.
+        // The protocol assumes that a commit takes less than half the retention period. Make the period long enough
+        // that no injected fault can break this assumption.
         .configured(&[("retention", "24s")])
         .varies(&[("clean", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

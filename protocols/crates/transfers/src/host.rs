@@ -1,4 +1,4 @@
-//! Embeds one Raft group per shard.
+//! Implements `Host`, so that a node can run an embedded Raft instance for each shard.
 
 use sim_protocol_parts::embed::{GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
@@ -31,7 +31,8 @@ impl Host<Raft<Ledger>> for BankNode {
         Record(shard(guest), ShardWrite::Record(record))
     }
 
-    /// The shards share a disk, so one shard's checkpoint must not erase the other shards' records.
+    /// Writes a shard's checkpoint as an ordinary record. A real checkpoint would replace the whole disk, erasing the
+    /// records of the other shards on this node.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Ledger>>) -> Effect<Self> {
         Effect::Write { record: Record(shard(guest), ShardWrite::Checkpoint(records.into())) }
     }

@@ -17,8 +17,8 @@ pub struct Entry {
     pub operation: Operation<Command>,
 }
 
-/// The space reserved for each entry. Using a whole sector means that durable sectors are never rewritten, and that a
-/// torn write damages only one entry.
+/// The number of bytes reserved for each log entry. Each entry gets a whole disk sector, so appending never rewrites a
+/// sector that is already durable, and a torn write can only damage one entry.
 pub(super) const BLOCK: usize = SECTOR;
 
 impl Entry {
@@ -102,7 +102,7 @@ pub(super) enum VerificationMode {
     Skipped,
 }
 
-/// The size in bytes of the length and the checksum.
+/// The size in bytes of a record's header, which holds its length and checksum.
 const HEADER: usize = 8;
 
 fn encode(words: &[u64]) -> Vec<u8> {
@@ -118,8 +118,8 @@ fn encode(words: &[u64]) -> Vec<u8> {
     bytes
 }
 
-/// Returns the payload of a record. If the checksum is not verified, missing trailing bytes read as zeros, as on a
-/// disk.
+/// Returns the payload of a record. If checksum verification is disabled, a truncated payload is padded with zeros,
+/// just as unwritten disk space reads as zeros.
 fn decode(bytes: &[u8], check: VerificationMode) -> Option<Cow<'_, [u8]>> {
     let (header, payload) = bytes.split_first_chunk::<HEADER>()?;
     let [length, checksum] = [0, 4]

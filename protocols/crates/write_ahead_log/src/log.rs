@@ -13,7 +13,7 @@ pub(super) fn segment(first: u64) -> String {
     format!("log.{first}")
 }
 
-/// The offset of an entry in the segment that begins with entry `first`.
+/// Returns the byte offset of entry `lsn` within the segment whose first entry is `first`.
 pub(super) fn offset(first: u64, lsn: u64) -> usize {
     usize::try_from(lsn - first).expect("the offset fits in usize") * BLOCK
 }
@@ -45,7 +45,7 @@ impl WriteAheadLog {
         self.sync_entry(cx, lsn);
     }
 
-    /// Writes an entry at its offset in its segment.
+    /// Writes an entry to the appropriate segment file, at the offset given by its sequence number.
     pub(super) fn write(&self, cx: &mut Context<Self>, entry: &Entry) {
         let first = self.segment_of(entry.lsn);
         let (file, at) = (segment(first), offset(first, entry.lsn));

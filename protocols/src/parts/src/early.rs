@@ -6,13 +6,13 @@
 //!
 //! | invariant | the protocol implements | it finds |
 //! |---|---|---|
-//! | [`StateDurability`] | [`DurableProtocol`] | a missing write or sync, and a recovery that forgets something |
-//! | [`NoStaleQuorumReplies`] | [`QuorumProtocol`] | a reply that is counted for a later request |
-//! | [`NoMissingTimers`] | [`RequiredTimers`] | a wait that no timer will end |
+//! | [`StateDurability`] | [`DurableProtocol`] | a missing write or sync, or state that is not restored after a restart |
+//! | [`NoStaleQuorumReplies`] | [`QuorumProtocol`] | a stale reply that is counted towards the quorum for a later request |
+//! | [`NoMissingTimers`] | [`RequiredTimers`] | a node that is waiting for something without a timeout |
 //!
-//! To use one, add it to the protocol's `Subject::PROPERTIES`, as in `Property::invariant::<StateDurability<MyNode>>()`.
-//! These invariants run in scenarios that list them by name or set `swarm: all`. They are not included in
-//! `always: all`.
+//! To use one of these invariants, add it to the protocol's `Subject::PROPERTIES`, as in
+//! `Property::invariant::<StateDurability<MyNode>>()`. It is then checked in any scenario that lists it by name or sets
+//! `swarm: all`. Setting `always: all` does not enable it.
 
 mod durability;
 mod quorums;

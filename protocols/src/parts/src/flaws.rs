@@ -1,10 +1,11 @@
-//! Helpers for declaring and implementing flaws.
+//! Helpers for declaring and implementing flaws, which are deliberate bugs that a scenario can enable.
 
 use sim_core::subject::Flaw;
 
 use crate::prelude::*;
 
-/// Simulates counting a duplicate message twice, by crediting it to a node that has not replied.
+/// Simulates a bug in which a duplicate reply is counted twice. A set cannot contain the sender twice, so this instead
+/// adds a node that has not replied yet.
 pub fn count_silent(counted: &mut NodeSet, all: impl IntoIterator<Item = NodeId>) {
     if let Some(silent) = all.into_iter().find(|node| !counted.contains(*node)) {
         counted.insert(silent);
@@ -15,9 +16,10 @@ pub fn count_silent(counted: &mut NodeSet, all: impl IntoIterator<Item = NodeId>
 /// `released_flaws! { crate::flaw::Flaw: WaitsForAll, … }`. That enum was published in an earlier release and users may
 /// match it exhaustively, so it cannot gain variants.
 ///
-/// The path refers to the protocol's complete enum of flaws, which must start with the listed variants. Flaws that were
-/// added later are listed in the generated `MUTANTS`, and are enabled through the `Cluster` instead of the `Config`.
-/// The generated `flaw_of` looks in both places.
+/// The first argument is the path to the enum of all the protocol's flaws, which must begin with the listed variants.
+/// The macro puts the names of the remaining, newer flaws in a `MUTANTS` constant. These flaws are enabled through the
+/// `Cluster` instead of the `Config`. The macro also generates a `flaw_of` function, which returns a node's flaw
+/// regardless of how it was enabled.
 #[macro_export]
 macro_rules! released_flaws {
     ($all:path: $($(#[$attribute:meta])* $flaw:ident),+ $(,)?) => {
@@ -47,7 +49,8 @@ macro_rules! released_flaws {
         pub(super) const MUTANTS: &[&str] =
             &$crate::flaws::names::<{ <$all>::TABLE.len() - RELEASED }>(<$all>::TABLE);
 
-        /// Returns a node's flaw. One set on the cluster takes precedence over one in the config.
+        /// Returns the flaw that is enabled on a node. A flaw set through the `Cluster` (`mutant`) takes precedence
+        /// over a flaw set in the `Config` (`configured`).
         pub(super) fn flaw_of(mutant: Option<&str>, configured: Option<Flaw>) -> Option<$all> {
             mutant.map_or(configured.map(Into::into), <$all>::named)
         }

@@ -13,8 +13,8 @@ use super::{
     RecordedHistory,
 };
 
-/// An event's timestamp and sequence number. Without sequence numbers, invocations sort first, so that operations with
-/// equal timestamps count as concurrent.
+/// The sort key of an event, as `(timestamp, sequence number)`. If the file has no sequence numbers, an invocation
+/// sorts before a return with the same timestamp, so the two operations count as concurrent.
 type EventTime = (u64, u64);
 
 /// The parser state, with the operations read so far.
@@ -25,7 +25,8 @@ struct JsonLinesParser {
     metadata: ExportMetadata,
     moments: Vec<[Option<EventTime>; 2]>,
     processes: Vec<Symbol>,
-    /// For each process: its index, and the end time and line number of its last operation.
+    /// Maps each process name to the process's index, the time at which its last operation ended, and that operation's
+    /// line number.
     known: BTreeMap<Symbol, (u32, Option<EventTime>, u64)>,
 }
 

@@ -1,7 +1,9 @@
-//! Reads and checks recorded histories: which operations clients invoked, and what each one returned.
+//! Reads and checks recorded histories. A history lists the operations that clients invoked, and the result of each
+//! operation.
 //!
-//! `sim check` is the command line interface to this library. Files can hold millions of operations, so they are
-//! streamed, and this is a separate crate so that it can be optimised in every build. The modules are:
+//! `sim check` is the command-line interface to this library. History files can contain millions of operations, so they
+//! are parsed as a stream. For the same reason, this is a separate crate that can be compiled with optimisations even
+//! in debug builds. The modules are:
 //!
 //! - `notation`, `stream`: parse EDN and JSON values, with their positions.
 //! - `unsupported`: recognises files that are commonly mistaken for a history.
@@ -10,13 +12,13 @@
 //!   event.
 //! - `pairing`, `order`: match invocations with completions, and put them in order.
 //! - `model`: the supported data types. `calls` decodes operations for all of them.
-//! - `objects`, `specification`: the built-in and the user-defined sequential specifications. `linearizability` checks
-//!   against them, and `minimise` builds counterexamples for locks and queues.
+//! - `objects`, `specification`: the built-in and user-defined sequential specifications. `linearizability` checks a
+//!   history against a specification, and `minimise` builds counterexamples for locks and queues.
 //! - `accesses`, `transactions`: convert operations for the transaction checker. `initial` infers initial values.
 //! - `workloads`: converts operations for the Jepsen and Maelstrom workload checkers.
 //! - `verdict`: the result and its evidence. `explain_operations` and `explain_transactions` write the explanations.
 //! - `checking`: implements `sim check`, and reports the assumptions that it makes about an incomplete file.
-//! - `exported`: reads the metadata that says how to check a history from `sim replay --export`.
+//! - `exported`: reads the metadata that `sim replay --export` adds to a history to specify how it should be checked.
 //!
 //! ```
 //! use sim_histories::{CheckRequest, Verdict};
@@ -144,13 +146,14 @@ pub struct RecordedHistory {
     format: Format,
     /// Whether the history records which operations were concurrent.
     has_times: bool,
-    /// Whether the events are on separate lines. If not, messages refer to them by index.
+    /// Whether each event is on its own line in the file. If not, reports identify events by index instead of by line
+    /// number.
     has_lines: bool,
     /// Whether the file contains events from the nemesis, Jepsen's fault injector.
     has_faults: bool,
     /// Whether an operation failed with Maelstrom's error for a key that does not exist.
     has_missing_keys: bool,
-    /// Whether values are `jepsen.independent` (key, value) tuples.
+    /// Whether each value is wrapped in a `[key value]` tuple, as in tests that use `jepsen.independent`.
     has_tuples: bool,
     symbols: SymbolTable,
     /// The process names used in the file.
@@ -159,7 +162,7 @@ pub struct RecordedHistory {
     calls: Vec<Call>,
     /// The reads and writes of all transactions. Each transaction refers to a range of this vector.
     accesses: Vec<Access>,
-    /// The formatted request and reply of each call that is marked as mismatched.
+    /// For each call whose reply does not match its request, the text of the request and of the reply.
     mismatches: Vec<[String; 2]>,
     metadata: ExportMetadata,
 }
@@ -197,9 +200,10 @@ impl fmt::Debug for RecordedHistory {
 pub(crate) struct Call {
     /// The index of the calling process.
     pub(crate) process: u32,
-    /// The line numbers (or event indexes) of the invocation and the completion. A missing completion is 0.
+    /// The line numbers (or event indexes) of the invocation and the completion. The second number is 0 if the call
+    /// never completed.
     pub(crate) lines: [u64; 2],
-    /// The positions of the invocation and the completion in the order of all events.
+    /// The position of the invocation in the ordered sequence of all events. `ended` is the position of the completion.
     pub(crate) invoked: u64,
     pub(crate) ended: Option<u64>,
     pub(crate) outcome: Outcome,
@@ -223,17 +227,18 @@ pub(crate) enum CallAnnotation {
     None,
     /// A final read, made at the end of the test.
     Final,
-    /// The client lost or gained log partitions during the operation.
+    /// Log partitions were assigned to or revoked from the client during the operation.
     Rebalanced,
-    /// The reply has a different key or different accesses than the request. Holds an index into `mismatches`.
+    /// The reply's key, or its list of reads and writes, does not match the request. Holds an index into
+    /// `RecordedHistory::mismatches`.
     Mismatched(u32),
 }
 
-/// The content of a call: either a single function or a transaction.
+/// What a call does. It is either a single operation on one object, or a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum CallBody {
     One {
-        /// The function's name without its colon, such as `read`.
+        /// The name of the function without the leading colon of an EDN keyword, such as `read` for `:read`.
         function: Symbol,
         /// The object's key, if the file gives it in a separate field.
         key: Option<Symbol>,
@@ -327,7 +332,8 @@ impl HistoryError {
 ///
 /// # Errors
 ///
-/// If the file cannot be read or is not a valid history. The error gives the location where possible.
+/// Returns an error if the file cannot be read or is not a valid history. Where possible, the error includes the
+/// position of the problem in the file.
 pub fn read(
     mut source: impl Read,
     format: Option<Format>,
@@ -396,7 +402,7 @@ fn recognised(beginning: &[u8]) -> Option<Format> {
     }
 }
 
-/// Skips leading blank lines and `;` comments. Returns the whole text if it contains nothing else.
+/// Skips leading blank lines and `;` comments. If `text` consists only of such lines, returns it unchanged.
 fn skip_comments(text: &[u8]) -> &[u8] {
     let is_note = |line: &[u8]| matches!(line.trim_ascii_start(), [] | [b';', ..]);
     let mut from = 0;

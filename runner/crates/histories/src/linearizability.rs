@@ -12,8 +12,8 @@ use super::symbols::Symbol;
 use super::verdict::{Explanation, ShouldContinue, Verdict};
 use super::{Call, HistoryError, RecordedHistory, minimise};
 
-/// Checks a history, exploring at most `budget` search states. On return, `initial` holds the values that the verdict
-/// assumes.
+/// Checks whether a history is linearizable, exploring at most `budget` search states. Updates `initial` to the initial
+/// values that were assumed in reaching the verdict.
 pub(crate) fn check(
     recorded: &RecordedHistory,
     model: Model,
@@ -35,7 +35,7 @@ pub(crate) fn check(
                 CheckerVerdict::Unknown { .. } => return Ok(Verdict::Exhausted),
                 CheckerVerdict::Violated(found) => found,
             };
-        // The history may still pass with different initial values.
+        // Before reporting a violation, check whether the history passes with different initial values.
         if !try_other_initial_values(recorded, model, initial, budget, should_continue)? {
             let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
             let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.key.name());
@@ -60,7 +60,8 @@ fn explanation(
     }
 }
 
-/// Returns all invalid reads, plus one violation for each other object that is not linearizable.
+/// Returns every invalid read in the history. Also returns one violation for each object that has no invalid reads but
+/// is still not linearizable.
 pub(crate) fn anomalies(
     recorded: &RecordedHistory,
     model: Model,
@@ -98,7 +99,8 @@ pub(crate) fn anomalies(
     Ok(all)
 }
 
-/// Tries the candidate initial values for each register that fails. Returns `true` if that fixed any of them.
+/// Rechecks each non-linearizable register with its other possible initial values. Returns `true` if this made at least
+/// one register linearizable.
 fn try_other_initial_values(
     recorded: &RecordedHistory,
     model: Model,

@@ -29,7 +29,7 @@ pub(super) struct Event {
 #[derive(Clone, Copy)]
 pub(super) struct ProcessName {
     pub(super) symbol: Symbol,
-    /// Whether the name is a number, which Jepsen uses only for clients.
+    /// Whether the name is a number. In Jepsen, only client processes have numeric names.
     pub(super) is_number: bool,
 }
 
@@ -167,7 +167,8 @@ impl HistoryBuilder {
                 }
                 Ok(())
             }
-            // Fault injectors have non-numeric names, and log `info` events without an invocation.
+            // Ignore this event, because it comes from a fault injector such as Jepsen's nemesis. Fault injectors have
+            // non-numeric names, and log `info` events that have no invocation.
             (EventKind::Returned(Outcome::Unknown), None) if !is_number => Ok(()),
             (EventKind::Returned(_), None) if self.has_invocations => {
                 let what = format!(
@@ -176,7 +177,7 @@ impl HistoryBuilder {
                 );
                 Err((what, CUT_OFF.into()))
             }
-            // Some tools log only completions.
+            // Some tools do not log invocations at all, so build the operation from its completion alone.
             (EventKind::Returned(outcome), None) => {
                 let moment = self.order.add(index, time);
                 self.first_unmatched_completion =
@@ -219,8 +220,8 @@ impl HistoryBuilder {
         u32::try_from(self.processes.len() - 1).expect("fewer than 2^32 processes")
     }
 
-    /// Assigns a process to an event that has none. Each invocation gets a new process, and each completion goes to the
-    /// oldest pending operation that matches it.
+    /// Chooses a process for an event that does not name one. An invocation is assigned to a new process. A completion
+    /// is assigned to the process with the oldest matching pending operation.
     fn unnamed(&mut self, event: &Event) -> u32 {
         if event.kind == EventKind::Invoked {
             self.unnamed.push(self.calls.len());
@@ -262,8 +263,9 @@ impl HistoryBuilder {
         })
     }
 
-    /// Removes the calls of fault injectors. These come from a process with a non-numeric name and no definite
-    /// outcomes, and use a function that no client or model uses.
+    /// Removes the calls that were made by fault injectors rather than clients. A call is removed if its process has a
+    /// non-numeric name, none of that process's operations has a definite outcome, and no client or model uses the
+    /// call's function.
     fn remove_fault_injectors(&mut self) {
         let is_client = |process: u32| {
             let ProcessState { is_number, is_answered, .. } = self.processes[process as usize];
@@ -296,17 +298,18 @@ impl HistoryBuilder {
     }
 }
 
-/// Detects whether values are `jepsen.independent` (key, value) tuples.
+/// Detects whether the history wraps each value in a `[key value]` tuple, as tests that use `jepsen.independent` do.
 #[derive(Default)]
 struct TupleDetector {
-    /// Whether a function without an argument was invoked, and whether any such invocation had a key.
+    /// Whether the history invokes a function that takes no argument, such as `read`. `has_key` records whether any
+    /// such invocation included a key.
     has_nullary_call: bool,
     has_key: bool,
 }
 
 impl TupleDetector {
-    /// Records whether an invocation of a function that takes no argument has a value such as `[:x nil]`, which must be
-    /// a tuple with the key `:x`.
+    /// Looks for evidence of tuples in an invocation. If a function that takes no argument is invoked with a value such
+    /// as `[:x nil]`, that value can only be a tuple with the key `:x`.
     fn observe(&mut self, symbols: &SymbolTable, invoked: CallBody) {
         if let CallBody::One { function, key: None, argument, .. } = invoked
             && NULLARY_FUNCTIONS.contains(&symbols.written(function))
@@ -317,8 +320,8 @@ impl TupleDetector {
         }
     }
 
-    /// Decides whether the history uses tuples. If every invoked function takes an argument, all values must be pairs,
-    /// with a cas written as `[:x [1 2]]`.
+    /// Returns whether the history wraps its values in `[key value]` tuples. If the history only invokes functions that
+    /// take an argument, this is true only if every value is a pair, and every `cas` has the nested form `[:x [1 2]]`.
     fn are_used(&self, symbols: &SymbolTable, calls: &[Call]) -> bool {
         let pair = |value| symbols.items(value).filter(|items| items.len() == 2);
         let is_tuple = |call: &Call| match call.body {
@@ -364,7 +367,8 @@ const NULLARY_FUNCTIONS: [&str; 7] =
 
 const CUT_OFF: &str = "add the missing invocation before this line";
 
-/// Merges an invocation with its completion. If their functions differ, returns both as the error.
+/// Merges an invocation and its completion into one operation. If they name different functions, returns an error
+/// containing both names.
 fn merge_completion(
     invoked: CallBody,
     returned: CallBody,
@@ -393,8 +397,8 @@ fn merge_completion(
                 accesses.truncate(start as usize);
                 return Ok(invoked);
             }
-            // The completion has the values that were read. It usually has the same length, so overwrite the
-            // invocation's accesses in place.
+            // Keep the completion's accesses, because they include the values that were read. There are usually as many
+            // as in the invocation, in which case they can overwrite the invocation's accesses in place.
             if to - from == end - start {
                 accesses.copy_within(start as usize..end as usize, from as usize);
                 accesses.truncate(start as usize);
@@ -402,7 +406,7 @@ fn merge_completion(
             }
             Ok(returned)
         }
-        // A failed transaction may return without its accesses.
+        // The completion of a failed transaction may not list its accesses, so use the invocation's.
         (CallBody::Transaction { .. }, CallBody::One { .. }) if outcome != Outcome::Ok => {
             Ok(invoked)
         }
@@ -415,8 +419,8 @@ fn merge_completion(
     }
 }
 
-/// Formats the request and the reply if their keys or accesses differ. Pairing keeps only one of the two, so they
-/// cannot be compared later.
+/// If a request and its reply have different keys or accesses, returns a description of each. This must be checked
+/// during pairing, because the merged operation does not keep both versions.
 fn mismatch(
     symbols: &SymbolTable,
     accesses: &[Access],
@@ -432,7 +436,8 @@ fn mismatch(
         (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             let [request, reply] =
                 [from..to, start..end].map(|it| &accesses[it.start as usize..it.end as usize]);
-            // An invocation may omit values that the client only chooses later.
+            // Allow a value to be missing from the invocation, because some clients only choose what to write after
+            // logging the invocation.
             let answers = |(one, other): (&Access, &Access)| {
                 let is_open = one.kind == AccessKind::Read || one.value == Symbol::NIL;
                 (one.kind, one.key) == (other.kind, other.key)

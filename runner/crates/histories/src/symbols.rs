@@ -1,4 +1,5 @@
-//! Interns values as integers, so that two values are equal exactly when their symbols are.
+//! Interns the values in a history as integer IDs called symbols. Two values have the same symbol if and only if they
+//! are equal.
 
 use std::borrow::Cow;
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
@@ -10,7 +11,8 @@ use std::rc::Rc;
 use super::HistoryError;
 use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree};
 
-/// An interned value. Integers below 2^31 represent themselves, and all other values are indexes into a table.
+/// An interned value. A non-negative integer below 2^31 is stored directly. Any other value is stored in the symbol
+/// table, and the symbol holds its index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Symbol(u32);
 
@@ -44,8 +46,8 @@ impl Symbol {
     }
 }
 
-/// Prints small integers directly, and other values as placeholders that [`SymbolTable::expand`] expands. Checkers
-/// print values without access to the symbol table.
+/// Prints small integers directly. Checkers have no access to the symbol table when they format a value, so any other
+/// value is printed as a placeholder, which [`SymbolTable::expand`] later replaces with the real text.
 impl fmt::Debug for Symbol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
@@ -55,14 +57,16 @@ impl fmt::Debug for Symbol {
     }
 }
 
-/// Delimits a placeholder. This character does not occur in printed values.
+/// The character that marks the start and end of a symbol placeholder in `Debug` output. It never occurs in a printed
+/// value.
 const MARK: char = '\u{1}';
 
 /// The value of a symbol.
 enum InternedValue {
     /// A scalar, as written in the file.
     Word(Rc<str>),
-    /// A collection: `LIST`, `SET` or `MAP`, followed by the items. A set's items are sorted.
+    /// A collection. The first element is a tag (`LIST`, `SET` or `MAP`), and the remaining elements are the items. The
+    /// items of a set are sorted.
     Items(Rc<[Symbol]>),
 }
 
@@ -70,8 +74,8 @@ const LIST: Symbol = Symbol(0);
 const SET: Symbol = Symbol(1);
 const MAP: Symbol = Symbol(2);
 
-/// A hasher that is much faster than the standard one for short keys. It is also randomly seeded, so a crafted file
-/// cannot rely on collisions.
+/// A hasher that is much faster than the standard library's hasher for short keys. It is randomly seeded, so an input
+/// file cannot be crafted to cause collisions.
 #[derive(Clone)]
 pub(super) struct FastHasher(u64);
 
@@ -110,7 +114,7 @@ impl Hasher for FastHasher {
         self.write_u64(value.into());
     }
 
-    /// A folded multiply, which mixes the high and low halves of the product.
+    /// Mixes `value` into the hash with a folded multiply, which XORs the high and low halves of a 128-bit product.
     fn write_u64(&mut self, value: u64) {
         let product = u128::from(self.0 ^ value) * 0x9E37_79B9_7F4A_7C15;
         self.0 = (product as u64 ^ (product >> 64) as u64).wrapping_add(0x2545_F491_4F6C_DD1D);
@@ -166,7 +170,7 @@ impl SymbolTable {
         Symbol::number(number).unwrap_or_else(|| self.word(&number.to_string()))
     }
 
-    /// Interns a node of a parsed form.
+    /// Interns the value at index `node` in the syntax tree `form`.
     pub(super) fn of(&mut self, form: &SyntaxTree, node: usize, text: &[u8]) -> Symbol {
         let written = || String::from_utf8_lossy(&text[form.span(node)]);
         let kind = match form.kind(node) {
@@ -268,7 +272,7 @@ impl SymbolTable {
         }
     }
 
-    /// The items of a list or a set.
+    /// Returns the items of a list or set, or `None` for any other value.
     pub(crate) fn items(&self, symbol: Symbol) -> Option<&[Symbol]> {
         match self.value(symbol)? {
             InternedValue::Items(items) if items[0] != MAP => Some(&items[1..]),
@@ -276,7 +280,7 @@ impl SymbolTable {
         }
     }
 
-    /// The keys of a map, with their values.
+    /// Returns the key-value pairs of a map, or `None` for any other value.
     pub(crate) fn entries(&self, symbol: Symbol) -> Option<impl Iterator<Item = (Symbol, Symbol)>> {
         match self.value(symbol)? {
             InternedValue::Items(items) if items[0] == MAP => {
@@ -330,8 +334,8 @@ impl SymbolTable {
         }
     }
 
-    /// Like [`show`](Self::show), but shortens a long list or set, keeping only its last element and those for which
-    /// `matters` returns `true`.
+    /// Like [`show`](Self::show), but abbreviates a long list or set. Only the last element and the elements for which
+    /// `matters` returns `true` are shown.
     pub(crate) fn abridged(&self, symbol: Symbol, matters: &dyn Fn(Symbol) -> bool) -> String {
         let items = self.items(symbol).filter(|items| items.len() > FEW);
         let Some(items) = items else { return self.show(symbol) };
@@ -365,7 +369,7 @@ impl SymbolTable {
         format!("{first} … {last}")
     }
 
-    /// Replaces the placeholders in a checker's output with their values.
+    /// Replaces each symbol placeholder in a checker's output with the value that the symbol represents.
     pub(crate) fn expand(&self, text: &str) -> String {
         let mut spelt = String::with_capacity(text.len());
         for (position, part) in text.split(MARK).enumerate() {
@@ -396,7 +400,8 @@ fn plain(written: &str) -> Cow<'_, str> {
     plain.map_or(Cow::Borrowed(written), Cow::Owned)
 }
 
-/// Normalises a decimal number: 1.50 becomes 1.5, and 1e2 becomes 100.0. Returns `None` if an `f64` would lose digits.
+/// Normalises a decimal number, so that 1.50 becomes 1.5 and 1e2 becomes 100.0. Returns `None` if converting the number
+/// to `f64` could lose precision.
 fn decimal(written: &str) -> Option<String> {
     let digits = written.bytes().take_while(|byte| !b"eE".contains(byte));
     let is_kept = digits.filter(u8::is_ascii_digit).count() <= 15;

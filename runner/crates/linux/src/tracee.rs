@@ -1,4 +1,4 @@
-//! The real process in which a guest's instructions run.
+//! The tracee: a real host process, controlled through `ptrace`, that executes the guest program's machine code.
 //!
 //! A tracee starts as a copy of our own executable, stopped before its first instruction. We unmap everything except
 //! one page of code, which we use to inject system calls. Only the thread that created a tracee can control it, so the
@@ -45,7 +45,7 @@ const RESUME_FLAG: u64 = 0x1_0000;
 
 /// Why the guest's code has stopped.
 pub(crate) enum StopReason {
-    /// The guest entered a system call, which the kernel will not execute.
+    /// The guest is making a system call. It has been intercepted, so the host kernel will not execute it.
     Call,
     /// An instruction has faulted.
     Fault { signal: i32, code: i32, address: u64 },
@@ -81,8 +81,8 @@ impl Tracee {
         Ok(tracee)
     }
 
-    /// Forks the process. The copy becomes our own child and inherits the ptrace options, so it is also killed when we
-    /// exit.
+    /// Forks the traced process. The new process becomes a direct child of the simulator. It inherits the `ptrace`
+    /// options, so it too is killed when the simulator exits.
     pub(crate) fn fork(&self) -> Result<Self, Termination> {
         let flags = libc::CLONE_PARENT | libc::CLONE_PTRACE | libc::SIGCHLD;
         let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(|abort| {
@@ -120,8 +120,9 @@ impl Tracee {
         self.blank.rip = GUEST_END;
         self.inject(Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;
 
-        // Errors from these calls are ignored. Many processors cannot trap `cpuid`. Some kernels do not allow unmapping
-        // the vDSO, which is harmless because the guest never learns its address. `close_range` needs Linux 5.9.
+        // These calls are best-effort, so ignore their errors. Trapping `cpuid` fails on many processors. Unmapping the
+        // vDSO fails on some kernels, which is harmless because the guest never learns its address. `close_range` fails
+        // before Linux 5.9.
         for (call, arguments) in [
             (Sysno::arch_prctl, [ARCH_SET_CPUID, 0]),
             (Sysno::munmap, [SCRATCH + PAGE, USER_END - SCRATCH - PAGE]),
@@ -146,17 +147,19 @@ impl Tracee {
         self.blank
     }
 
-    /// Runs the guest's code from these registers until it stops, and updates them.
+    /// Loads `registers` into the process, and runs the guest's code until it makes a system call or faults. Then
+    /// stores the new register values back in `registers`.
     pub(crate) fn run(&self, registers: &mut Registers) -> Result<StopReason, Termination> {
-        // Mark the thread as not being in a system call. Otherwise, the kernel may interpret the value in `rax` as a
-        // request to restart one.
+        // Mark the thread as not being in a system call. Otherwise, the kernel could mistake the value in `rax` for an
+        // error code that tells it to restart an interrupted call.
         registers.orig_rax = u64::MAX;
         ptrace::setregs(self.pid, *registers).map_err(control_error)?;
         let stop = loop {
             ptrace::sysemu(self.pid, None).map_err(control_error)?;
             let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
             let info = ptrace::getsiginfo(self.pid).map_err(control_error)?;
-            // A signal that another process has sent is not part of the run, and is dropped.
+            // Only stop for faults caused by the guest's own instructions. Discard signals sent by other host
+            // processes, because they are not part of the simulation.
             if info.si_code > 0 && FAULTS.contains(&signal) {
                 let address = raw::fault_address(&info);
                 break StopReason::Fault { signal: signal as i32, code: info.si_code, address };
@@ -191,8 +194,8 @@ impl Tracee {
         }
     }
 
-    /// Maps a host file into the process. `access` holds the flags for `open`, and `arguments` holds the arguments for
-    /// `mmap`, whose descriptor is filled in here.
+    /// Maps a host file into the process. The file is opened with the flags in `access`. `mmap` is then called with
+    /// `arguments`, with the file descriptor argument set to the newly opened file.
     pub(crate) fn map_host_file(
         &self,
         path: &Path,
@@ -206,7 +209,7 @@ impl Tracee {
         result
     }
 
-    /// The floating-point and vector registers.
+    /// Reads the process's floating-point and vector registers.
     pub(crate) fn extended_state(&self) -> Result<Vec<u8>, Termination> {
         raw::extended_state(self.pid).map_err(control_error)
     }
@@ -246,7 +249,7 @@ impl Drop for Tracee {
     fn drop(&mut self) {
         if let Some(watchdog) = self.watchdog.take() {
             watchdog.stop();
-            // The process has not been reaped, so its PID cannot have been reused.
+            // It is safe to kill by PID here. The process has not been reaped yet, so its PID cannot have been reused.
             let _ = kill(self.pid, Signal::SIGKILL);
             while self.wait().is_ok() {}
         }
@@ -275,7 +278,8 @@ impl Tracee {
         complete(process_vm_writev(self.pid, &[IoSlice::new(bytes)], &remote), bytes.len())
     }
 
-    /// Writes a structure unless the pointer is null. Returns 0, the usual result of a successful call.
+    /// Writes a structure to `address` in the guest's memory, unless `address` is null. Returns `Ok(0)`, so that the
+    /// caller can use it as the result of a successful system call.
     pub(crate) fn put(&self, address: u64, value: StructBuilder) -> SyscallResult {
         if address != 0 {
             self.write(address, &value.0)?;
@@ -292,7 +296,8 @@ impl Tracee {
         Ok(std::array::from_fn(|index| field(&bytes, 8 * index, 8)))
     }
 
-    /// Reads a `timespec` or `timeval` as nanoseconds, or `None` from a null pointer.
+    /// Reads a `timespec` or `timeval` from the guest's memory, and converts it to nanoseconds. Returns `None` if
+    /// `address` is null.
     pub(crate) fn read_time(&self, address: u64, unit: u64) -> SyscallResult<Option<u64>> {
         if address == 0 {
             return Ok(None);

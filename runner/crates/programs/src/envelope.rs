@@ -1,4 +1,5 @@
-//! Message envelopes, validated as in Maelstrom's `net.clj`.
+//! The JSON envelope (`src`, `dest` and `body`) around each message. Envelopes are validated by the same rules as in
+//! Maelstrom's `net.clj`.
 
 use std::collections::BTreeMap;
 

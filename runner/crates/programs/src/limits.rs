@@ -1,8 +1,8 @@
 //! Limits on a WASI program's computation and memory. The I/O limits are in [`sim_os::ResourceLimit`].
 //!
-//! Limits count operations or bytes rather than real time, so a run exceeds them at the same point on every machine.
-//! The interpreter and the compiler differ only in how they count instructions and stack usage. All limits are listed
-//! in `docs/guides/programs.md`.
+//! The limits are measured in operations or bytes rather than real time, so a run exceeds a limit at the same point on
+//! every machine. The WebAssembly interpreter and compiler enforce the same limits, but count instructions and stack
+//! usage differently. All limits are listed in `docs/guides/programs.md`.
 
 use std::fmt;
 
@@ -18,7 +18,7 @@ pub(crate) enum WasmLimit {
     Calls,
     Yields,
 
-    // These limits apply to the current size, and are never reset.
+    // These limits apply to the amount currently in use, so blocking does not reset them.
     Memory,
     Stack,
 }
@@ -74,7 +74,7 @@ impl fmt::Display for WasmLimit {
 pub(crate) struct CallCounts([u64; WasmLimit::Yields as usize + 1]);
 
 impl CallCounts {
-    /// Counts one use of a resource whose limit is reset when the program waits.
+    /// Increments the counter for `limit`, and returns an error if the limit is now exceeded.
     pub(crate) const fn add(&mut self, limit: WasmLimit) -> Result<(), WasmLimit> {
         self.0[limit as usize] += 1;
         limit.check(self.0[limit as usize])
@@ -86,9 +86,11 @@ impl CallCounts {
 pub(crate) struct MemoryUsage(u64);
 
 impl MemoryUsage {
-    /// Accounts for growing a linear memory to `desired` bytes, and fails if that exceeds our limit. Returns
-    /// `Ok(false)` for growth beyond the module's declared maximum or the address space, which WebAssembly refuses
-    /// without terminating the program.
+    /// Records that a linear memory is growing to `desired` bytes. Returns an error if this exceeds the simulator's
+    /// memory limit.
+    ///
+    /// Returns `Ok(false)` if `desired` exceeds the module's declared maximum or the address space. In that case,
+    /// `memory.grow` fails but the program keeps running.
     pub(crate) fn grow_memory(
         &mut self,
         current: usize,

@@ -1,9 +1,10 @@
 //! Converts operations to the form in which Maelstrom records them, for `sim replay --export`.
 //!
-//! A program can reply with arbitrary JSON, which a [`Value`] cannot represent. The argument (`given`) and the result
-//! (`found`) are therefore stored as JSON text. They correspond to the `:value` that Maelstrom's clients record for the
-//! invocation and the completion. A malformed reply has no result. The function name `final-read` means a `read` that
-//! is marked `:final?`.
+//! A program can reply with arbitrary JSON, which a [`Value`] cannot represent. An operation's argument (`given`) and
+//! result (`found`) are therefore stored as JSON text. They correspond to the `:value` fields that Maelstrom records
+//! for the invocation and the completion respectively. If the reply is malformed, no result is stored.
+//!
+//! The function name `final-read` stands for a `read` that has Maelstrom's `:final?` flag.
 
 use serde_json::{Value as Json, json};
 use sim_core::RequestId;
@@ -28,7 +29,8 @@ pub(crate) fn reading(
     Some(GenericOperation { function, object: None, given, found, declined: false, accesses: None })
 }
 
-/// Returns the `:f` and `:value` of an invocation.
+/// Returns the function name (`:f`) and the argument (`:value`) that Maelstrom would record when this operation is
+/// invoked.
 fn invocation(operation: &Operation) -> Option<(&'static str, Json)> {
     let request = Json::from(operation);
     Some(match operation {
@@ -56,7 +58,7 @@ fn invocation(operation: &Operation) -> Option<(&'static str, Json)> {
     })
 }
 
-/// Returns the `:value` of a successful completion.
+/// Returns the `:value` field that Maelstrom would record when an operation completes successfully with `reply`.
 fn completion(function: &str, given: &Json, reply: &Json) -> Json {
     match function {
         "echo" => json!({ "type": "echo_ok", "echo": reply }),

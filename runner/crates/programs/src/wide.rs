@@ -1,11 +1,13 @@
 //! Parses and prints JSON without losing the precision of integers wider than 64 bits.
 //!
-//! `serde_json` rounds an integer beyond 64 bits to a float, so distinct identifiers would be equal. Its feature
-//! `arbitrary_precision` would change every other crate in the build, so such an integer is wrapped in an object instead.
+//! `serde_json` parses an integer that does not fit in 64 bits as a float, so distinct IDs could compare equal. Its
+//! `arbitrary_precision` feature avoids this, but would affect every other crate in the build. This module instead
+//! wraps each such *wide* integer in a JSON object that stores the digits as a string.
 
 use serde_json::Value;
 
-/// The only key of the object that represents a wide integer. The value is a string of digits.
+/// An integer that does not fit in 64 bits is represented as a JSON object with this single key. The key's value is a
+/// string containing the integer's digits.
 const KEY: &str = "$integer";
 
 /// Parses JSON without rounding any integer.
@@ -24,9 +26,11 @@ pub(crate) fn parse(text: &str) -> serde_json::Result<Value> {
     serde_json::from_str(&(wrapped + rest))
 }
 
-/// Serialises a value from [`parse`], restoring its wide integers.
+/// Serialises a value returned by [`parse`]. Integers wider than 64 bits are unwrapped and written as plain numbers
+/// again.
 pub(crate) fn print(value: &Value) -> String {
-    // Quotes inside a string are escaped, so this only matches the start of an object.
+    // Search the JSON text for the wrapper objects. This pattern cannot match inside a string, because its quotes would
+    // be escaped there.
     let (start, text) = (format!("{{\"{KEY}\":\""), value.to_string());
     let mut parts = text.split(&start);
     let mut printed = parts.next().unwrap_or_default().to_owned();
@@ -39,7 +43,7 @@ pub(crate) fn print(value: &Value) -> String {
     printed
 }
 
-/// The digits of a value, if it is a wide integer.
+/// If `value` wraps an integer wider than 64 bits, returns that integer's digits.
 pub(crate) fn digits(value: &Value) -> Option<&str> {
     let object = value.as_object().filter(|object| object.len() == 1)?;
     object.get(KEY)?.as_str().filter(|digits| is_wide(digits))

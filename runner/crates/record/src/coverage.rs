@@ -1,4 +1,5 @@
-//! Protocol coverage: which inputs each role handled, and which role transitions occurred. Recording it is optional.
+//! Optionally records how much of a protocol the runs exercised: which inputs nodes handled in each role, and which
+//! role changes occurred.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,8 +47,8 @@ impl Coverage {
         add(&mut self.turns, &other.turns);
     }
 
-    /// The roles, messages, timers and coverage points that no run exercised, by category. `reached` supplies the
-    /// counts for coverage points.
+    /// Returns the roles, messages, timers and coverage points that no run exercised, grouped by category. `reached`
+    /// gives the number of times that each coverage point was hit.
     #[must_use]
     pub fn never(
         &self,
@@ -115,7 +116,8 @@ impl Observer for CoverageRecorder {
                 self.coverage.handled.entry(began.clone()).or_default().times += 1;
                 self.under_way.insert(*seat, began);
             }
-            // A step that a crash interrupts never produces this event, so it is not counted as a role change.
+            // This event is only emitted for steps that complete, so a role change in a step that is interrupted by a
+            // crash is not counted.
             Event::Stepped { seat, process } => {
                 let Some((role, what)) = self.under_way.remove(seat) else { return };
                 if role != process.role {

@@ -25,7 +25,7 @@ pub struct Recording {
     pub trail: CompactEventLog,
 }
 
-/// Where a run diverges from the recorded one.
+/// The first point at which a replay differs from the recorded run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReplayDivergence {
     /// The 1-based number of the first event that differs.
@@ -46,10 +46,11 @@ pub struct ReplayResult {
     pub outcome: Outcome,
     /// The first divergence from the recording, if any.
     pub departure: Option<ReplayDivergence>,
-    /// The number of recorded decisions that differ from what this build's random number generator would have chosen.
+    /// The number of recorded decisions for which the current build of the simulator would have made a different random
+    /// choice.
     pub changed: u64,
-    /// Schedule entries, as key-value pairs, that would force those of the differing decisions that a scenario can
-    /// express.
+    /// Entries that can be added to a scenario's `schedule` to reproduce the decisions counted in `changed`. Each entry
+    /// is a list of key-value pairs. Decisions that a schedule cannot express are omitted.
     pub entries: Vec<Vec<(&'static str, String)>>,
 }
 
@@ -57,10 +58,11 @@ pub struct ReplayResult {
 pub use self::ReplayResult as Retraced;
 
 impl Recording {
-    /// Compares the events of a run with the recorded ones.
+    /// Compares the events of a replay with the recorded events, and returns the first difference, if any.
     ///
     /// # Errors
-    /// If the recording cannot be read.
+    ///
+    /// Returns an error if the recording cannot be read.
     pub(crate) fn departure(
         &self,
         now: &[EventLogEntry],
@@ -77,7 +79,8 @@ impl Recording {
 }
 
 impl ReplayDivergence {
-    /// The time of the earlier of the two events.
+    /// Returns the time at which the runs diverge. This is the time of the recorded event or of the replayed event,
+    /// whichever is earlier.
     #[doc(hidden)]
     pub fn time(&self) -> Time {
         let times = [&self.then, &self.now].into_iter().flatten().map(|event| event.time);

@@ -1,5 +1,5 @@
-//! Decides the verdict of a sweep: whether the scenario's expectations were met, and whether the runs exercised enough
-//! to justify a pass.
+//! Decides the verdict of a sweep, which is a run of one scenario with many seeds. To pass, the scenario's expectations
+//! must be met, and the runs must have exercised enough of the protocol for the result to be meaningful.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -21,9 +21,9 @@ pub enum SweepVerdict {
     Held,
     /// A seed violated a property that must hold.
     Failed,
-    /// An expected coverage point, violation or measurement did not occur.
+    /// The scenario expected a coverage point, violation or measured value that the runs did not produce.
     Unmet(Vec<String>),
-    /// There was no violation, but the evidence is insufficient for a pass.
+    /// No violation was found, but the runs did not test enough to count as a pass. Contains the reasons.
     Inconclusive(Vec<String>),
 }
 
@@ -48,7 +48,7 @@ impl Summary {
         }
     }
 
-    /// A checklist of everything that the scenario requests, with no results yet.
+    /// Returns a checklist of all the checks that the scenario asks for, with no results filled in.
     #[doc(hidden)]
     pub fn requested(&self) -> Checklist {
         let expect = &self.expectations;
@@ -133,7 +133,8 @@ impl Summary {
         }
     }
 
-    /// Describes each scheduled decision that was never applied, including its line number.
+    /// Returns a message for each entry in the scenario's `schedule` that was not applied in any run. The message
+    /// includes the entry's line number.
     pub fn idle(&self) -> impl Iterator<Item = String> + '_ {
         let decisions = self.expectations.schedule.iter().zip(&self.taken);
         let idle = decisions.filter(|(_, runs)| **runs == 0);
@@ -153,8 +154,8 @@ impl Summary {
         })
     }
 
-    /// If every run was inconclusive because the service made a call that cannot be simulated, returns that reason, so
-    /// that it is reported once instead of for every property.
+    /// If every run was inconclusive because the service made a call that cannot be simulated, returns a description of
+    /// that call. This lets the report mention it once, instead of once per property.
     fn unsimulated_call(&self) -> Option<String> {
         let undecided = self
             .undecided
@@ -183,7 +184,8 @@ impl Summary {
         }
     }
 
-    /// Explains why no run checked an expectation, or exempts the expectation if that is acceptable.
+    /// Returns the status of an expectation that was not checked in any run. This is `Exempt` if skipping the check is
+    /// acceptable, and otherwise `NotChecked` with the reason.
     fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
         CheckStatus::NotChecked(match row.tense {
@@ -223,8 +225,8 @@ impl Summary {
                 0 => format!("{property} was never checked, because no request was answered"),
                 _ => format!("{property} was never checked"),
             },
-            // Exempt the implicit check of the script, because an expected violation may end each run before the script
-            // finishes.
+            // This is the implicit check of the script's expected replies. Allow it to be skipped, because a violation
+            // that the scenario expects may end every run before the script finishes.
             ExpectationKind::Always if !self.expectations.always.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::CutShort);
             }
@@ -235,7 +237,8 @@ impl Summary {
         })
     }
 
-    /// Returns reasons why the runs did too little to count as a pass, for example that no request was answered.
+    /// Checks whether the runs exercised too little of the protocol to count as a pass, for example because no request
+    /// was answered. Returns a message for each such problem.
     fn nothing_exercised(&self) -> Vec<String> {
         let mut reasons = Vec::new();
         // If any run found a violation, the runs evidently exercised the protocol.

@@ -13,7 +13,7 @@ use super::{ScenarioErrors, Source, key_order, tree_of, yaml};
 /// A fault, request or decision that the user adds to a scenario interactively.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AddedEntry {
-    /// The key of the target list, which must be one of [`LISTS`].
+    /// The name of the scenario list to which the entry is added. Must be one of [`LISTS`].
     pub to: &'static str,
     /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
     pub entry: String,
@@ -23,12 +23,13 @@ pub struct AddedEntry {
 pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
 impl AddedEntry {
-    /// Creates an entry that overrides a decision.
+    /// Creates a `schedule` entry that overrides one of the simulator's random decisions.
     pub fn decision(entry: &ScheduleEntryFields) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
-    /// Creates an entry from user input. It takes effect just after `now`, unless it has its own time or trigger.
+    /// Creates an entry from text that the user typed. Unless the text specifies a time or a trigger, the entry takes
+    /// effect just after `now`.
     pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
         // Keep an invalid entry as it is. Its error is reported later, when it is added to the scenario.
@@ -70,12 +71,13 @@ impl fmt::Display for AddedEntry {
 impl Source {
     /// Returns the scenario with these entries appended to their lists.
     ///
-    /// A decision replaces any earlier one for the same message, timer or choice, and outages of a node are allowed to
-    /// overlap. The script's expected replies are removed, because the new entries may invalidate them. Comments are
-    /// not preserved.
+    /// A new `schedule` entry replaces any existing entry for the same message, timer or random choice. Faults that
+    /// take a node down are allowed to overlap. The expected replies in the script are removed, because the new entries
+    /// may change the replies. YAML comments are not preserved.
     ///
     /// # Errors
-    /// If an entry is not YAML.
+    ///
+    /// Returns an error if an entry is not valid YAML.
     ///
     /// # Panics
     /// If the text is not a valid scenario.
@@ -120,7 +122,8 @@ impl Source {
     }
 }
 
-/// Whether two schedule entries control the same decision, which is identified by their first key and value.
+/// Returns whether two schedule entries override the same decision. An entry's first key-value pair identifies the
+/// decision.
 fn decides_the_same(one: &Node, other: &Node) -> bool {
     match (one.entries().first(), other.entries().first()) {
         (Some((key, about)), Some((other_key, other_about))) => {

@@ -56,7 +56,7 @@ impl ScenarioDiagnostic {
         Self { suggestion: Some(suggestion.into()), ..self }
     }
 
-    /// The alternative ways to fix the error.
+    /// Returns the suggested edits. Each `EditSet` is an alternative way to fix the error.
     pub(super) fn changes(&self) -> &[EditSet] {
         self.suggestion.as_ref().map_or(&[], SuggestedFix::changes)
     }
@@ -82,7 +82,8 @@ impl ScenarioErrors {
     #[doc(hidden)]
     pub fn new(path: &str, text: &str, mut problems: Vec<ScenarioDiagnostic>) -> Self {
         problems.sort_by_key(|problem| problem.span.as_ref().map(|span| (span.start, span.end)));
-        // Settings that several nodes share are read once per node, so their errors repeat.
+        // Remove duplicate errors. A setting that several nodes share is parsed once per node, so a mistake in it would
+        // be reported several times.
         problems.dedup();
         Self { path: path.into(), text: text.into(), problems, overrides: Vec::new() }
     }
@@ -96,8 +97,8 @@ impl ScenarioErrors {
         Self { overrides: overrides.to_vec(), ..self }
     }
 
-    /// Describes the first malformed error, if any: one with an out-of-range position, an empty message or no suggested
-    /// fix.
+    /// Validates the diagnostics themselves. Returns a description of the first diagnostic that has an out-of-range
+    /// position, an empty message or no suggested fix.
     #[doc(hidden)]
     pub fn defect(&self) -> Option<String> {
         let is_inside = |span: &Range<usize>| self.text.get(span.clone()).is_some();

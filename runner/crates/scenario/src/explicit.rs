@@ -1,5 +1,6 @@
-//! Converts one run into a standalone scenario by writing out the faults and settings that its seed generated. The seed
-//! is kept, so all other random choices, and therefore the run, are unchanged.
+//! Converts one run into a standalone scenario that explicitly lists the faults and settings that were randomly
+//! generated for the run. The new scenario uses the same seed, so all other random choices stay the same and the run is
+//! reproduced exactly.
 
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{Chance, Delay};
@@ -18,7 +19,8 @@ use super::schedule_entry::{ScheduleEntryFields, step_name};
 use super::{swarm_all, yaml};
 use sim_text::names::Names;
 
-/// Rewrites a scenario with the faults and settings of one seed made explicit, and adds `decisions` to its schedule.
+/// Rewrites the scenario in `text` so that it explicitly lists the faults and settings that were randomly generated for
+/// one run. Also adds `decisions` to the scenario's schedule.
 ///
 /// # Panics
 /// If the text is not a valid scenario.
@@ -78,7 +80,7 @@ pub fn fault_entries(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node
     faults.iter().map(spell).collect()
 }
 
-/// The index of a top-level key in the conventional order.
+/// Returns the position of a top-level scenario key in `ORDER`, for sorting. Unknown keys sort last.
 pub fn key_order(key: &Node) -> usize {
     ORDER.iter().position(|known| key.text() == Some(known)).unwrap_or(ORDER.len())
 }
@@ -89,12 +91,14 @@ const ORDER: [&str; 18] = [
     "script", "faults", "schedule", "swarm", "explore", "run", "ties", "limits", "expect",
 ];
 
-/// Sets `regardless` on each outage, allowing it to hit a node that is already affected by another fault.
+/// Sets `regardless: true` on each fault that starts or ends an outage. This allows the fault to target a node that is
+/// already affected by another fault.
 pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
     for fault in faults {
         let mut kinds =
             fault.entries().iter().filter_map(|(key, _)| FaultDefinition::called(key.text()?));
-        // Faults with `when` can always overlap.
+        // A triggered fault (one with a `when` key) does not need `regardless`, because it is always allowed to overlap
+        // other faults.
         let is_set = fault.get("regardless").or_else(|| fault.get("when")).is_some();
         if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
             fault.set("regardless", Some(scalar("true")));
@@ -131,7 +135,8 @@ impl ScenarioBuilder<'_> {
         let written = self.written("nodes");
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
-            // A node with a `role` may have been reordered, so its ID can differ from its index in the list.
+            // Find the node's entry by name. Nodes that have a `role` may be reordered, so a node's ID is not always
+            // its index in the list.
             let is_match = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
             let node = written.get(index as usize).filter(is_match);
             let node = node.or_else(|| written.iter().find(is_match));
@@ -171,7 +176,8 @@ impl ScenarioBuilder<'_> {
         self.set("schedule", (!schedule.is_empty()).then(|| list(schedule)));
     }
 
-    /// Removes the expectations that apply to many runs together, such as coverage, which a single run may not meet.
+    /// Removes the expectations that are evaluated over many runs, such as coverage requirements. A single run cannot
+    /// be expected to meet them.
     fn expect(&mut self) {
         if let Some(Node { value: Value::Map(entries), .. }) = self.tree.get_mut("expect")
             && entries.iter().any(|(key, _)| !is_counted(key.text()))
@@ -191,8 +197,8 @@ impl ScenarioBuilder<'_> {
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
-    /// Gives each triggered fault an explicit `until` at the time when random faults stop. Once the `swarm` section is
-    /// removed, it could otherwise be triggered up to the end of the run.
+    /// Sets `until` on each triggered fault to the time at which random faults stop. Without this, removing the `swarm`
+    /// section would allow the fault to be triggered at any time until the end of the run.
     fn limit_triggers(&mut self) {
         let chaos = self.get("run").and_then(|run| run.get("chaos")).cloned();
         let Some(Node { value: Value::List(faults), .. }) = self.tree.get_mut("faults") else {
@@ -264,8 +270,8 @@ impl ScenarioBuilder<'_> {
         self.set("clients", Some(clients));
     }
 
-    /// Limits the liveness properties to the nodes that this seed requires to make progress. Removes them entirely if
-    /// the seed only checks safety.
+    /// Restricts the liveness properties to the nodes that are required to make progress in this run. If the run only
+    /// checks safety, removes the liveness properties entirely.
     fn core(&mut self) {
         let Some(mut expect) = self.get("expect").cloned() else { return };
         if self.world.safety_only {
@@ -278,8 +284,9 @@ impl ScenarioBuilder<'_> {
         self.set("expect", Some(expect));
     }
 
-    /// Extends the liveness time limits so that their deadlines stay the same. With a `swarm` section, they count from
-    /// the end of the random-fault phase. Without one, they count from the last fault, which may be earlier.
+    /// Increases the time limits of the liveness properties, so that removing the `swarm` section does not move their
+    /// deadlines. With a `swarm` section, a limit is measured from the end of the random-fault phase. Without it, the
+    /// limit is measured from the last fault, which may be earlier.
     fn deadlines(&mut self) {
         let more = self.world.calm_from().since(self.world.last_fault());
         let goals = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
@@ -303,7 +310,8 @@ impl ScenarioBuilder<'_> {
         map(entries)
     }
 
-    /// Returns a fault's main entry (its type and targets) and its additional entries.
+    /// Converts a fault to YAML map entries. Returns the entry that gives its type and targets, such as `crash: A`, and
+    /// the entries for its other options.
     fn kind(&self, kind: &FaultKind) -> (MapEntry, Vec<MapEntry>) {
         let targets = match kind.targets() {
             Targets::Sides(sides) => {
@@ -379,14 +387,14 @@ impl ScenarioBuilder<'_> {
     }
 }
 
-/// The faults that the seed generated, in order.
+/// Returns the randomly generated faults, in order. These are the faults that are in `world` but not in `base`.
 fn generated_faults<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
     let mut planned = base.faults.iter().peekable();
     let is_drawn = |fault: &&Fault| planned.next_if(|planned| planned == fault).is_none();
     world.faults.iter().filter(is_drawn).collect()
 }
 
-/// The nodes whose processes a fault stops.
+/// Returns the machines whose processes stop running because of `fault`.
 fn outages(fault: &Fault) -> &[MachineId] {
     if fault.kind.family().outage() == Some(AvailabilityChange::Begins) {
         fault.kind.seats()

@@ -1,4 +1,5 @@
-//! Deserializes an entry of `faults`, using the table of fault types to recognise keys and parse their operands.
+//! Deserializes one entry in a scenario's `faults` list. The table of fault definitions determines which keys name a
+//! fault type, and how their values are parsed.
 
 use std::fmt;
 use std::ops::Range;
@@ -15,7 +16,7 @@ use super::schema::{
 };
 use super::shape::keys_of;
 
-/// An unvalidated fault entry. A valid one has exactly one fault type.
+/// An entry in a scenario's `faults` list, before validation. To be valid, it must name exactly one fault type.
 pub(super) struct FaultSpec {
     /// The fault types in the entry, in source order.
     pub(super) kinds: Vec<FaultClause>,
@@ -29,8 +30,7 @@ pub(super) struct FaultClause {
     pub(super) value: OperandValue,
 }
 
-/// The parsed main value of a fault entry, such as the `A` in `crash: A`. There is one variant per
-/// [`FaultOperandKind`].
+/// The parsed operand of a fault, such as the `A` in `crash: A`. There is one variant for each [`FaultOperandKind`].
 pub(super) enum OperandValue {
     Sides(OptionalField<PartitionGroups>),
     Link(OptionalField<LinkEndpoints>),
@@ -66,7 +66,8 @@ impl<'de> Visitor<'de> for FaultVisitor {
     }
 }
 
-/// A map adapter that extracts the fault-type keys and passes all other keys through.
+/// A `MapAccess` wrapper that collects the entries whose key names a fault type, such as `crash`. All other entries are
+/// passed on to the caller.
 struct FaultTypeExtractor<A> {
     map: A,
     kinds: Vec<FaultClause>,

@@ -1,7 +1,7 @@
 //! Expands the `matrix` section into one scenario per combination of values.
 //!
-//! Each cell overrides values in the same way as `--set`, so it can be run and replayed separately, and its errors are
-//! reported like those of any other scenario.
+//! Each combination is called a cell. A cell's values are applied to the scenario just like `--set` overrides. The cell
+//! can therefore be run and replayed on its own, and its errors are reported in the same way as for any other scenario.
 
 use std::ops::Range;
 
@@ -36,7 +36,9 @@ impl Matrix {
     /// Reads a scenario's matrix, if it has one.
     ///
     /// # Errors
-    /// Returns all errors in the matrix's structure. Cell values are checked later.
+    ///
+    /// If the `matrix` section is malformed, returns all of its errors. The values in the cells are not validated until
+    /// later.
     pub fn of(source: &Source) -> Result<Option<Self>, ScenarioErrors> {
         // Leave syntax errors to the scenario parser, which reports them in more detail.
         let Ok(tree) = yaml::parse(&source.text) else { return Ok(None) };
@@ -48,8 +50,8 @@ impl Matrix {
         if problems.is_empty() { Ok(Some(matrix)) } else { Err(source.errors(problems)) }
     }
 
-    /// Returns the scenario for each cell. The matrix is removed from each, because parsing it once per cell would take
-    /// quadratic time.
+    /// Returns one scenario for each cell of the matrix. These scenarios omit the `matrix` section, because parsing it
+    /// again for every cell would take quadratic time.
     ///
     /// # Errors
     /// Fails if a value cannot be inserted at its path.
@@ -116,7 +118,8 @@ fn matrix(grid: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Matrix {
     matrix
 }
 
-/// The choices on an axis: either a list of values for one key, or named groups of overrides.
+/// Parses the alternatives for one axis of the matrix. An axis is either a list of values for a single setting, or a
+/// map from labels to groups of overrides.
 fn choices(axis: &str, values: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Vec<Cell> {
     let choices: Vec<Cell> = match &values.value {
         Value::List(values) => values.iter().map(|value| plain(axis, value)).collect(),

@@ -68,7 +68,8 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
     }
 }
 
-/// Formats the value so that it is also valid inside a flow collection. Returns `None` for a block collection.
+/// Formats a value so that it is also valid inside a YAML flow collection (`[...]` or `{...}`). Returns `None` if the
+/// value is a list or map in YAML's indented block style.
 fn in_brackets(value: &str, node: &Node) -> Option<String> {
     match &node.value {
         Value::Null => Some("~".into()),

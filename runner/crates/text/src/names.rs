@@ -23,7 +23,8 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
     name
 }
 
-/// The placeholders that stand for nodes in a triggered fault, each with its name in scenario syntax.
+/// Placeholder machine IDs, each with the word that a scenario uses for it. A triggered fault uses these to refer to
+/// nodes that are not known until its trigger fires.
 const PLACEHOLDERS: [(MachineId, &str); 4] = [
     (trap::IT, "it"),
     (trap::RECEIVER, "receiver"),
@@ -35,7 +36,8 @@ const PLACEHOLDERS: [(MachineId, &str); 4] = [
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Names {
     nodes: Vec<String>,
-    /// Nodes whose default name, such as `n1`, also appears in the scenario's request data.
+    /// The nodes whose ID, such as `n1`, also appears as a data value in the scenario's requests. These IDs are not
+    /// replaced with names in plain text.
     in_data: Vec<NodeId>,
 }
 
@@ -52,8 +54,8 @@ impl Names {
         Self { nodes, in_data: Vec::new() }
     }
 
-    /// Appends default names until there are at least `nodes`. A random cluster size can exceed the number of named
-    /// nodes.
+    /// Appends default names until at least `nodes` nodes have a name. This is needed when a randomly chosen cluster
+    /// size exceeds the number of nodes that the scenario names.
     #[must_use]
     pub fn continued(mut self, nodes: u32) -> Self {
         for index in u32::try_from(self.nodes.len()).unwrap_or(u32::MAX)..nodes {
@@ -82,7 +84,8 @@ impl Names {
         self.nodes.get(node.index()).cloned().unwrap_or_else(|| numbered(node.0))
     }
 
-    /// The name of a process. This is its node's name, followed by `'` for the second process of a Byzantine node.
+    /// Returns the name of a process, which is normally the name of its node. If a Byzantine node runs as two
+    /// processes, the second process has `'` appended, as in `A'`.
     #[must_use]
     pub fn seat(&self, seat: MachineId, world: &World) -> String {
         if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
@@ -107,15 +110,15 @@ impl Names {
         }
     }
 
-    /// The node with this name.
+    /// Returns the ID of the node with the given name, if there is one.
     #[must_use]
     pub fn find(&self, name: &str) -> Option<NodeId> {
         let position = self.nodes.iter().position(|known| known == name)?;
         u32::try_from(position).ok().map(NodeId)
     }
 
-    /// Formats protocol values using the scenario's node names. Only actual [`NodeId`] values are replaced, not text
-    /// that looks like one.
+    /// Formats `arguments`, printing each [`NodeId`] as the name that the scenario gives that node. Text that merely
+    /// looks like a node ID is left unchanged.
     #[must_use]
     pub fn format(&self, arguments: fmt::Arguments<'_>) -> String {
         self.resolve(TextWithNodeIds::new(arguments))
@@ -127,8 +130,8 @@ impl Names {
         text.with_names(|node| self.node(node))
     }
 
-    /// Records that any words in `text` that look like node IDs are really data, which [`rename`](Self::rename) must
-    /// not change.
+    /// Marks every word in `text` that looks like a node ID as a data value, so that [`rename`](Self::rename) leaves it
+    /// unchanged.
     #[must_use]
     pub fn with_data(mut self, text: &str) -> Self {
         self.in_data.extend(node_ids(text).map(|(_, node)| node));
@@ -140,8 +143,9 @@ impl Names {
     /// Replaces node IDs such as `n0` with the scenario's names, such as `A`, in a string that the protocol produced
     /// (for example, a violation message).
     ///
-    /// A string has no type information, so a word is left unchanged if it might be data: that is, if it is in double
-    /// quotes or appears in the scenario's requests. Prefer [`format`](Self::format) when the values are available.
+    /// In a plain string, a node ID cannot be distinguished from data that looks the same. A word is therefore left
+    /// unchanged if it is in double quotes or appears in the scenario's requests. Prefer [`format`](Self::format) if
+    /// you have the original values.
     ///
     /// Call this only once per string. A scenario may name its nodes `n1`, `n2` and so on, and a second call would
     /// replace those names again.
@@ -165,7 +169,7 @@ impl Names {
         renamed
     }
 
-    /// Every name, in order.
+    /// Iterates over the node names, in order of node ID.
     pub fn iter(&self) -> impl Iterator<Item = &str> + Clone {
         self.nodes.iter().map(String::as_str)
     }

@@ -1,7 +1,9 @@
-//! The simulator as a WebAssembly module, which turns a URL query string into an HTML timeline.
+//! The simulator, compiled to WebAssembly. It runs the simulation described by a URL query string, and renders the run
+//! as an HTML timeline.
 //!
-//! The module has no imports and shares a single buffer with `index.html`. The page calls `sim_room`, writes the query
-//! into the buffer, calls `sim_answer`, and then reads `sim_length` bytes starting at `sim_start`.
+//! The WebAssembly module has no imports, and exchanges data with `index.html` through a single buffer. The page calls
+//! `sim_room` to allocate the buffer, writes the query into it, and calls `sim_answer`. It then reads the response,
+//! using `sim_start` and `sim_length` to get its address and length.
 
 #![cfg(target_family = "wasm")]
 #![expect(
@@ -15,7 +17,7 @@ use sim_runner_lib::scenario::BuiltInScenarios;
 use sim_runner_lib::{Catalogue, site};
 
 thread_local! {
-    /// Holds the query, which is later replaced by the response.
+    /// The buffer shared with JavaScript. It first holds the query, and then the response.
     static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -25,7 +27,8 @@ pub extern "C" fn room(bytes: usize) {
     BUFFER.set(vec![0; bytes]);
 }
 
-/// Replaces the query with the HTML timeline and returns true, or with an error message and returns false.
+/// Runs the query in the buffer. On success, replaces the buffer's contents with the HTML timeline and returns `true`.
+/// On failure, replaces them with an error message and returns `false`.
 #[unsafe(export_name = "sim_answer")]
 pub extern "C" fn answer() -> bool {
     let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);

@@ -118,7 +118,7 @@ impl VerdictPrinter {
             }
         };
         self.codes.push(code);
-        // Flush now, because a signal may interrupt the next check.
+        // Flush now, so that this verdict is not lost if a signal interrupts the next check.
         Ok(self.out.flush()?)
     }
 
@@ -179,7 +179,8 @@ impl CheckError {
                 ScenarioErrors::file(&name, ScenarioDiagnostic::new(what).help(help))
             }
             HistoryError::Text { number, text, span, what, help } => {
-                // Pad with empty lines so that the reported line number is correct.
+                // Only the offending line is available, so prepend empty lines to make the diagnostic show the correct
+                // line number.
                 let before = usize::try_from(number - 1).unwrap_or(0);
                 let problem =
                     ScenarioDiagnostic::at(span.start + before..span.end + before, what).help(help);

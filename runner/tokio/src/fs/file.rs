@@ -19,7 +19,8 @@ use crate::kernel::ResourceHandle;
 #[derive(Debug)]
 pub struct File {
     open: OpenFile,
-    /// The pending sync of the last write, if the file has `O_SYNC`. As in tokio, the next write or flush waits for it.
+    /// If the file was opened with `O_SYNC`, the unfinished sync that the last write started. As in tokio, the next
+    /// write or flush waits for this sync to complete.
     syncing: Option<PendingSync>,
 }
 
@@ -60,17 +61,18 @@ impl File {
 
     fn start_sync(&self) -> io::Result<PendingSync> {
         self.open.inode(FileSystem::sync).map_err(io_error)?;
-        // The future is not `Send`, so it is stored in the kernel and accessed through a handle.
+        // The sync future is not `Send`, so store it in the simulated kernel and return a handle to it.
         Ok(self.open.owner.with(|kernel, _| {
             let done = kernel.machine.sync();
             PendingSync(ResourceHandle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
         }))
     }
 
-    /// Makes the file's contents durable. For a directory, makes all file names durable.
+    /// Makes the file's contents durable. If the file is a directory, makes all directory entries durable.
     ///
     /// # Errors
-    /// Fails if the disk fails. Earlier writes may then be lost, even if a second call succeeds.
+    ///
+    /// Returns an error if the disk fails. Earlier writes may then be lost, even if the sync is retried and succeeds.
     pub async fn sync_all(&self) -> io::Result<()> {
         self.start_sync()?.await
     }
@@ -101,7 +103,7 @@ impl File {
         convert(self.open.inode(|fs, ino| fs.metadata(ino)))
     }
 
-    /// Creates a second handle to the same open file. Both handles share one position.
+    /// Creates a second handle to the same open file. Both handles share the same file offset.
     ///
     /// # Errors
     /// Never fails.
@@ -165,7 +167,7 @@ impl File {
         self.set_modified(time).await
     }
 
-    /// Returns the maximum size of one read or write, which is unlimited.
+    /// Always returns `usize::MAX`, because there is no limit on the size of a single read or write.
     #[must_use]
     pub const fn max_buf_size(&self) -> usize {
         usize::MAX

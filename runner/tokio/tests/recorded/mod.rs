@@ -9,8 +9,8 @@ use sim_core::hash::content;
 /// Serialises access to the file, because tests run in parallel.
 static FILE: Mutex<()> = Mutex::new(());
 
-/// Compares the fingerprints of a program's runs with the recorded ones. After an intentional change, record them again
-/// with `BLESS=1` and explain why in the commit message.
+/// Asserts that the fingerprints of a program's runs match those recorded in `fingerprints.txt`. If you change the runs
+/// on purpose, update the file by running the tests with `BLESS=1`, and explain the change in the commit message.
 pub(crate) fn assert_recorded(program: &str, runs: impl IntoIterator<Item = u64>) {
     let runs: Vec<u64> = runs.into_iter().collect();
     let now = format!("{:016x}", content(&runs));

@@ -1,8 +1,9 @@
-//! Shrinks an anomaly to a small set of transactions that violate the model on their own.
+//! Reduces an anomaly to a small set of transactions that is enough, by itself, to violate the consistency model.
 //!
-//! A cycle alone is not a proof: the order of two appends may be known only from a third transaction that read both,
-//! and one transaction may see another only transitively. Subsets of the history are therefore rechecked until no
-//! transaction can be removed.
+//! The transactions in a dependency cycle are not always enough to prove a violation. For example, the order of two
+//! appends may only be known from a third transaction that read both, or one transaction may depend on another only
+//! indirectly. This module therefore reruns the checker on smaller and smaller subsets of the history, until no more
+//! transactions can be removed.
 
 use super::budget::WorkBudget;
 use super::part::SubHistory;
@@ -12,7 +13,8 @@ use super::{
 };
 use crate::check::minimal;
 
-/// Returns a minimal proof of the anomaly, or `found` unchanged if shrinking takes too long.
+/// Reduces `found` to a minimal set of transactions that still shows an anomaly. Returns `found` unchanged if this
+/// takes too long.
 pub(super) fn reduced(
     history: &Transactions,
     versions: &VersionHistory,
@@ -23,7 +25,8 @@ pub(super) fn reduced(
     let mut left = effort.at_most(PROOF_STEPS);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
         let near = SubHistory::of(history, versions, candidates);
-        // Returns a subset's anomaly, if it has one. The outer `None` means that the budget is exhausted.
+        // Checks a subset of the transactions. Returns `Some(Some(_))` if it has an anomaly, `Some(None)` if no anomaly
+        // was found, and `None` if the step budget is exhausted.
         let mut check_subset = |indexes: &[u32]| {
             let part = SubHistory::of(&near.history, &near.versions, indexes);
             left.spend(STEPS * (1 + indexes.len() as u64))?;
@@ -40,22 +43,23 @@ pub(super) fn reduced(
         let kept = minimal::part(&indexes, |indexes| check_subset(indexes).is_none_or(is_match));
         check_subset(&kept).flatten().map(|proof| near.named(proof))
     };
-    // These transactions may show a different anomaly of equal severity, which is also acceptable.
+    // First try just the transactions involved in the anomaly, plus their readers. It is fine if this subset shows a
+    // different anomaly of equal severity.
     let likely = with_readers(history, versions, &found.among);
     let all = || (0..).take(history.len()).collect::<Vec<u32>>();
     proof(&likely, None).or_else(|| proof(&all(), Some(found.anomaly))).unwrap_or(found)
 }
 
-/// The step limits for a whole proof (a few seconds) and for one subset. A subset that exceeds its limit does not count
-/// as a proof.
+/// `PROOF_STEPS` limits the total work spent on minimising an anomaly to a few seconds, and `SUBSET_STEPS` limits the
+/// work for one subset. A subset that cannot be checked within its limit is treated as having no anomaly.
 const PROOF_STEPS: u64 = 1 << 28;
 const SUBSET_STEPS: u64 = 1 << 22;
 
 /// The approximate number of steps needed to check one transaction in a subset.
 const STEPS: u64 = 64;
 
-/// Extends `among` with the readers of transactions whose outcome is unknown, since only a read proves that they
-/// committed.
+/// Returns the transactions in `among`, plus the readers of any of them whose outcome is unknown. Those readers are
+/// needed because they are the only evidence that such a transaction committed.
 fn with_readers(history: &Transactions, versions: &VersionHistory, among: &[u32]) -> Vec<u32> {
     let is_open = |index: &u32| history.transactions[*index as usize].fate == CommitStatus::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();

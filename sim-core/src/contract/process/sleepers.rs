@@ -1,4 +1,4 @@
-//! Multiplexes all of a process's sleeps onto a single engine timer.
+//! Implements sleeping for all the tasks in a process, using a single engine timer.
 //!
 //! The timer is set to the earliest deadline, so any number of sleeping tasks need only one entry in the event queue.
 
@@ -13,7 +13,8 @@ use std::task::{Context, Poll, Waker};
 use crate::contract::context::SourceLocation;
 use crate::values::time::Time;
 
-/// A sleep's deadline on the node's own clock, and a sequence number that breaks ties in creation order.
+/// The sort key of a pending sleep: its deadline on the node's clock, followed by a sequence number. Sleeps with the
+/// same deadline are thus ordered by when they were created.
 type SleepKey = (Time, u64);
 
 #[derive(Default)]
@@ -33,14 +34,14 @@ struct PendingSleep {
 }
 
 pub(super) enum TimerUpdate {
-    /// Set the timer to this deadline, on behalf of the sleep at this source location.
+    /// Set the timer to the given deadline. The source location identifies the `sleep` call that has this deadline.
     Set(Time, SourceLocation),
     Cancel,
 }
 
 impl SleepQueue {
-    /// Completes all sleeps that are due when the timer fires. If a replayed schedule fires the timer early, the sleep
-    /// that it was set for still completes.
+    /// Handles the timer firing by completing every sleep that is due. A replayed schedule can make the timer fire
+    /// early. In that case, the sleep for which the timer was set is completed anyway.
     pub(super) fn fire(sleepers: &RefCell<Self>, now: Time) {
         let armed = sleepers.borrow_mut().armed.take();
         let until = armed.map_or(now, |armed| armed.max(now));
@@ -58,7 +59,8 @@ impl SleepQueue {
         }
     }
 
-    /// Returns the change that brings the timer in line with the earliest deadline, or `None` if it is up to date.
+    /// Returns how the timer must be updated so that it fires at the earliest pending deadline, or `None` if no update
+    /// is needed.
     pub(super) fn rearm(&mut self) -> Option<TimerUpdate> {
         let first = self.asleep.first_key_value().map(|(place, asleep)| (place.0, asleep.line));
         let end = first.map(|(end, _)| end);

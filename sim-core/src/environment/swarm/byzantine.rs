@@ -1,4 +1,5 @@
-//! Chooses how many nodes are Byzantine in a swarm run, and how each one behaves.
+//! Randomly chooses which nodes are Byzantine and how they misbehave, for runs with randomly generated faults (swarm
+//! testing).
 
 use super::{Span, Swarm, between, pick, u32_below};
 use crate::environment::adversary::{Attack, ByzantineBehaviour};
@@ -42,7 +43,8 @@ pub struct ByzantineNodes {
 }
 
 impl Swarm {
-    /// Makes random nodes Byzantine. They never recover, since a protocol that tolerates them must work without them.
+    /// Makes a random set of nodes Byzantine for the rest of the run. They do not need to recover, because a protocol
+    /// that tolerates Byzantine nodes must make progress without their help.
     pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
         let nodes = world.nodes;
@@ -59,7 +61,8 @@ impl Swarm {
                 }
                 how => how,
             };
-            // Flip a coin to attack either all nodes or a random subset.
+            // With equal probability, the Byzantine node misbehaves either towards all nodes or only towards a random
+            // subset.
             let (to_some, mut some) = (draw.below(2) == 0, NodeSet::new());
             for other in (0..nodes).map(NodeId).filter(|other| other.0 != node) {
                 if draw.below(2) == 0 {
@@ -68,7 +71,8 @@ impl Swarm {
             }
             let whole = matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
             let towards = (to_some && !whole && !some.is_empty()).then_some(some);
-            // Amnesia starts at a random time, because there is no data to lose at the start of the run.
+            // An amnesia attack erases the node's data. Start it at a random time, because the node has no data to lose
+            // at the start of the run.
             let at = match how {
                 ByzantineBehaviour::Amnesia => Time::ZERO
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),

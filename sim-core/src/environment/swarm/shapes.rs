@@ -55,11 +55,12 @@ pub enum PartitionShape {
     OneAlone,
     /// Two halves of equal size, or as equal as possible.
     Halves,
-    /// One node cannot receive, or cannot send.
+    /// One node is cut off in one direction only, so that it either cannot send or cannot receive.
     OneWay,
-    /// Two halves that share one node, which reaches both.
+    /// The cluster is split into two halves, except for one bridge node that can communicate with both.
     Bridge,
-    /// Each node can reach a different majority. Needs at least five nodes.
+    /// Every node can reach a majority of the nodes, but no two nodes reach the same majority. Requires at least five
+    /// nodes.
     MajoritiesRing,
     /// Two or three random groups.
     Random,
@@ -122,7 +123,7 @@ fn flapping(order: &[MachineId], (at, until): (Time, Time), draw: &mut KeyedRng)
         until: Some(begins(flap).saturating_add(Duration::from_nanos(turn))),
         kind: FaultKind::Partition { groups: vec![ends(alone), ends(rest)] },
     };
-    // A partition of less than a nanosecond has no effect.
+    // Generate no faults if each period of isolation would round down to zero nanoseconds.
     (0..flaps).filter(|_| turn > 0).map(flap).collect()
 }
 
@@ -144,7 +145,7 @@ fn divide(shape: PartitionShape, mut order: Vec<MachineId>, draw: &mut KeyedRng)
             let (from, to) = if deaf { (rest, order) } else { (order, rest) };
             vec![FaultKind::Cut { from: ends(&from), to: ends(&to) }]
         }
-        // The node in neither group reaches both.
+        // Leave the middle node out of both groups, so that it can communicate with both sides.
         PartitionShape::Bridge => partition(&[&order[..half], &order[half + 1..]]),
         PartitionShape::MajoritiesRing => majorities_ring(&order),
         PartitionShape::Random => {

@@ -1,4 +1,4 @@
-//! A protocol-independent form of operations, for built-in and external history checkers.
+//! A protocol-independent representation of client operations, used by both built-in and external history checkers.
 
 use std::fmt;
 
@@ -59,7 +59,8 @@ impl fmt::Display for Value {
 pub struct GenericOperation {
     /// The name of the operation. Registers use `read`, `write` and `cas`, as in Knossos.
     pub function: &'static str,
-    /// The object, if the operation affects exactly one. The history of each object is checked separately.
+    /// The object that the operation accesses, if it accesses exactly one. The history of each object is checked
+    /// separately.
     pub object: Option<Value>,
     /// The arguments of the operation, other than the object.
     pub given: Value,
@@ -67,14 +68,15 @@ pub struct GenericOperation {
     pub found: Option<Value>,
     /// Whether the operation reported that its condition was not met, like a failed compare-and-set.
     pub declined: bool,
-    /// The operation as a transaction, or `None` if it cannot be expressed as a list of accesses.
+    /// The reads, writes and appends that make up the operation when it is viewed as a transaction, or `None` if it
+    /// cannot be expressed that way.
     pub accesses: Option<Vec<Access>>,
 }
 
 /// The former name of [`GenericOperation`], kept for backward compatibility.
 pub use self::GenericOperation as Reading;
 
-/// One access of a transaction to one object.
+/// A single read, write or append within a transaction.
 ///
 /// ```
 /// use sim_core::history::{Access, Value};

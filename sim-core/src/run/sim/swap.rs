@@ -1,4 +1,5 @@
-//! Tests the properties themselves, by substituting a wrong reply that they should detect.
+//! Tests a protocol's property checkers by replacing a correct reply with a wrong reply, which the checkers should then
+//! detect.
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -12,7 +13,8 @@ use crate::values::rng::{KeyedRng, RootKeys};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
-/// Replaces one reply of a correct node with a different reply that was given earlier to the same kind of request.
+/// Injects one wrong reply into a run. It replaces a reply from a non-faulty node with a different reply that was sent
+/// earlier for the same kind of request.
 pub(super) struct ReplySwapper {
     draw: KeyedRng,
     /// The earliest time at which the swap happens.
@@ -20,12 +22,12 @@ pub(super) struct ReplySwapper {
     /// The sequence number and kind of each client's latest request.
     asked: SmallMap<ClientId, (u32, usize)>,
     kinds: Vec<RequestKind>,
-    /// The kind whose reply is swapped.
+    /// The kind of request whose reply will be replaced, as an index into `kinds`.
     chosen: Option<usize>,
     is_done: bool,
 }
 
-/// A kind of request, and the different replies to it.
+/// A kind of request, and the distinct replies that requests of this kind have received.
 struct RequestKind {
     name: String,
     /// The distinct replies seen so far, with their hashes.
@@ -44,7 +46,7 @@ impl ReplySwapper {
         Self { draw, after, asked, kinds, chosen: None, is_done: false }
     }
 
-    /// The kind of request whose reply was swapped.
+    /// Returns the kind of request whose reply was replaced, or `None` if no reply has been replaced yet.
     pub(super) fn done(&self) -> Option<&str> {
         let kind = self.chosen.filter(|_| self.is_done)?;
         Some(&self.kinds[kind].name)
@@ -61,7 +63,8 @@ impl ReplySwapper {
         self.asked.insert(id.client, (id.number, kind));
     }
 
-    /// Records the replies among a step's effects, and replaces one of them if it is time to do so.
+    /// Records each reply in `effects`. If the time chosen for the swap has been reached, replaces one of them with a
+    /// wrong reply.
     pub(super) fn rewrite<P: Protocol>(&mut self, now: Time, effects: &mut [Effect<P>]) {
         for effect in effects {
             let Effect::Reply { request, reply } = effect else { continue };
@@ -72,7 +75,7 @@ impl ReplySwapper {
         }
     }
 
-    /// Records a reply and its hash. Returns the replacement if this is the reply to swap.
+    /// Records a reply and its hash. If this reply is chosen to be replaced, returns the wrong reply to send instead.
     fn replied(
         &mut self,
         now: Time,

@@ -1,8 +1,8 @@
 //! The safety properties in Figure 3 of the Raft paper, and further invariants.
 //!
-//! If a crash interrupts a step, the checks consider only the messages that left the node, because a vote that was
-//! granted in memory but never sent has no effect. They never trust what a node believes about other nodes, and they
-//! compare logs by prefix digests rather than entry by entry.
+//! If a crash interrupts a step, the checks consider only the messages that were actually sent. For example, a vote
+//! that was granted in memory but never sent has no effect. The checks never rely on one node's information about other
+//! nodes. They compare logs by the hashes of their prefixes, rather than entry by entry.
 
 mod commit;
 mod election;
@@ -30,7 +30,7 @@ use sim_protocol_parts::replica::ObservationTable;
 
 #[cfg(test)]
 mod testing {
-    //! Helpers that feed constructed steps to an invariant.
+    //! Test helpers that build a `Step` by hand and pass it to an invariant.
 
     use sim_core::check::{Invariant, Step};
     use sim_core::context::Effect;
@@ -51,7 +51,7 @@ mod testing {
         invariant.observe(&Step { incarnation, ..step(node_index, state, effects) })
     }
 
-    /// Checks the invariant on a step that a crash interrupted after `effects`.
+    /// Checks the invariant on a step in which the node produced `effects` and then crashed.
     pub(super) fn observe_interrupted<I: Invariant<Raft<Kv>>>(
         invariant: &mut I,
         node_index: u32,

@@ -13,22 +13,24 @@ use crate::{Raft, Role};
 /// `counts_its_own_term`: a leader considers an entry replicated on a follower only if the follower
 /// acknowledged it in the current term.
 ///
-/// The match index that a leader has for a follower is at most the highest that the follower has acknowledged in the
-/// leader's term (Raft, Figure 2).
+/// A leader's match index for a follower must not exceed the highest index that the follower has acknowledged during
+/// that leader's term (Raft, Figure 2).
 ///
-/// A wrong match index loses a committed entry only if further faults occur. This invariant detects it immediately.
+/// An incorrect match index only causes a committed entry to be lost if further faults occur. This invariant detects
+/// the incorrect index immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoStaleTermReplies {
     acknowledged: SortedMap<(Term, NodeId), Index>,
-    /// Caches the entry of `acknowledged` that each node updated last.
+    /// The term and index of each node's most recent acknowledgement. Used to avoid updating `acknowledged` when an
+    /// acknowledgement is repeated.
     latest: Unhashed<ObservationTable<Option<(Term, Index)>>>,
 }
 
 impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
     #[inline]
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
-        // Record the acknowledgements sent in this step. The engine shows a step to checkers only after its disk
-        // flushes complete, so an acknowledgement that was sent too early is not recorded until then.
+        // Record the acknowledgements sent in this step. Checkers only see a step once its disk flushes have completed,
+        // so an acknowledgement that was sent before a flush is not recorded until that flush is done.
         for message in step.messages() {
             if let Message::Appended { term, matched } = *message
                 && !self.latest.is_last(step.node.index(), Some((term, matched)))

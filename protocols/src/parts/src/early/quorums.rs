@@ -8,15 +8,17 @@ use crate::rows::grow_to;
 
 /// A protocol that sends requests in rounds, and counts the replies.
 pub trait QuorumProtocol: Protocol {
-    /// Identifies a round of requests, as a term or a ballot does. Later rounds are greater.
+    /// Identifies a round of requests, for example by a Raft term or a Paxos ballot. A later round must compare greater
+    /// than an earlier round.
     type Round: Copy + Ord + Hash + fmt::Debug;
 
     /// Classifies a message as a request or a reply, or returns `None` if it is not part of a round.
     fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>>;
 
-    /// Returns the current tally that `reply` would count towards, if there is one.
+    /// Returns the process's current count of replies for the quorum that `reply` would contribute to, or `None` if it
+    /// is not collecting such replies.
     ///
-    /// Return `None` for a reply that may legitimately end the round, such as one with a higher term.
+    /// Also return `None` for a reply that is allowed to end the current round, such as a reply with a higher term.
     fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<ReplyTally<Self::Round>>;
 }
 
@@ -38,7 +40,8 @@ pub struct ReplyTally<R> {
 }
 
 impl<R> ReplyTally<R> {
-    /// Creates a tally of `count` replies. Replies to requests from before `round` must not change it.
+    /// Creates a tally of `count` replies in `round`. A reply to a request from an earlier round must not change the
+    /// tally.
     pub const fn new(round: R, count: usize) -> Self {
         Self { round, count }
     }
@@ -46,12 +49,14 @@ impl<R> ReplyTally<R> {
 
 /// `replies_are_fresh`: a reply never counts towards the quorum of a later request.
 ///
-/// A reply is attributed to the request whose handler sent it, regardless of the round it claims, so this also catches
-/// replies labelled with the wrong round. Replies sent by other handlers are not checked.
+/// The checker assigns each reply to the round of the request that was being handled when the reply was sent. It
+/// ignores any round number in the reply itself, so it also catches replies that are labelled with the wrong round.
+/// Replies that are not sent while handling a request are not checked.
 #[derive(CustomDebug, Described)]
 pub struct NoStaleQuorumReplies<P: QuorumProtocol> {
-    /// Maps each reply (sender, receiver, hash) to the round of its request, if known. Identical replies cannot be told
-    /// apart, so the latest of their rounds is used.
+    /// Maps each reply, identified by `(sender, receiver, hash)`, to the round of the request that it answered, if
+    /// known. If identical replies were sent in several rounds, they cannot be told apart, so the latest round is
+    /// stored.
     answered: BTreeMap<(NodeId, NodeId, u64), Option<P::Round>>,
     /// The request or stale reply that each process is currently handling, indexed by process.
     inputs: Vec<Option<PendingInput<P::Message, P::Round>>>,
@@ -65,7 +70,8 @@ enum PendingInput<M, R> {
 }
 
 impl<P: QuorumProtocol> NoStaleQuorumReplies<P> {
-    /// Records the replies that a step sent, and checks that it did not count a stale one.
+    /// Records the replies that were sent in this step. If the step handled a stale reply, checks that the reply was
+    /// not counted towards a quorum.
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
@@ -96,7 +102,8 @@ impl<P: QuorumProtocol> NoStaleQuorumReplies<P> {
         }
     }
 
-    /// Returns `PendingInput::StaleReply` if `reply` answers a round older than the one the receiver is counting.
+    /// Returns `PendingInput::StaleReply` if `reply` belongs to an earlier round than the round for which the receiver
+    /// is currently counting replies.
     fn stale(
         &self,
         step: &UpcomingStep<'_, P>,
@@ -105,8 +112,9 @@ impl<P: QuorumProtocol> NoStaleQuorumReplies<P> {
     ) -> Option<PendingInput<P::Message, P::Round>> {
         let before = step.state.tally(from, reply)?;
         let answered = (*self.answered.get(&(from, step.node, content(reply)))?)?;
-        // The sender may be blocked on its disk while handling a newer request. That step has not been observed yet,
-        // but it may already have sent an identical reply, so this one cannot be assumed to be stale.
+        // Do not treat the reply as stale if its sender is in the middle of handling another request from this node.
+        // The checker does not see that step while it is blocked on the disk, but the step may already have sent an
+        // identical, fresh reply.
         let is_being_answered = matches!(
             self.inputs.get(from.index()),
             Some(Some(PendingInput::Request { from: asker, .. })) if *asker == step.node

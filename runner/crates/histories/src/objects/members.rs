@@ -1,4 +1,5 @@
-//! A persistent bit set. Copies share their chunks, so adding or removing a member is cheap.
+//! A persistent (copy-on-write) bit set. The bits are stored in chunks that are shared between copies, so it is cheap
+//! to make a copy with one member added or removed.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -9,7 +10,7 @@ use super::super::symbols::Symbol;
 /// A set of values.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(crate) struct ValueSet {
-    /// An additive hash of the members, so that hashing the set takes constant time.
+    /// The sum of the members' hashes. It is kept up to date so that hashing the set takes constant time.
     sum: u64,
     /// The non-empty chunks, sorted by chunk index.
     chunks: Rc<Vec<(u32, Rc<Chunk>)>>,

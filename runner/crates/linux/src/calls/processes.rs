@@ -73,7 +73,8 @@ impl Guest {
         self.tracee.put(info, child.map(Zombie::info).unwrap_or_default().pad_to(28))
     }
 
-    /// Waits for a child to exit. With `WNOHANG`, returns `None` if none has.
+    /// Waits for a child process to exit. If `WNOHANG` is set and no child has exited yet, returns `None` instead of
+    /// blocking.
     fn reap(
         &mut self,
         which: ProcessSelector,

@@ -1,4 +1,5 @@
-//! The socket system calls. This module handles guest memory and blocking, and [`crate::sockets`] does the rest.
+//! The socket system calls. This module copies data to and from guest memory, and blocks the calling thread when
+//! necessary. The sockets themselves are implemented in [`crate::sockets`].
 
 use libc::{
     AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, SOCK_CLOEXEC, SOCK_DGRAM,
@@ -69,8 +70,8 @@ impl Guest {
     }
 
     pub(super) fn listen(&mut self, descriptor: u64, backlog: u32) -> SyscallResult {
-        /// The maximum backlog, which is the default of `net.core.somaxconn`. Linux queues one more connection than the
-        /// backlog.
+        /// The maximum backlog for `listen`, equal to Linux's default for `net.core.somaxconn`. Note that Linux allows
+        /// `backlog + 1` connections to be queued.
         const LONGEST_BACKLOG: u32 = 4_096;
         self.sockets
             .listen(self.handle(descriptor)?, backlog.min(LONGEST_BACKLOG) as usize + 1)
@@ -168,7 +169,7 @@ impl Guest {
     ) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let protocol = self.sockets.get(handle)?.protocol;
-        // `MSG_MORE` can be ignored on a stream socket, where it only allows the kernel to delay sending.
+        // Accept and ignore `MSG_MORE` on a stream socket, where it is only a hint that the kernel may delay sending.
         let hints = if protocol == SocketProtocol::Udp { 0 } else { libc::MSG_MORE };
         check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL | hints)?;
         let to = match protocol {
@@ -285,8 +286,8 @@ impl Guest {
         self.sockets.set_option(self.handle(descriptor)?, name, &value).map(|()| 0)
     }
 
-    /// Writes a value to the buffer `to`, and updates the value-result size at `length`. Does nothing if the buffer is
-    /// null.
+    /// Copies `value` into the guest buffer at address `to`. `length` is the address of an integer that holds the
+    /// buffer's capacity on entry, and is set to the size of `value`. Does nothing if `to` is null.
     fn put_sized(&self, [to, length]: [u64; 2], value: StructBuilder) -> SyscallResult {
         if to == 0 {
             return Ok(0);

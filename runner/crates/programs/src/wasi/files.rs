@@ -8,7 +8,7 @@ use super::errno::{BADF, INVAL, NOTDIR, OK};
 use super::memory::Memory;
 use super::{BlockedCall, CallResult, StopReason, WasiState};
 
-/// The first descriptor after the standard streams: the root directory, which is open from the start.
+/// The file descriptor of the preopened root directory. It comes right after the three standard streams.
 const ROOT: u64 = 3;
 
 /// The `fdflags` of a descriptor.
@@ -23,17 +23,18 @@ const DIRECTORY: u64 = 2;
 const EXCLUSIVE: u64 = 4;
 const TRUNCATE: u64 = 8;
 
-/// The `rights` that correspond to an access mode.
+/// The bits in WASI's `rights` mask that grant read and write access.
 const READ: u64 = 1 << 1;
 const WRITE: u64 = 1 << 6;
 
 impl WasiState {
-    /// The open file behind a descriptor.
+    /// Returns the open file that a descriptor refers to.
     pub(super) fn handle(&self, descriptor: u64) -> Result<FileHandle, StopReason> {
         Ok(self.descriptors.get(u32::try_from(descriptor).unwrap_or(u32::MAX))?)
     }
 
-    /// Decodes a path argument (a directory descriptor, an address and a length) into its base directory and text.
+    /// Decodes a path that is passed as three arguments: a directory descriptor, a string address and a string length.
+    /// Returns the base directory's inode and the path string.
     fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(InodeId, String), StopReason> {
         let base = self.machine.ino(self.handle(args[0])?).ok_or(StopReason::Errno(NOTDIR))?;
         Ok((base, memory.text(args[1], args[2])?))
@@ -94,7 +95,8 @@ impl WasiState {
         self.read(memory, descriptor, [list, count, length], Some(offset))
     }
 
-    /// Fills a list of buffers, and writes the number of bytes to the address `length`.
+    /// Reads from `descriptor` into a list of buffers in the program's memory. Stores the number of bytes read at the
+    /// address `length`.
     pub(super) fn read(
         &mut self,
         memory: &mut Memory<'_>,
@@ -188,7 +190,8 @@ impl WasiState {
             + NON_BLOCKING * u64::from(is_non_blocking);
         let kind = u64::from(file_type(self.machine.metadata(handle).kind));
         memory.put_u64(args[1], kind | flags << 16)?;
-        // Report all rights, because the C library only requests rights that the parent directory has.
+        // Report that the descriptor has all rights. When the C library opens a file, it only requests rights that the
+        // parent directory's descriptor has.
         memory.put_u64(args[1] + 8, u64::MAX >> 34)?;
         memory.put_u64(args[1] + 16, u64::MAX >> 34)?;
         Ok(OK)
@@ -229,7 +232,7 @@ impl WasiState {
 
     pub(super) fn fd_prestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         is_root(args[0])?;
-        // A preopened directory whose name, `/`, is one byte long.
+        // Fill in the `prestat` struct. Tag 0 means a preopened directory, and 1 is the length of its name, `/`.
         memory.put_u32(args[1], 0)?;
         memory.put_u32(args[1] + 4, 1)?;
         Ok(OK)
@@ -260,7 +263,8 @@ impl WasiState {
             written.extend([file_type(entry.kind), 0, 0, 0]);
             written.extend(entry.name.as_bytes());
         }
-        // If the last entry is truncated, the program reads it again.
+        // Truncate the entries to fit the buffer. If this cuts off the last entry, the program will request that entry
+        // again.
         written.truncate(room);
         self.machine.charge(ResourceLimit::ReadBytes, written.len() as u64)?;
         memory.put(buffer, &written)?;
@@ -312,7 +316,7 @@ fn is_root(descriptor: u64) -> Result<(), StopReason> {
     if descriptor == ROOT { Ok(()) } else { Err(StopReason::Errno(BADF)) }
 }
 
-/// The `filetype` of a file. The standard streams are character devices.
+/// Returns the WASI `filetype` code for a kind of file. The standard streams are reported as character devices.
 const fn file_type(kind: FileKind) -> u8 {
     match kind {
         FileKind::Directory => 3,

@@ -11,7 +11,7 @@ impl Memory<'_> {
         self.0.get(range(at, length)).ok_or_else(outside)
     }
 
-    /// Returns the bytes at an address for writing.
+    /// Returns a mutable slice of `length` bytes, starting at address `at`.
     pub(crate) fn room(&mut self, at: u64, length: u64) -> Result<&mut [u8], StopReason> {
         self.0.get_mut(range(at, length)).ok_or_else(outside)
     }

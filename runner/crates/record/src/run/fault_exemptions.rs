@@ -1,4 +1,5 @@
-//! Exempts nodes from random faults, for example the built-in services that programs rely on.
+//! Exempts certain nodes from random faults, such as the nodes that provide built-in services to the programs under
+//! test.
 
 use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::id::MachineId;
@@ -13,9 +14,9 @@ pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[MachineId]) 
     });
 }
 
-/// Removes the spared nodes from a fault, and returns whether it still has an effect.
+/// Removes the nodes in `spared` from a fault's targets. Returns whether the fault still affects anything.
 fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
-    // Generated link settings apply to the whole network, including spared nodes.
+    // Leave link faults unchanged. Randomly generated link settings apply to the whole network, including exempt nodes.
     if matches!(kind, FaultKind::Link { .. }) {
         return true;
     }

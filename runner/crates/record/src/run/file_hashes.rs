@@ -1,4 +1,5 @@
-//! Detects whether the host files that a saved run read have changed by the time it is replayed.
+//! Records hashes of the files that a run reads from the host, so that a later replay can detect whether those files
+//! have changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -29,15 +30,16 @@ impl FileHashes {
         self.0.is_empty()
     }
 
-    /// Describes the files that differ from the recording, if any. `read` lists the files that the replay read.
+    /// Returns a description of the files that have changed since the run was saved, or `None` if there are no changes.
+    /// `read` is the set of files that were read during the replay.
     pub fn changes(&self, read: &BTreeSet<PathBuf>) -> Option<String> {
         let change = |(path, saved): (&String, &String)| match inputs::hash(Path::new(path)) {
             Ok(hash) => (hash != *saved).then(|| format!("{path} has changed")),
             Err(_) => Some(format!("{path} is missing")),
         };
         let mut changes: Vec<String> = self.0.iter().filter_map(change).collect();
-        // Only report new reads if no file has changed, since they would otherwise just be a side effect of that
-        // change.
+        // Also report files that the replay read but the original run did not. Skip this if any file has changed,
+        // because the extra reads would then just be a consequence of that change.
         if changes.is_empty() && !self.is_empty() {
             let paths = read.iter().map(|file| file.to_string_lossy());
             let new = paths.filter(|path| !self.0.contains_key(path.as_ref()));

@@ -1,4 +1,4 @@
-//! A scenario that is ready to run, for any protocol.
+//! A protocol-independent interface to a scenario that has been parsed and is ready to run.
 
 use std::io;
 use std::ops::Range;
@@ -23,7 +23,8 @@ pub trait PreparedScenario: Send + Sync {
     fn about(&self) -> &str;
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
-    /// Describes the nodes' initial roles if they differ: `A as database; B and C as cache`.
+    /// If the nodes do not all start in the same role, returns a description of their roles, such as
+    /// `A as database; B and C as cache`.
     fn roles(&self) -> Option<String> {
         None
     }
@@ -32,8 +33,8 @@ pub trait PreparedScenario: Send + Sync {
     fn invariants(&self) -> Vec<&'static str> {
         Vec::new()
     }
-    /// Descriptions of the conditions, such as the cluster size, that a randomised scenario keeps the same in every
-    /// run.
+    /// For a scenario with randomly generated settings, describes the conditions that are nevertheless the same in
+    /// every run, such as a fixed cluster size.
     #[doc(hidden)]
     fn unvaried(&self) -> &[String] {
         &[]
@@ -46,8 +47,8 @@ pub trait PreparedScenario: Send + Sync {
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
         Summary::new(self.expectations(), seeds, remembered)
     }
-    /// Adjusts an outcome that will be reported alone rather than as part of a sweep. If the run could not check a
-    /// property, it becomes inconclusive, because no other run will check it.
+    /// Adjusts the outcome of a run that is reported by itself rather than as part of a sweep. If a property could not
+    /// be checked in this run, the outcome becomes inconclusive, because there are no other runs to check it in.
     #[doc(hidden)]
     fn on_its_own(&self, mut outcome: Outcome) -> Outcome {
         if matches!(outcome.verdict, Verdict::Passed) {
@@ -59,7 +60,8 @@ pub trait PreparedScenario: Send + Sync {
         }
         outcome
     }
-    /// The reasons, if any, why a sweep consisting of only this run would be inconclusive.
+    /// Returns the reasons why a sweep consisting of only this run would be inconclusive. The list is empty if it would
+    /// not be.
     #[doc(hidden)]
     fn doubts(&self, outcome: &Outcome) -> Vec<String> {
         let mut summary = self.summary(0..1, 1);
@@ -82,11 +84,12 @@ pub trait PreparedScenario: Send + Sync {
     /// # Errors
     /// Fails if a name is unknown. The error lists the valid names.
     fn check_story(&self, options: &TextTraceOptions) -> Result<(), String>;
-    /// Runs a seed and returns a standalone scenario for it, along with a recording of its events. `text` is this
-    /// scenario's source.
+    /// Runs the scenario with the given seed. Returns a standalone scenario that reproduces the run, and a recording of
+    /// the run's events. `text` is this scenario's source.
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
-    /// Rewrites the scenario's source so that it lists the faults and settings that `seed` generated. If `retraced` is
-    /// given, the result also schedules the recorded decisions that this build would otherwise make differently.
+    /// Rewrites the scenario's source so that it explicitly lists the faults and settings generated from `seed`. If
+    /// `retraced` is given, also adds a `schedule` entry for each recorded decision that the current build would
+    /// otherwise make differently.
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String;
     /// Like [`as_scenario`](Self::as_scenario), but ensures that adding a decision to the schedule does not change
     /// earlier events.
@@ -94,15 +97,18 @@ pub trait PreparedScenario: Send + Sync {
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
         self.as_scenario(text, seed, None)
     }
-    /// Runs a seed and returns its random choices, such as client operations, in a form that can be written into a
-    /// scenario.
+    /// Runs the scenario with the given seed. Returns the run's random choices, such as the client operations, in a
+    /// form that can be written into a scenario.
     fn spell_out(&self, seed: u64) -> ExplicitChoices;
-    /// Runs a seed with the recorded decisions, and reports any divergence from the recording.
+    /// Reruns the scenario with the given seed and the decisions in `recording`, and reports where the run differs from
+    /// the recording, if anywhere.
     ///
     /// # Errors
-    /// If the recording cannot be read.
+    ///
+    /// Returns an error if the recording cannot be read.
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String>;
-    /// Runs a seed and writes its text trace. Decisions come from `recording`, if given.
+    /// Runs the scenario with the given seed, and writes a text trace of the run. If `recording` is given, random
+    /// decisions are replayed from it.
     ///
     /// # Errors
     /// Fails if the trace cannot be written.
@@ -113,7 +119,8 @@ pub trait PreparedScenario: Send + Sync {
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome>;
-    /// Runs a seed and returns its structured trace. Decisions come from `recording`, if given.
+    /// Runs the scenario with the given seed, and returns a structured trace of the run. If `recording` is given,
+    /// random decisions are replayed from it.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
     /// Like [`chronicle`](Self::chronicle), but much faster because it omits process states.
     fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> RunTrace {
@@ -130,7 +137,7 @@ pub trait PreparedScenario: Send + Sync {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
     }
-    /// Runs a seed with the changes in `variation`, and returns its structured trace.
+    /// Runs the scenario with the given seed and the changes in `variation`, and returns a structured trace of the run.
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace;
     /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
     /// Process states are optional, because they are slow to record.
@@ -143,25 +150,29 @@ pub trait PreparedScenario: Send + Sync {
         let _ = has_states;
         (self.chronicle_otherwise(seed, variation), EffectSourceLocations::default())
     }
-    /// Runs a seed and returns its client operations. Decisions come from `recording`, if given.
+    /// Runs the scenario with the given seed, and returns the history of client operations. If `recording` is given,
+    /// random decisions are replayed from it.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
-    /// Runs a seed and returns the scripted operations, each labelled with its target node or its client. Does not run
-    /// anything if there is no script.
+    /// Runs the scenario with the given seed, and returns the operations from its `script` section. Each operation is
+    /// labelled with the node that it was sent to or the client that sent it. If there is no script, returns an empty
+    /// list without running the scenario.
     #[doc(hidden)]
     fn script_history(&self, _seed: u64) -> Vec<(String, Operation)> {
         Vec::new()
     }
-    /// Runs a seed and returns the log that a real implementation would have written, if the protocol defines a log
-    /// format. Decisions come from `recording`, if given.
+    /// Runs the scenario with the given seed, and returns the log that a real implementation would have written.
+    /// Returns `None` if the protocol does not define a log format. If `recording` is given, random decisions are
+    /// replayed from it.
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
         let _ = (seed, recording);
         None
     }
-    /// Runs a seed with the changes in `variation`, and returns its random decisions in order.
+    /// Runs the scenario with the given seed and the changes in `variation`. Returns the run's random decisions in the
+    /// order in which they were made.
     fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision>;
     /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
-    /// Sets up an exhaustive search, and returns it with its depth limit.
+    /// Sets up an exhaustive search. Returns the search and the maximum depth to explore.
     ///
     /// # Errors
     /// Fails if the scenario does not support exhaustive search.
@@ -171,14 +182,16 @@ pub trait PreparedScenario: Send + Sync {
     fn explorable(&self) -> Vec<&'static str> {
         self.invariants()
     }
-    /// Sets up an exhaustive search for a subset of the explorable properties.
+    /// Sets up an exhaustive search that only checks the given properties. They must be among the properties returned
+    /// by `explorable`.
     #[doc(hidden)]
     fn exploration_of(&self, _: &[&'static str]) -> Result<(Exploration, u32), String> {
         self.exploration()
     }
     /// Builds a scenario that reproduces a counterexample. `text` is this scenario's source.
     fn retell(&self, text: &str, found: &Counterexample) -> String;
-    /// Runs a seed and returns the fingerprint after each event, with a line for the event and for each of its effects.
+    /// Runs the scenario with the given seed. For each event, returns the run's fingerprint after that event, and a
+    /// description of the event and its effects.
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)>;
 }
 
@@ -188,7 +201,8 @@ pub use self::PreparedScenario as Prepared;
 /// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct WorkerOptions {
-    /// Whether to compute the features by which similar failures are grouped. This runs each failing seed twice.
+    /// Whether to compute a signature for each failure, which is used to group similar failures. This requires running
+    /// each failing seed a second time.
     pub signatures: bool,
     /// Whether to record coverage, which slows down every run.
     pub coverage: bool,
@@ -197,20 +211,22 @@ pub struct WorkerOptions {
 /// The former name of [`WorkerOptions`], kept for backward compatibility.
 pub use self::WorkerOptions as Notes;
 
-/// Runs seeds of one scenario, reusing its allocations between runs.
+/// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
 pub trait Worker {
     /// Runs the scenario with this seed, and checks its properties.
     fn run(&mut self, seed: u64) -> Outcome;
-    /// Runs a seed with one reply replaced by a different, earlier reply to the same type of request. Also returns the
-    /// request type, if a replacement was made.
+    /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
+    /// type of request. Returns the outcome and, if a reply was replaced, the type of its request.
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
         (self.run(seed), None)
     }
-    /// The requests and faults of the most recent run over simulated time, if this worker keeps them.
+    /// Returns a time series of the requests and faults in the most recent run, or `None` if this worker does not
+    /// record it.
     #[doc(hidden)]
     fn over_time(&self) -> Option<RunTimeSeries> {
         None
     }
-    /// Runs a seed with the changes in `variation`, such as forced decisions or an earlier end.
+    /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
+    /// end time.
     fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> Outcome;
 }

@@ -1,4 +1,4 @@
-//! Records process states as a diff per step.
+//! Records how each step changes the state of a process.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -25,7 +25,8 @@ pub(super) struct StateTracker {
 }
 
 impl StateTracker {
-    /// Updates the state from its `Debug` output, and returns the changed fields in output order.
+    /// Records the process's new state, given as its `Debug` output. Returns the fields that changed, in the order in
+    /// which they were printed.
     pub(super) fn becomes(&mut self, printed: String) -> Vec<StateFieldChange> {
         if printed == self.printed {
             return Vec::new();

@@ -102,7 +102,8 @@ fn count(
     }
 }
 
-/// Whether `clients` only sets timeouts for scripted requests, without defining a workload.
+/// Returns whether the `clients` section only configures timeouts for the requests in `script`, and does not define a
+/// random workload.
 fn has_only_scripted_requests(document: &ScenarioDocument, spec: &ClientsSpec) -> bool {
     let waits = spec.timeout.is_some() || spec.retry.is_some();
     let ClientsSpec { count, rate, think, mix, keys, from, until, .. } = spec;
@@ -114,21 +115,22 @@ fn has_only_scripted_requests(document: &ScenarioDocument, spec: &ClientsSpec) -
         && workload.iter().all(Option::is_none)
 }
 
-/// Whether any script line uses `by` to send its request from a workload client.
+/// Returns whether any line in `script` has a `by` key, which assigns its request to one of the clients in the
+/// `clients` section.
 fn has_client_scripts(document: &ScenarioDocument) -> bool {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     lines.iter().any(|line| line.value.as_ref().is_some_and(|line| line.by.is_some()))
 }
 
-/// Whether a request is queued when its client is busy. This is the default if the script assigns requests to specific
-/// clients.
+/// Returns whether a client that is still waiting for a reply queues its next request. Defaults to `true` if the script
+/// assigns requests to specific clients.
 pub(super) fn queue(document: &ScenarioDocument) -> bool {
     let queue = section(&document.clients).and_then(|clients| given(&clients.queue));
     queue.unwrap_or_else(|| has_client_scripts(document))
 }
 
-/// Returns the pacing for clients that follow the script, and rejects the keys that only apply to a random workload.
-/// These clients send each request at its scheduled time, without waiting for earlier replies.
+/// Returns the request pacing for scripted clients, which send each request at its scheduled time without waiting for
+/// earlier replies. Reports an error for any setting in `spec` that only applies to a random workload.
 fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<RequestPacing> {
     let others = [
         ("rate", span(&spec.rate)),
@@ -430,15 +432,18 @@ fn expected(
     }
 }
 
-/// The default number of keys that clients use. It is small enough that operations often conflict, but not always.
+/// The default number of keys that clients use. It is chosen so that concurrent operations often, but not always,
+/// access the same key.
 const DEFAULT_KEYS: u32 = 5;
 /// 100% in parts per million.
 const WHOLE: u64 = 1_000_000;
 
-/// A node ID that no cluster uses. It is well below `u32::MAX` because node sets are bitmaps indexed by ID.
+/// A placeholder node ID that is too high to occur in any cluster. `u32::MAX` is not used because node sets are bitmaps
+/// indexed by ID, so a set containing it would be huge.
 const NO_NODE: NodeId = NodeId(1 << 20);
 
-/// Registers the words in the script that look like node IDs but are data, so that `names` does not rename them.
+/// Finds data values in the script that happen to look like node IDs, such as `n1`. Registers them with `names` so that
+/// they are not replaced with node names in the output.
 pub(super) fn register_script_data(tree: &Node, names: Names, terms: &dyn ValueStore) -> Names {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());

@@ -1,4 +1,4 @@
-//! Compiles the `explore` section, which bounds an exhaustive search.
+//! Compiles a scenario's `explore` section, which sets the limits for an exhaustive search.
 
 use sim_core::explore::Budget;
 

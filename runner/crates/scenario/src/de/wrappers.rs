@@ -1,4 +1,5 @@
-//! Wrapper types for the schema. They rely on special newtype names that only this crate's deserializers recognise.
+//! Wrapper types used to deserialize scenario files. They only work with this crate's deserializers, which recognise
+//! them by the special newtype struct names that they pass to serde.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -14,7 +15,7 @@ pub(crate) struct Spanned<T> {
     pub(crate) value: Option<T>,
 }
 
-/// A list, or a single entry without brackets.
+/// A list that can be written without brackets if it has only one item.
 #[derive(Clone, Debug)]
 pub(crate) struct OneOrMore<T>(pub(crate) Vec<T>);
 

@@ -1,5 +1,6 @@
-//! Finds when the violation became inevitable, by continuing the run from various times with fresh random choices and
-//! counting the failures.
+//! Finds the point in a failing run at which the violation became inevitable. The run is replayed up to a given time
+//! and then continued with new random seeds. Repeating this for various times gives a curve of the failure rate over
+//! time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,20 +15,22 @@ use sim_record::variation::RunVariation;
 
 /// The number of reruns with fresh random choices for each point on the curve.
 const RUNS_PER_POINT: u64 = 40;
-/// The curve is first measured at `EVEN_POINTS` evenly spaced times. Its steepest rise is then bisected up to
-/// `BISECTIONS` times.
+/// The failure rate is first measured at `EVEN_POINTS` evenly spaced times. The interval in which it rises most is then
+/// narrowed down by bisecting it up to `BISECTIONS` times.
 const EVEN_POINTS: u64 = 14;
 const BISECTIONS: usize = 12;
-/// The smallest rise in the failure count that is unlikely to be noise.
+/// The minimum increase in failures between two adjacent points that counts as significant. A smaller increase could be
+/// random noise.
 const MIN_RISE: u64 = RUNS_PER_POINT / 4;
-/// The maximum number of events, and of decisions, to report.
+/// The report lists at most this many events, and at most this many random decisions.
 const MAX_EVENTS: usize = 6;
 
 /// Measures the failure rate over time. Returns `None` if the run has no random choices, or the budget runs out.
 pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
     let FailingRun { ref workers, run, ref past, ref decisions, violated_at } = *case;
     workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
-    // Reseeding only takes effect at the next random choice, so only the times of those choices need testing.
+    // Only test the times at which the run made a random choice. Changing the seed at any other time has no effect
+    // until the next choice.
     let drawn: BTreeSet<Time> =
         decisions.iter().map(|decision| decision.time).filter(|at| *at <= violated_at).collect();
     let drawn: Vec<Time> = drawn.into_iter().collect();
@@ -82,7 +85,7 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
     })
 }
 
-/// Returns the adjacent points between which the failure count rises most, if the rise is significant.
+/// Returns the pair of adjacent points with the largest increase in failures, or `None` if no increase is significant.
 fn steepest(shares: &BTreeMap<usize, u64>) -> Option<(usize, usize)> {
     let pairs = shares.iter().zip(shares.iter().skip(1));
     let rises = pairs.map(|(from, to)| (to.1.saturating_sub(*from.1), *to.0, *from.0));
@@ -90,7 +93,8 @@ fn steepest(shares: &BTreeMap<usize, u64>) -> Option<(usize, usize)> {
     (rise >= MIN_RISE).then_some((from, to))
 }
 
-/// Reseeds the run at each of the selected times, and counts the continuations that fail.
+/// For each selected time, replays the run up to that time and continues it with several new seeds. Records how many of
+/// those runs fail.
 fn measure(
     workers: &VariationRunner<'_>,
     drawn: &[Time],

@@ -1,4 +1,4 @@
-//! Reruns one seed with small changes, in parallel.
+//! Runs slightly modified versions of a failing run in parallel.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -16,7 +16,7 @@ use sim_record::variation::RunVariation;
 pub(super) struct VariationRunner<'a> {
     pub(super) scenario: &'a dyn PreparedScenario,
     pub(super) seed: u64,
-    /// The property that the seed violates.
+    /// The name of the property that the original run violates.
     property: &'static str,
     pub(super) jobs: usize,
     pub(super) deadline: Deadline<'a>,
@@ -30,7 +30,7 @@ pub(super) struct VariationRunner<'a> {
 pub(super) enum RunResult {
     /// The run passed.
     Passed,
-    /// The run violated the same property, at this time.
+    /// The modified run violated the same property as the original. Contains the time of the violation.
     Violated(Time),
     /// The run violated another property, or was inconclusive.
     Other,
@@ -48,8 +48,9 @@ impl<'a> VariationRunner<'a> {
         (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
     }
 
-    /// Runs variations in parallel and returns their results in order, up to the first that satisfies `is_enough`. If
-    /// the time runs out, the results end before the first variation that did not run.
+    /// Runs the variations in parallel, and returns their results in list order. Stops after the first result for which
+    /// `is_enough` returns `true`. If the deadline passes, only the results before the first unfinished variation are
+    /// returned.
     pub(super) fn attempt_all(
         &self,
         variations: &[RunVariation],

@@ -2,15 +2,17 @@
 
 use crate::budget::Deadline;
 
-/// The maximum number of runs that are set aside for rounding the numbers in the final scenario.
+/// The maximum number of runs to reserve for the last stage of shrinking, which replaces the values in the scenario
+/// with round numbers.
 const MAX_RESERVED: u64 = 500;
 
-/// The time and number of runs that shrinking may use, and the runs that it has used so far.
+/// Limits the time and the number of runs spent on shrinking a failure, and counts the runs used so far.
 pub(super) struct ShrinkBudget<'a> {
     pub(super) deadline: Deadline<'a>,
     /// The number of runs that may be used.
     runs: u64,
-    /// Additional runs that are set aside for rounding the numbers in the final scenario.
+    /// Additional runs reserved for the last stage of shrinking, which replaces the values in the scenario with round
+    /// numbers.
     reserve: u64,
     spent: u64,
     /// The value of `spent` at which the current pass must stop, or `u64::MAX` if the pass has no limit.
@@ -34,13 +36,13 @@ impl<'a> ShrinkBudget<'a> {
         self.pass_ends = runs.map_or(u64::MAX, |runs| self.spent.saturating_add(runs));
     }
 
-    /// Whether the budget is exhausted. Every thread checks this before it tries a candidate.
+    /// Returns whether the budget is exhausted. Each worker thread checks this before it runs a candidate scenario.
     pub(super) fn is_over(&self) -> bool {
         self.spent >= self.runs.min(self.pass_ends) || self.deadline.is_over()
     }
 
-    /// Charges `runs` to the budget, and returns false if that exceeds it. Speculative runs on other threads are not
-    /// charged, so the effect of `--runs` does not depend on the number of threads.
+    /// Deducts `runs` from the budget, and returns `false` if the budget is now exceeded. Runs that other threads
+    /// perform speculatively are not deducted, so `--runs` has the same effect with any number of threads.
     pub(super) const fn take(&mut self, runs: u64) -> bool {
         self.spent = self.spent.saturating_add(runs);
         self.spent <= self.runs

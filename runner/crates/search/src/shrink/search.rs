@@ -1,5 +1,5 @@
-//! Tracks the best scenario so far, and tries candidates in parallel. The first failing candidate in list order is
-//! accepted, regardless of which thread finishes first.
+//! Tracks the smallest failing scenario found so far, and tests smaller candidates in parallel. If several candidates
+//! reproduce the failure, the earliest in the list is accepted, regardless of which thread finishes first.
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
@@ -16,7 +16,8 @@ use super::{Counterexample, SharedBestResult};
 pub(super) struct Shrinker<'a> {
     pub(super) oracle: CandidateTester<'a>,
     pub(super) budget: ShrinkBudget<'a>,
-    /// The overall deadline, which also covers rounding the result's numbers and the final checks.
+    /// The deadline for the whole shrinking process, including the final stages that round the scenario's numbers and
+    /// verify the result.
     pub(super) deadline: Deadline<'a>,
     pub(super) progress: &'a Spinner,
     pub(super) known: &'a SharedBestResult,
@@ -24,20 +25,22 @@ pub(super) struct Shrinker<'a> {
     pub(super) before: CounterexampleSize,
     /// The smallest scenario that any completed strategy has produced.
     pub(super) smallest: Option<Counterexample>,
-    /// The latest scenario that has no more requests and faults than the original.
+    /// The most recently accepted scenario that has no more requests or faults than the original run.
     pub(super) no_larger: Counterexample,
     /// The number of threads.
     pub(super) jobs: usize,
-    /// The seeds on which candidates must fail.
+    /// Determines which seeds are used to test whether a candidate scenario still fails.
     pub(super) seeds: SeedPolicy,
-    /// The settings that were originally random ranges. They may become constants, but are not removed.
+    /// The settings whose values were drawn from a random range in the original scenario. Shrinking may replace them
+    /// with constants, but never removes them.
     pub(super) drawn: Vec<YamlPath>,
     pub(super) best: CandidateScenario,
     /// The outcome of running `best`.
     pub(super) outcome: Outcome,
-    /// Whether the generated requests cannot be written as a script.
+    /// Set if the randomly generated client requests cannot be converted into an explicit `script` section.
     pub(super) cannot_write_requests: bool,
-    /// Whether the reference implementation is unusable for comparison, because it also fails the original scenario.
+    /// Set if the reference implementation also fails the original scenario, and so cannot be used as a baseline for
+    /// comparison.
     pub(super) is_control_unsuitable: bool,
 }
 
@@ -91,7 +94,7 @@ impl Shrinker<'_> {
         None
     }
 
-    /// Tries other seeds of the current scenario, and switches to the failing one with the fewest events.
+    /// Runs the current scenario with other seeds, and switches to the seed whose failing run has the fewest events.
     pub(super) fn shortest_of(&mut self, others: u64) -> bool {
         let best = self.best.clone();
         let candidate = |number: usize| Some(best.with_seed(number as u64));
@@ -121,7 +124,8 @@ impl Shrinker<'_> {
         self.progress.is_at(|| size.one_line_summary());
     }
 
-    /// Tests candidates in parallel, and returns their results in order, up to the first candidate that was not tested.
+    /// Tests candidates in parallel, and returns their results in list order. If testing stops early, the results end
+    /// just before the first untested candidate.
     fn attempt(
         &self,
         seeds: SeedPolicy,

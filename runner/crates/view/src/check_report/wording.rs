@@ -5,7 +5,7 @@ use sim_histories::Guarantee;
 use super::CheckedHistory;
 
 impl CheckedHistory {
-    /// The text after `HOLDS:`.
+    /// Returns the text to print after `HOLDS:` when the history passes the check.
     pub(super) fn satisfied(&self) -> String {
         match self.model.promise() {
             Some(requirement) => requirement.to_owned(),
@@ -14,7 +14,7 @@ impl CheckedHistory {
         }
     }
 
-    /// The text after `VIOLATED:`.
+    /// Returns the text to print after `VIOLATED:` when the history fails the check.
     pub(super) fn violated(&self) -> String {
         match self.model.promise() {
             None if is_adjective(self.consistency) => format!("not {}", self.consistency.name()),
@@ -22,7 +22,7 @@ impl CheckedHistory {
         }
     }
 
-    /// The text after `UNKNOWN:`.
+    /// Returns the text to print after `UNKNOWN:` when the check is inconclusive.
     pub(super) fn undecided(&self) -> String {
         format!("cannot tell whether {}", self.claim(true))
     }
@@ -39,7 +39,7 @@ impl CheckedHistory {
         }
     }
 
-    /// The workload's correctness requirement, if the history belongs to a workload.
+    /// If the history was checked against a workload's model, returns a line stating what that workload requires.
     pub(super) fn requirement(&self) -> Option<String> {
         self.model.promise().map(|requirement| format!("Requirement: {requirement}"))
     }
@@ -58,17 +58,20 @@ fn in_prose(guarantee: Guarantee) -> String {
     }
 }
 
-/// A sentence naming the strongest consistency model that the history still satisfies.
+/// Returns a sentence telling the user that the history does satisfy `guarantee`, which should be the strongest model
+/// that it satisfies.
 pub(super) fn weaker(guarantee: Guarantee) -> String {
     format!("The history does satisfy a weaker consistency model: {}.", guarantee.name())
 }
 
-/// The heading for an explanation, which says whether operations are identified by `line` or by `index`.
+/// Returns the heading for the explanation of a violation. `place` is either `line` or `index`, depending on how the
+/// explanation refers to operations.
 pub(super) fn explanation_heading(place: &str) -> String {
     format!("Explanation (each operation is identified by its {place} in the file):")
 }
 
-/// The display name of an anomaly. JSON and saved failures keep the original name.
+/// Converts an anomaly's internal name into the title shown to users. JSON output and saved failures use the internal
+/// name.
 pub(super) fn title(anomaly: &str) -> &str {
     match anomaly {
         "these operations fit in no order" | "no possible order" => {

@@ -1,5 +1,5 @@
-//! `sim learn --verify --shrink`: checks that a correct solution passes the shrunk scenario that a learner gets as a
-//! hint.
+//! Implements `sim learn --verify --shrink`. When a learner's solution fails, the failing scenario is shrunk and shown
+//! as a hint. This command checks that a correct solution passes such shrunk scenarios.
 
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
@@ -14,12 +14,13 @@ use sim_scenario::Source;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
 
-/// The maximum number of runs to spend on shrinking for a hint.
+/// The maximum number of runs to spend on shrinking a failure that will be shown as a hint.
 pub(super) const RUNS: u64 = 500;
 /// The number of additional seeds on which the reference solution must pass the shrunk scenario.
 const SEEDS: u64 = 20;
 
-/// The result of shrinking a wrong solution's failure.
+/// The result of shrinking a failing run of an incorrect solution, and then testing the reference solution on the
+/// shrunk scenario.
 pub(super) struct ShrinkCheckResult {
     /// The size of the shrunk run.
     pub(super) size: String,
@@ -27,8 +28,9 @@ pub(super) struct ShrinkCheckResult {
     pub(super) unfair: Option<String>,
 }
 
-/// Shrinks a wrong solution's failure without consulting a correct implementation, and then runs the reference solution
-/// on the shrunk scenario. Returns `None` if the failure is not tied to one seed.
+/// Shrinks a failing run of an incorrect solution, and then checks that the reference solution passes the shrunk
+/// scenario. The shrinking itself does not use the reference solution. Returns `None` if the failure has no specific
+/// seed.
 pub(super) fn check(
     grader: &Grader<'_>,
     exercise: &Exercise,

@@ -11,7 +11,8 @@ use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{ExportFormat, exported};
 use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
 
-/// Writes the exports. Returns whether one went to standard output, replacing the trace.
+/// Exports the run in each requested format. Returns `true` if an export was written to standard output, in which case
+/// the usual trace should not be printed.
 pub(super) fn all(
     catalogue: &Catalogue,
     run: &ReplayTarget,
@@ -26,7 +27,8 @@ pub(super) fn all(
     let events = notations().any(ExportFormat::has_events);
     let events = events.then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)));
     let events = events.transpose()?;
-    // Nothing is written unless every format can express the run.
+    // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
+    // the run.
     let (scenario, models) = (&*run.scenario, catalogue.models());
     let all = exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), models);
     let width = WIDTH - "error: ".len();

@@ -1,4 +1,4 @@
-//! Simulates SlateDB 0.18.0, which does not lose durable writes in the scenario where 0.12.1 does.
+//! Runs SlateDB 0.18.0 in the simulator. This version passes the scenario in which version 0.12.1 loses durable writes.
 
 mod store;
 
@@ -7,8 +7,8 @@ use std::process::ExitCode;
 use slatedb::{Db, Error, Settings};
 use slatedb_0_18 as slatedb;
 
-/// Returns settings that allow many tables in level 0. The scenario's tiny memtables would otherwise fill that level
-/// before the compactor runs.
+/// Returns settings with a much higher limit on the number of level-0 SSTs. The scenario uses tiny memtables, so the
+/// default limit would be reached before the compactor runs.
 fn settings() -> Settings {
     Settings { l0_max_ssts: 10_000, l0_max_ssts_per_key: 10_000, ..Settings::default() }
 }

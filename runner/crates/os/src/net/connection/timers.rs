@@ -19,7 +19,7 @@ const ATTEMPTS: u32 = 15;
 pub struct TcpTimeouts {
     /// The keepalive probes to send while the connection is idle.
     pub keepalive: Option<KeepaliveSettings>,
-    /// The longest time for which sent bytes may stay unacknowledged: `TCP_USER_TIMEOUT`.
+    /// How long sent data may remain unacknowledged before the connection times out. Corresponds to `TCP_USER_TIMEOUT`.
     pub unacknowledged: Option<Duration>,
 }
 

@@ -1,4 +1,4 @@
-//! A tonic service under partitions, crashes and slow links.
+//! Tests a tonic gRPC service under network partitions, crashes and slow links.
 //!
 //! ```text
 //! cargo run --release --bin tonic -- run examples/scenarios/store.yaml
@@ -116,7 +116,7 @@ struct Config {
 /// Checks that every replica eventually has the whole log.
 #[derive(Default)]
 struct LogConvergence {
-    /// The log length of each node observed so far.
+    /// The most recently observed length of each node's log.
     lengths: Vec<usize>,
     since: Option<Time>,
 }
