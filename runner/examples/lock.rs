@@ -5,9 +5,9 @@
 //! cargo run --release --example lock -- run runner/examples/lock.yaml --set config.flaw=lease
 //! ```
 //!
-//! Node 0 grants a lock to the other nodes, one after another. With the flaw, it grants a lease
-//! instead: when the lease expires, the next node gets the lock, although the holder may only be
-//! slow.
+//! Node 0 is a lock server that grants the lock to the other nodes in turn. When the flaw is enabled, it grants a lease
+//! instead. Once the lease expires, the next node gets the lock, even if the previous holder is merely slow and is
+//! still using it.
 
 use std::collections::VecDeque;
 use std::process::ExitCode;
@@ -26,7 +26,7 @@ const SERVER: NodeId = NodeId(0);
 #[derive(Debug)]
 struct LockNode {
     config: Config,
-    /// The nodes that are waiting for the lock. Only the server uses this field and the next.
+    /// The nodes that are waiting for the lock. This field and `lent_to` are only used on the server.
     queue: VecDeque<NodeId>,
     lent_to: Option<NodeId>,
     /// Whether this node holds the lock. Always false on the server.

@@ -1,8 +1,9 @@
 //! Microbenchmarks for the engine. Run them with `cargo bench -p sim-core`, optionally with name filters after `--`.
-//! Each reports its fastest round, because noise can only make a round slower.
+//! Each benchmark runs several rounds and reports the fastest, because noise can only make a round slower.
 //!
-//! The engine's components are private, so each is measured by comparing runs that differ only in that component. The
-//! workloads for comparisons with other simulators are in the runner's `peer` example.
+//! The engine's components are private and cannot be called directly. A component's cost is measured by comparing runs
+//! that differ only in their use of it. The workloads for comparisons with other simulators are in the runner's `peer`
+//! example.
 
 #![expect(clippy::print_stdout, clippy::float_arithmetic, reason = "a benchmark prints times")]
 
@@ -129,7 +130,8 @@ impl Protocol for Node {
     }
 }
 
-/// The async equivalent of `Workload::Echo(1)`, or of `Workload::ResetTimer` if the config enables the timeout.
+/// An async version of `Workload::Echo(1)`. If its config is `true`, it also uses a timeout, which makes it equivalent
+/// to `Workload::ResetTimer`.
 struct EchoProgram;
 
 impl Program for EchoProgram {

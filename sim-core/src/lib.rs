@@ -4,15 +4,15 @@
 //! [`Simulation`] owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls
 //! the protocol's handlers.
 //!
-//! A *process* is one instance of the protocol, from its start until it crashes. It runs on a simulated *machine*,
-//! whose disk and clocks outlive it. Each node has one machine, unless it is given a Byzantine twin. Fields and methods
-//! call a machine a `seat`, and identify it by a [`MachineId`]. A *step* is one call to a handler, together with its
-//! effects.
+//! A *process* is one instance of the protocol, from the time it starts until it crashes. It runs on a simulated
+//! *machine*, whose disk and clocks survive the crash. Each node has one machine, unless it is given a Byzantine twin.
+//! A machine is identified by a [`MachineId`], and is called a `seat` in the names of fields and methods. A *step* is
+//! one call to a handler, together with its effects.
 //!
-//! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. This
-//! lets a trace print each effect under the event that caused it, an adversary rewrite the effects of a correct node,
-//! and a mid-step crash apply only the first few effects. A unit test can simply call a handler and inspect
-//! [`Context::effects`].
+//! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. Because
+//! effects are plain data, a trace can print each effect under the event that caused it, and an adversary can rewrite
+//! the effects of a correct node. A crash in the middle of a step is simulated by applying only the first few effects.
+//! A unit test can simply call a handler and inspect [`Context::effects`].
 //!
 //! # Example
 //!
@@ -37,13 +37,13 @@
 //! let mut run = Simulation::new(setup);
 //! run.run();
 //! assert_eq!(run.violation(), None);
-//! // `n0` crashed before it could broadcast 7, and broadcast it after the restart, from its disk.
+//! // `n0` crashed before it could broadcast 7. After restarting, it read 7 from its disk and broadcast it.
 //! assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
 //! ```
 //!
 //! The examples in this crate use the `Highest` protocol, whose source is shown under [`Protocol`]. Unless an example
-//! builds its own `setup`, it runs three nodes for 100 ms. Each broadcasts its highest number every 10 ms, a message
-//! takes 1 ms, and a client sends 7 to `n0` at the start.
+//! builds its own `setup`, it runs three nodes for 100 ms. Every 10 ms, each node broadcasts the highest number it has
+//! seen. Messages take 1 ms to arrive, and a client sends the number 7 to `n0` at the start of the run.
 //!
 //! # The contract
 //!
@@ -52,17 +52,18 @@
 //! 1. A handler runs alone and to completion, at one instant of simulated time: no blocking, no
 //!    re-entrancy, no threads.
 //! 2. Effects take place in the order in which they were recorded. A crash may happen between any two of them.
-//! 3. [`flush`](Context::flush), and so [`persist`](Context::persist), is a barrier: the effects
-//!    after it wait until all earlier writes are durable. Meanwhile the node is busy and its inputs
-//!    are queued. If the disk fails, the process crashes. [`write`](Context::write) and
-//!    [`sync`](Context::sync) do not wait: a crash may lose, tear or keep writes that are not yet
-//!    synced. The delay of a timer counts from the instant at which its effect takes place.
-//! 4. A crash drops the process (`drop`). Only the disk survives.
-//! 5. Timers have names. Setting a timer again replaces it, and a crash cancels all timers of the process. A timer gets
-//!    its tie-breaking arrival number (rule 7) when it is set, and keeps it if the engine requeues the timer for a
-//!    later deadline.
-//! 6. A process sees only its own clocks, which may be wrong. **Every random draw is keyed by its purpose**, so
-//!    removing one fault, message or draw does not affect any other. The keys are:
+//! 3. [`flush`](Context::flush) acts as a barrier, as does [`persist`](Context::persist), which includes a flush. Later
+//!    effects are held back until all earlier writes are durable. Meanwhile the node is busy and its inputs are queued.
+//!    If the disk fails, the process crashes. [`write`](Context::write) and [`sync`](Context::sync) do not wait, and
+//!    unsynced writes may be lost, torn or kept in a crash. A timer starts running when the effect that sets it is
+//!    applied.
+//! 4. When a node crashes, the value that holds its process state is dropped. Only the disk survives.
+//! 5. Timers are identified by name. Setting a timer again replaces it, and a crash cancels all of the process's
+//!    timers. A timer is assigned its arrival number, which orders simultaneous events (rule 7), when it is set. The
+//!    number stays the same if the engine requeues the timer for a later deadline.
+//! 6. A process sees only its own clocks, which may be wrong. **Every random value is derived from a key that
+//!    identifies its purpose**, so removing one fault, message or random choice does not change any other random value.
+//!    The keys are:
 //!    * for the loss and latency of a message: its sender, receiver and send time, and its position among the messages on
 //!      that link at that instant;
 //!    * for a node's random choice: the machine, its restart count and the number of earlier choices;
@@ -85,24 +86,25 @@
 //!    [`Context::sign`] creates a [`Signed`](signed::Signed) value, and it always signs as the calling node.
 //! 10. The simulator does not depend on any protocol, and protocols do not use real files, clocks, threads or YAML.
 //! 11. The same build, environment and seed give the same fingerprint, regardless of thread count, profile or platform.
-//! 12. A step allocates nothing once the buffers are warm, unless the protocol does. After a caught
-//!     panic the simulation's buffers are discarded.
+//! 12. Once the engine's buffers have grown to their working size, a step does not allocate unless the protocol does.
+//!     The buffers are discarded after a panic is caught.
 //! 13. **A step is checked once its last effect has taken place.** If a crash interrupts a step, checkers see only the
-//!     effects that took place, which excludes an unfinished flush. (Otherwise a vote that is in memory but not yet on
-//!     disk would violate "one vote per term" in a correct Raft.)
+//!     effects that completed, so they do not see an unfinished flush. (Otherwise, a correct Raft implementation could
+//!     appear to violate "one vote per term" because of a vote that never reached the disk.)
 //!
 //! # Out of scope
 //!
-//! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. The only text
-//! that this crate parses is quantities with [`units`], because protocol configs contain them.
+//! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. This crate does
+//! not parse text, except for quantities with [`units`], which are needed in protocol configs.
 
 #![forbid(unsafe_code)]
 
-// Lets the example code, which is also included in the docs, import from `sim_core` as users do.
+// This alias lets the example code import from `sim_core` just as user code does, since the same code is shown in the
+// docs.
 #[cfg(feature = "testing")]
 extern crate self as sim_core;
 
-// The modules form layers, and each imports only from those to its left:
+// The modules are layered. Each module may only import from the modules to its left in this list:
 //
 //     values < contract < environment < observe < check < run < explore < subject < engine
 pub mod check;
@@ -120,7 +122,7 @@ mod observe;
 mod run;
 mod values;
 
-// The public paths are flat, and do not expose the folder structure.
+// Re-export at the crate root, so that public paths do not depend on the folder structure.
 pub use contract::{choice, client, context, decide, files, process, protocol, signed};
 pub use environment::{adversary, fault, schedule, swarm, trap, world};
 pub use observe::{events, history, trace};

@@ -9,7 +9,8 @@ use syn::{BinOp, Block, Expr, Pat, Stmt, UnOp};
 /// The boolean variables and functions whose value is constant when no flaw is enabled.
 pub type Constants = BTreeMap<String, bool>;
 
-/// Returns the value of a condition if it is constant when no flaw is enabled.
+/// Evaluates a condition on the assumption that no flaw is enabled. Returns `None` if that is not enough to determine
+/// its value.
 pub fn constant(condition: &Expr, known: &Constants) -> Option<bool> {
     match condition {
         Expr::Paren(inner) => constant(&inner.expr, known),
@@ -88,7 +89,7 @@ pub fn is_log_or_assertion(call: &syn::Macro) -> bool {
     first == "tracing" || first.contains("assert")
 }
 
-/// Whether the statements after this one can only run when a flaw is enabled.
+/// Returns whether the code that follows `statement` is unreachable unless a flaw is enabled.
 pub fn ends_the_correct_path(statement: &Stmt, known: &Constants) -> bool {
     match statement {
         Stmt::Expr(Expr::If(choice), _) => {

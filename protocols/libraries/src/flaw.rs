@@ -2,7 +2,8 @@
 
 use sim_core::subject::Flaw;
 
-/// Declares a flaw. `breaks` lists the properties that it violates, most common first, and `scenario` exposes it.
+/// Declares a flaw. `breaks` lists the properties that the flaw violates, starting with the most frequently violated.
+/// `scenario` names a scenario that exposes the flaw.
 pub(crate) const fn flaw(
     name: &'static str,
     about: &'static str,

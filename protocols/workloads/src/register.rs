@@ -15,18 +15,18 @@ pub use crate::convergence::converges;
 /// A request to the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// `write 7`: stores a value. No two random requests write the same value.
+    /// Stores a value. Written as `write 7` in a script. Every randomly generated write uses a different value.
     Write(u64),
-    /// `read`: returns the value.
+    /// Returns the current value. Written as `read` in a script.
     Read,
 }
 
 /// A reply from the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Reply {
-    /// `done`: the reply to a write.
+    /// The reply to a write, shown as `done`.
     Done,
-    /// `7`, or `absent` before the first write: the reply to a read.
+    /// The reply to a read. It is shown as a number such as `7`, or as `absent` if nothing has been written yet.
     Value(Option<u64>),
 }
 
@@ -103,7 +103,8 @@ impl Model for State {
     }
 }
 
-/// Reports and exports treat the register as the key `x` of a store.
+/// The key that represents the register in reports and exports, which treat it as a key-value store with the single key
+/// `x`.
 const KEY: Key = Key(0);
 
 fn reading(request: Request, reply: Option<&Reply>) -> GenericOperation {

@@ -1,4 +1,4 @@
-//! Tests `sim replay`, which prints the trace of one seed.
+//! Tests `sim replay`, which prints the trace of the run with a given seed.
 
 use std::path::Path;
 
@@ -65,10 +65,11 @@ fn a_saved_failure_is_replayed_as_it_is() {
     let output = sandbox.ring(&["replay", path]).assert_code(1);
     assert!(output.out.starts_with("seed 7"), "{}", output.out);
     assert!(output.out.contains("VIOLATED: one_holder"), "{}", output.out);
-    // An override or another seed gives a different run, so the recording is not used.
+    // The recording is ignored when `--set` or a different seed is passed, because that asks for a different run.
     let _ = sandbox.ring(&["replay", path, "--set", "config.flaw=~"]).assert_code(0);
     let _ = sandbox.ring(&["replay", path, "--seed", "8"]).assert_code(1);
-    // Simulate a build with different hashes and random numbers. The recording still reproduces the run.
+    // Edit the saved failure so that it appears to come from a build with different hashes and random numbers. The
+    // recording must still reproduce the run.
     let kept = sandbox.json(path);
     let fingerprint = kept["violation"]["fingerprint"].as_str().expect("the value is a string");
     let old = sandbox.read(path).replace(fingerprint, "0123456789abcdef");

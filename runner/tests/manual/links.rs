@@ -40,7 +40,7 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
     targets.filter(|target| !target.contains("://") && !target.starts_with("mailto:"))
 }
 
-/// The lines outside of code blocks.
+/// Returns the lines of `text` that are not inside a code block.
 fn prose(text: &str) -> impl Iterator<Item = &str> {
     let mut is_code = false;
     text.lines().filter(move |line| {
@@ -50,8 +50,8 @@ fn prose(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether a page has a heading with this anchor. GitHub builds anchors from a heading's letters, digits, hyphens and
-/// spaces, and numbers duplicates.
+/// Returns whether a page has a heading with the given anchor. As on GitHub, an anchor is built from the letters,
+/// digits, hyphens and spaces in the heading, and repeated anchors get a numeric suffix.
 fn has_heading(text: &str, anchor: &str) -> bool {
     let mut known: BTreeMap<String, usize> = BTreeMap::new();
     let headings = prose(text).filter(|line| line.starts_with('#'));

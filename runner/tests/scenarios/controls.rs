@@ -1,7 +1,7 @@
 //! Negative controls for the manual's worked examples. Each example must fail when the mechanism that it demonstrates
-//! is disabled, which shows that the example really tests that mechanism.
+//! is disabled. This shows that the example really tests the mechanism.
 //!
-//! `controls.txt` lists the overrides that disable each mechanism, and documents its own format.
+//! `controls.txt` lists the overrides that disable each mechanism. Its format is explained in the file itself.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,13 +14,13 @@ use crate::{index, root};
 /// A set of overrides that must make an example command fail.
 #[derive(Default)]
 struct NegativeControl<'a> {
-    /// The command as the manual gives it, without `sim`.
+    /// The command as written in the manual, without the leading `sim`.
     command: &'a str,
     removes: &'a str,
     overrides: Vec<&'a str>,
     /// The seeds to run. This is empty for `sim explore`, which does not use seeds.
     seeds: &'a str,
-    /// The property, coverage point or quantity that the failure must name.
+    /// The property, coverage point or quantity that must be reported as the reason for the failure.
     fails: &'a str,
 }
 
@@ -71,8 +71,8 @@ fn run(sim: &Path, control: &NegativeControl<'_>, overrides: &[&str]) -> (Option
     command.args(control.command.split(' ')).arg("--quiet");
     command.arg("--out").arg(folder.path().join("out"));
     if !control.seeds.is_empty() {
-        // Override `run.seeds` instead of passing `--seeds`. Coverage points and measured values are then enforced even
-        // with few seeds.
+        // Override `run.seeds` instead of passing `--seeds`, so that expectations about coverage points and measured
+        // values are still enforced with only a few seeds.
         command.args(["--fail-fast", "--set"]).arg(format!("run.seeds={}", control.seeds));
     }
     command.args(overrides.iter().flat_map(|&given| ["--set", given]));
@@ -91,7 +91,8 @@ fn reports_failure_of(output: &str, name: &str) -> bool {
     first.is_some_and(|first| output[first..].split(is_separator).any(|word| word == name))
 }
 
-/// Checks that the command passes as written, and fails for the stated reason with the control's overrides.
+/// Checks that the example command passes unmodified, and that it fails for the expected reason when
+/// `control.overrides` are applied.
 fn check(sim: &Path, control: &NegativeControl<'_>) -> Result<(), String> {
     let (code, output) = run(sim, control, &[]);
     if code != Some(0) {

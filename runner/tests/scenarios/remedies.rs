@@ -1,4 +1,5 @@
-//! Checks the errors for invalid scenarios, and that applying each suggested fix removes its error.
+//! Tests the error messages for invalid scenarios, and checks that each suggested fix resolves the error it is attached
+//! to.
 
 use std::path::Path;
 
@@ -31,15 +32,16 @@ fn every_error_is_explained_and_every_suggested_fix_works() {
     assert!(bless || different.is_empty(), "not as expected:\n{}", different.join("\n"));
 }
 
-/// Returns a scenario's errors, followed by the sections that each suggested fix changes. Fixes that do not remove
-/// their error are added to `useless`.
+/// Returns a scenario's error messages, followed by the changes that each suggested fix makes. Any fix that fails to
+/// resolve its error is added to `useless`.
 fn diagnostics(text: &str, useless: &mut Vec<String>) -> Vec<String> {
     let Err(errors) = read(text) else { return vec!["it is accepted\n".into()] };
     let mut diagnostics = vec![format!("{errors}\n")];
     for line in diagnostics[0].lines() {
         assert!(line.chars().count() <= 80, "too wide: {line}");
     }
-    // Fixes cannot be applied when there are overrides, because their positions do not refer to the file.
+    // Skip the fixes if the test case uses `--set` overrides, because the positions in the fixes then no longer match
+    // the original file.
     if text.starts_with(SET) {
         return diagnostics;
     }

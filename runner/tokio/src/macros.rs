@@ -1,7 +1,8 @@
 //! The `select!`, `join!` and `try_join!` macros.
 
-/// Waits for several futures, and runs the handler of the first one that is ready and matches its pattern, as in tokio.
-/// The seed decides which branch is polled first, unless the body starts with `biased;`.
+/// Waits on several futures at once, like tokio's `select!`. Runs the handler of the first branch whose future
+/// completes with a value that matches the branch's pattern. The branch to poll first is chosen using the run's seed,
+/// unless the body starts with `biased;`.
 ///
 /// ```
 /// # use std::future::{pending, ready};
@@ -19,8 +20,9 @@
 /// #     true
 /// # }
 /// ```
-// Each recursion step declares the variables of one more branch, and macro hygiene keeps them distinct. A parsed branch
-// has the form `{ future output enabled: pattern = expression, if condition => handler }`.
+// The macro parses one branch per recursive call. Each call introduces variables named `future`, `output` and
+// `enabled`, and macro hygiene keeps those of different branches distinct. A parsed branch has the form `{ future
+// output enabled: pattern = expression, if condition => handler }`.
 #[macro_export]
 macro_rules! select {
     // All branches have been parsed.
@@ -83,7 +85,8 @@ macro_rules! select {
     (@read $start:ident [$($branches:tt)+]) => {
         $crate::select!(@read $start [$($branches)+] else => panic!("all branches are disabled and there is no else branch"))
     };
-    // Parse the head of a branch and then its handler. The comma after a block is optional.
+    // Parse the part of a branch before `=>`, and then its handler. If the handler is a block, the trailing comma is
+    // optional.
     (@read $start:ident [$($branches:tt)*] $pattern:pat = $expression:expr, if $condition:expr => $($rest:tt)+) => {
         $crate::select!(@handler $start [$($branches)*] { future output enabled: $pattern = $expression, if $condition } $($rest)+)
     };

@@ -1,8 +1,8 @@
 //! TCP and UDP between the nodes of a simulation.
 //!
 //! Each node has an [`address`] (`10.0.0.1`, `10.0.0.2` and so on) and the host name passed to [`run`](crate::run).
-//! Streams behave like real TCP: packet loss and reordering only cause delays, a partition looks like silence, a
-//! restarted node resets its old connections, and a slow reader eventually blocks the writer.
+//! Streams behave like real TCP connections. Packet loss and reordering only cause delays, and during a partition data
+//! simply stops arriving. A restarted node resets its old connections, and a slow reader eventually blocks the writer.
 
 mod driver;
 mod options;
@@ -52,12 +52,12 @@ pub use self::stream::TcpStream;
 pub use self::udp::UdpSocket;
 #[cfg(unix)]
 pub use self::unix::{UnixListener, UnixSocket, UnixStream};
-/// Re-exported from the real tokio so that libraries compile. Using it in a simulation panics.
+/// Re-exported from the real tokio so that libraries that refer to it still compile. It panics if used in a simulation.
 #[cfg(unix)]
 #[doc(no_inline)]
 pub use tokio::net::UnixDatagram;
 
 pub mod tcp {
-    //! The halves of a [`TcpStream`](super::TcpStream).
+    //! The read and write halves of a [`TcpStream`](super::TcpStream).
     pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, ReuniteError, WriteHalf};
 }

@@ -1,9 +1,10 @@
 //! Shrinks a failing input to a minimal one, so that it is easier to understand.
 //!
-//! Both functions need a *monotone* predicate: adding items to a failing input must keep it failing. They use
-//! exponential search, so the cost depends mainly on the result rather than on the size of the input.
+//! Both functions require a *monotone* predicate: if an input fails, it must still fail when more items are added. They
+//! use exponential search, so their cost depends mainly on the size of the result rather than the size of the input.
 
-/// Returns the length of the shortest failing prefix. The full length, `all`, is assumed to fail and is not tested.
+/// Returns the length of the shortest prefix for which `fails` is true. `all` is the length of the whole input, which
+/// is assumed to fail and is not tested.
 ///
 /// ```
 /// use sim_core::check::minimal::shortest;
@@ -31,12 +32,12 @@ pub fn shortest(all: usize, mut fails: impl FnMut(usize) -> bool) -> usize {
     wrong
 }
 
-/// Returns a minimal failing subsequence of `items`, which must itself fail. Removing any one item from the result
-/// makes it pass. If several items would do, the earliest is kept.
+/// Returns a minimal subsequence of `items` for which `fails` is true, meaning that it no longer fails if any single
+/// item is removed. The full input must fail. When there is a choice between items, the earliest is kept.
 ///
-/// The result is built from back to front. The last item of the shortest failing prefix is essential, so it is kept,
-/// and the process repeats on the items before it. Finding `k` items among `n` takes about `2 k log n` tests, compared
-/// with `n` for removing one item at a time.
+/// The result is built from back to front. The last item of the shortest failing prefix is needed for the failure, so
+/// it is kept, and the search is repeated on the items before it. Reducing `n` items to `k` takes about `2 k log n`
+/// tests, whereas trying to remove each item in turn would take `n`.
 ///
 /// ```
 /// use sim_core::check::minimal::part;

@@ -29,15 +29,15 @@ pub struct Choice {
     pub picked: u64,
 }
 
-/// The random stream from which a process draws its choices. Each value depends only on the seed, the machine, its
-/// restart count and the position in the stream. The machine stores the stream between steps.
+/// The stream of random numbers for a process's choices. Each value depends only on the seed, the machine, the
+/// machine's restart count and the position in the stream. Between steps, the stream is kept in the machine's state.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ChoiceStream {
     key: Key,
     ordinal: u64,
 }
 
-/// The random choices of the currently running handler.
+/// Generates and records the random choices of the handler that is currently running.
 #[derive(Clone, Debug)]
 pub(crate) struct ChoiceGenerator {
     stream: ChoiceStream,
@@ -52,7 +52,7 @@ enum ChoiceSource {
     Drawn,
     /// Choices are random, but the run's `Decider` may override them, for example to replay a schedule.
     Decided { seat: MachineId, decider: SharedDecider },
-    /// Choices follow `picks`, and are zero once it is exhausted.
+    /// Choices are taken from `picks` in order. Once the list is exhausted, every choice returns zero.
     Scripted { picks: Vec<u64>, next: usize },
 }
 
@@ -61,7 +61,7 @@ impl ChoiceStream {
         Self { key, ordinal: 0 }
     }
 
-    /// Switches to a new key without resetting the ordinal.
+    /// Switches to a new key, keeping the current position in the stream.
     pub(crate) const fn draw_from(&mut self, key: Key) {
         self.key = key;
     }
@@ -82,7 +82,7 @@ impl ChoiceGenerator {
         }
     }
 
-    /// Fixes the results of the next choices.
+    /// Makes subsequent choices return the values in `picks` instead of random values.
     pub(crate) fn script(&mut self, picks: Vec<u64>) {
         self.source = ChoiceSource::Scripted { picks, next: 0 };
     }
@@ -99,7 +99,8 @@ impl ChoiceGenerator {
         self.stream
     }
 
-    /// Sets or clears the decider that may override subsequent choices, which are attributed to `seat`.
+    /// Sets or clears the `Decider` that may override subsequent choices. `seat` tells the decider which machine is
+    /// making the choices.
     #[inline]
     pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: MachineId) {
         match decider {
@@ -163,8 +164,8 @@ impl ChoiceGenerator {
         happens
     }
 
-    /// Decides whether a `buggify` site fires, which it does with probability 1/4. `about` uniquely identifies the call
-    /// within the process. An exhaustive search tries both outcomes.
+    /// Decides whether a `buggify` site takes its unusual code path, which happens with probability 1/4. `about` must
+    /// uniquely identify this call within the process. An exhaustive search tries both outcomes.
     pub(crate) fn buggify(&mut self, about: u64) -> bool {
         let drawn = self.stream.key.about(about).draw().below(4) == 0;
         let fires = match &mut self.source {
@@ -178,8 +179,8 @@ impl ChoiceGenerator {
         fires
     }
 
-    /// Lets the run's `Decider` override a duration that the process sampled itself, in the same way as a timer's
-    /// duration.
+    /// Gives the run's `Decider` a chance to override `drawn`, a duration that the process chose at random. The decider
+    /// sees it as the duration of a timer named `timer`.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
         let ChoiceSource::Decided { seat, decider } = &self.source else { return drawn };
         decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)
@@ -192,8 +193,8 @@ impl ChoiceGenerator {
                 let drawn = self.stream.next().word();
                 decider.borrow_mut().entropy(*seat, drawn)
             }
-            // An exhaustive search cannot enumerate all possible seeds. Recording a choice with `u64::MAX` alternatives
-            // lets it detect and report this case.
+            // An exhaustive search cannot enumerate all possible seeds. Record a choice with `u64::MAX` alternatives,
+            // so that the search can detect the problem and report it.
             ChoiceSource::Scripted { .. } => self.below(u64::MAX),
         }
     }

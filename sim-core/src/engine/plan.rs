@@ -82,13 +82,13 @@ pub struct Plan {
     pub on_task: Option<TaskCallback>,
     /// Called with each randomly generated task, before [`on_task`](Self::on_task).
     pub on_draw: Option<ScriptLineCallback>,
-    /// Whether a request that arrives while its client is busy is timed from when the client becomes free. See
-    /// [`begin_when_free`](crate::Simulation::begin_when_free).
+    /// If `true`, a request that arrives while its client is busy has its latency measured from when the client becomes
+    /// free, rather than from its arrival. See [`begin_when_free`](crate::Simulation::begin_when_free).
     pub begins_when_free: bool,
-    /// Whether to replace one reply with a different one, to test that a checker notices. See
+    /// Whether to deliberately give a client one wrong reply, to test that the checkers detect it. See
     /// [`swap_a_reply`](crate::Simulation::swap_a_reply).
     pub swaps_a_reply: bool,
-    /// Tasks at fixed times, and their expected results.
+    /// Scripted client tasks that run at fixed times, with their expected results.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
@@ -125,7 +125,8 @@ pub enum TaskSource {
 /// The former name of [`TaskSource`], kept for backward compatibility.
 pub use self::TaskSource as Load;
 
-/// A callback that receives each task, together with the ID that its request will have.
+/// A callback that is invoked when a client is given a task. It receives the ID that will be assigned to the request,
+/// and the task itself.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -145,8 +146,8 @@ pub type TaskCallback = Rc<dyn Fn(RequestId, &dyn Debug)>;
 /// The former name of [`TaskCallback`], kept for backward compatibility.
 pub use self::TaskCallback as OnTask;
 
-/// A callback that receives a script line for each random task. The line reproduces the task even if the protocol has
-/// no parser for it.
+/// A callback that receives each randomly generated task, formatted as a line of a scenario's script. The line can be
+/// used to reproduce the task even if the protocol has no parser for tasks.
 ///
 /// ```
 /// use sim_core::engine::ScriptLineCallback;
@@ -169,7 +170,7 @@ pub type ScriptLineCallback = Rc<dyn Fn(String)>;
 pub struct RequiredProperty {
     /// The name of the property.
     pub property: &'static str,
-    /// For a liveness property, the time allowed after the last fault.
+    /// For a liveness property, how soon after the last fault it must hold.
     pub within: Option<Duration>,
 }
 

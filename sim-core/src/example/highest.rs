@@ -1,7 +1,8 @@
 use sim_core::protocol::{Cluster, RecoveredRecords};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 
-/// Gossips a maximum. Each node persists the highest number it has received, and broadcasts it periodically.
+/// An example protocol that spreads the highest known number by gossip. Each node persists the highest number it has
+/// received, and broadcasts it periodically.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Highest {
     /// The highest number so far.

@@ -1,8 +1,9 @@
 //! Symmetry reduction for interchangeable nodes.
 //!
-//! Swapping the names of interchangeable nodes preserves all transitions (Ip & Dill 1996). Of several states that
-//! differ only in those names, the search therefore expands only the first. It recognises the others because they have
-//! the same minimum hash over all renamings. Stored states and reported steps keep their original names.
+//! Two states behave identically if they differ only by a permutation of interchangeable nodes (Ip & Dill 1996). The
+//! search therefore expands only the first state that it finds in each such group. To recognise equivalent states, it
+//! hashes each state under every permutation and compares the minimum hashes. Stored states and reported steps keep
+//! their original node IDs.
 
 use std::hash::Hash;
 
@@ -15,7 +16,8 @@ use crate::values::id::NodeId;
 /// The maximum number of nodes to permute. Six nodes already have 720 permutations.
 const MAX_NODES: u32 = 6;
 
-/// Returns all permutations of interchangeable nodes that leave the script unchanged. The first is the identity.
+/// Returns all permutations of interchangeable nodes that leave the scripted requests unchanged. The identity
+/// permutation comes first.
 pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<NodePermutation>
 where
     C::Task: Hash,
@@ -37,7 +39,8 @@ where
     permutations(nodes, &can_be, &preserves_script)
 }
 
-/// Returns the permutations that map every node to one allowed by `can_be`, filtered by `is_kept`.
+/// Returns the node permutations for which `is_kept` is true. A permutation is only considered if `can_be` accepts
+/// every pair of a node and its replacement.
 fn permutations(
     nodes: u32,
     can_be: &dyn Fn(NodeId, NodeId) -> bool,
@@ -54,7 +57,8 @@ fn permutations(
     begun.into_iter().map(NodePermutation::new).filter(is_kept).collect()
 }
 
-/// A state's additive hash under each renaming. Empty if there is no symmetry, in which case the plain hash is enough.
+/// The hashes of a state under each permutation of the nodes. Each hash is the sum of the hashes of the state's
+/// components. The list is empty if no nodes are interchangeable, because the ordinary hash is then sufficient.
 #[derive(Clone, Default)]
 pub(super) struct PermutationHashes(Vec<u64>);
 
@@ -71,13 +75,13 @@ impl PermutationHashes {
         self.0.clone_from(&other.0);
     }
 
-    /// Adds the contribution of one component of the state.
+    /// Adds the hashes of one component of the state. `part` has one hash per permutation.
     #[inline]
     pub(super) fn add(&mut self, part: &[u64]) {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_add(*part));
     }
 
-    /// Subtracts the contribution of one component of the state.
+    /// Subtracts the hashes of one component of the state. `part` has one hash per permutation.
     #[inline]
     pub(super) fn remove(&mut self, part: &[u64]) {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_sub(*part));
@@ -88,7 +92,7 @@ impl PermutationHashes {
         self.0.iter().copied().min().unwrap_or_default()
     }
 
-    /// Returns the number of distinct states that renaming produces.
+    /// Returns the number of distinct states that can be obtained by permuting the nodes of this state.
     pub(super) fn count_different(&mut self) -> u32 {
         self.0.sort_unstable();
         self.0.dedup();

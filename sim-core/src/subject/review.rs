@@ -8,8 +8,8 @@ use crate::values::id::NodeId;
 /// Collects a protocol's warnings and errors about a cluster's configuration. The runner shows each one at the relevant
 /// line of the scenario, and repeats it in the verdict.
 ///
-/// A remark about a key is only shown if the scenario sets that key, so a protocol does not need to distinguish
-/// defaults from user-supplied values.
+/// A diagnostic about a config key is only shown if the scenario sets that key. A protocol therefore does not need to
+/// distinguish default values from values that the user supplied.
 ///
 /// ```
 /// use sim_core::Cluster;
@@ -31,7 +31,7 @@ pub struct Review<'a, C> {
     remarks: Vec<ConfigDiagnostic>,
 }
 
-/// One finding of a [`Review`].
+/// A warning or error about a node's configuration, produced by a [`Review`].
 ///
 /// ```
 /// use sim_core::Cluster;
@@ -49,7 +49,7 @@ pub struct ConfigDiagnostic {
     pub node: NodeId,
     /// The kind of problem.
     pub finding: Finding,
-    /// The reason, as a sentence without a capital letter or a full stop.
+    /// An explanation of the problem. It should start with a lower-case letter and have no trailing full stop.
     pub reason: String,
 }
 
@@ -76,12 +76,12 @@ pub enum Finding {
         /// The key under `config`.
         key: &'static str,
     },
-    /// The node's value differs from that of another node, but the protocol assumes that all nodes agree.
+    /// The setting has different values on different nodes, but the protocol assumes that it is the same everywhere.
     Differs {
         /// The key under `config`.
         key: &'static str,
     },
-    /// The node has no region although others have one.
+    /// The node is not assigned to a region, although other nodes are.
     NoRegion,
     /// The cluster is too small for the protocol to run. The scenario is rejected.
     TooFewNodes {
@@ -95,7 +95,7 @@ pub enum Finding {
         /// A suggested fix.
         fix: String,
     },
-    /// The setting only applies before the node first starts. A scenario is refused if an upgrade
+    /// The setting is fixed once the node has started for the first time. The scenario is rejected if an upgrade
     /// changes it.
     SetOnce {
         /// The key under `config`.
@@ -118,13 +118,13 @@ impl<'a, C> Review<'a, C> {
         self.cluster
     }
 
-    /// Adds a remark about one node.
+    /// Adds a diagnostic about one node's configuration.
     pub fn remark(&mut self, node: NodeId, finding: Finding, reason: &str) {
         self.remarks.push(ConfigDiagnostic { node, finding, reason: reason.into() });
     }
 
-    /// Reports the nodes whose effective value differs from the configured one. `values` returns (configured,
-    /// effective).
+    /// Adds a warning for each node that uses a different value for `key` than was configured. `values` returns the
+    /// configured value and the value actually used, in that order.
     pub fn replaced<V: PartialEq + Display>(
         &mut self,
         key: &'static str,
@@ -137,7 +137,7 @@ impl<'a, C> Review<'a, C> {
         });
     }
 
-    /// Reports the nodes whose value is reduced to a limit.
+    /// Adds a warning for each node whose value for `key` is too high and is clamped to the maximum.
     pub fn at_most<V: Copy + Ord + Display>(
         &mut self,
         key: &'static str,
@@ -148,7 +148,7 @@ impl<'a, C> Review<'a, C> {
         self.replaced(key, |config| (value(config), value(config).min(most)), reason);
     }
 
-    /// Reports the nodes whose value is raised to a minimum.
+    /// Adds a warning for each node whose value for `key` is too low and is clamped to the minimum.
     pub fn at_least<V: Copy + Ord + Display>(
         &mut self,
         key: &'static str,
@@ -159,7 +159,8 @@ impl<'a, C> Review<'a, C> {
         self.replaced(key, |config| (value(config), value(config).max(least)), reason);
     }
 
-    /// Reports the nodes whose value is replaced by that of the first node.
+    /// Adds a warning for each node whose value for `key` differs from the first node's value. Use this for settings
+    /// that the protocol reads only from the first node.
     pub fn first_node_decides<V: PartialEq + Display>(
         &mut self,
         key: &'static str,
@@ -175,7 +176,7 @@ impl<'a, C> Review<'a, C> {
         self.each(reason, &|config| is_ignored(config).then_some(Finding::Ignored { key }));
     }
 
-    /// Reports a setting that must be the same on all nodes, if it is not.
+    /// Adds a warning if the setting `key` does not have the same value on all nodes.
     pub fn shared<V: PartialEq>(&mut self, key: &'static str, value: impl Fn(&C) -> V) {
         let first = value(self.cluster.config(NodeId(0)));
         if (1..self.cluster.size()).any(|node| value(self.cluster.config(NodeId(node))) != first) {
@@ -191,7 +192,7 @@ impl<'a, C> Review<'a, C> {
         }
     }
 
-    /// The remarks, in the order in which they were made.
+    /// Returns the collected diagnostics in the order in which they were added.
     #[must_use]
     pub fn remarks(self) -> Vec<ConfigDiagnostic> {
         self.remarks

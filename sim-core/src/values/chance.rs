@@ -1,8 +1,8 @@
-//! Probabilities and distributions of delays.
+//! Types for probabilities and for randomly distributed delays.
 //!
-//! Parameters are integers: parts per million and nanoseconds. Only the exponential and the log-normal distribution
-//! need a logarithm. It comes from `libm`, whose software routines give the same bits on every platform (rule 8 in the
-//! crate docs).
+//! All parameters are integers, in parts per million or nanoseconds. Only the exponential and log-normal distributions
+//! need to compute a logarithm. They use `libm`, whose software implementation gives bit-identical results on every
+//! platform (rule 8 in the crate docs).
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::Duration;
 
-/// A probability in parts per million. It parses the format that it prints: `2%` or `20ppm`.
+/// A probability, stored in parts per million. It is printed and parsed in forms such as `2%` and `20ppm`.
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -30,17 +30,17 @@ impl Chance {
     /// A probability of one, in parts per million.
     pub const CERTAIN_PPM: u64 = 1_000_000;
 
-    /// A probability in parts per million; `None` above a million.
+    /// Creates a probability from parts per million. Returns `None` if `ppm` is greater than one million.
     #[must_use]
     pub const fn from_ppm(ppm: u32) -> Option<Self> {
         if ppm <= 1_000_000 { Some(Self(ppm)) } else { None }
     }
 
-    /// A probability in whole percent.
+    /// Creates a probability from an integer percentage.
     ///
     /// # Panics
     ///
-    /// If `percent` is greater than 100.
+    /// Panics if `percent` is greater than 100.
     #[must_use]
     pub const fn from_percent(percent: u32) -> Self {
         assert!(percent <= 100, "a probability cannot exceed 100%");
@@ -100,14 +100,16 @@ pub enum Delay {
         /// The maximum duration.
         to: Duration,
     },
-    /// Memoryless, like the time to the next block of a proof-of-work chain.
+    /// Exponentially distributed. This models memoryless waits, such as the time until the next block in a
+    /// proof-of-work chain.
     Exponential {
-        /// The mean, before the cap.
+        /// The mean duration, before samples are clamped to `max`.
         mean: Duration,
         /// The upper limit, to which longer samples are clamped.
         max: Duration,
     },
-    /// Mostly near the median, with a long tail, like real network latencies.
+    /// Log-normally distributed. As with real network latencies, most samples are near the median, but there is a long
+    /// tail.
     LogNormal {
         /// The median duration.
         median: Duration,
@@ -122,7 +124,7 @@ impl Delay {
     /// No delay.
     pub const NONE: Self = Self::Fixed(Duration::ZERO);
 
-    /// An exponential delay without a cap.
+    /// Creates an exponentially distributed delay with no upper limit.
     #[must_use]
     pub const fn exponential(mean: Duration) -> Self {
         Self::Exponential { mean, max: Duration::MAX }
@@ -159,7 +161,8 @@ impl Delay {
     /// Samples a duration. A fixed delay consumes no random number.
     ///
     /// # Panics
-    /// If the range of a uniform delay is reversed.
+    ///
+    /// Panics if the delay is uniform and `from` is greater than `to`.
     #[inline(always)]
     pub fn draw(self, draw: &mut KeyedRng) -> Duration {
         match self {
@@ -168,7 +171,8 @@ impl Delay {
         }
     }
 
-    /// Like [`draw`](Self::draw) with the generator of `key`, but keeps that generator in a register.
+    /// Like [`draw`](Self::draw), but creates the random number generator from `key`. This is faster because the
+    /// generator's state can stay in a CPU register.
     #[inline(always)]
     pub(crate) fn sample(&self, key: Key) -> Duration {
         match *self {
@@ -178,7 +182,8 @@ impl Delay {
         }
     }
 
-    /// Samples any distribution. This is not inlined, because a call costs little compared with computing a logarithm.
+    /// The general sampling path, which handles every distribution. It is not inlined, because the call overhead is
+    /// small compared with computing a logarithm.
     #[inline(never)]
     fn draw_other(&self, draw: &mut KeyedRng) -> Duration {
         match *self {
@@ -202,7 +207,7 @@ impl From<RangeInclusive<Duration>> for Delay {
     }
 }
 
-/// Prints as in a scenario: `50ms`, `150ms..300ms`, `mean 10ms`, `median 5ms p99 40ms`.
+/// Formats the delay in scenario syntax, such as `50ms`, `150ms..300ms`, `mean 10ms` or `median 5ms p99 40ms`.
 impl fmt::Display for Delay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let max = match self {

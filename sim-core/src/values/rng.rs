@@ -1,9 +1,9 @@
 //! Deterministic random numbers, with an independent stream for each decision.
 //!
-//! ChaCha8 expands the seed into one [`Key`] per category of decisions. Each random value is then a pure function of
-//! that key and of what is being decided, so there is no shared generator state. Removing a message or a fault
-//! therefore does not affect any other random decision, which makes it possible to shrink runs and to compare similar
-//! ones.
+//! ChaCha8 expands the seed into one [`Key`] for each category of decision. Each random value is then a pure function
+//! of that key and of the values that identify the decision, such as a message's link and send time. There is no shared
+//! generator state, so removing a message or a fault does not affect any other random decision. This makes it possible
+//! to shrink a run and to compare similar runs.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
@@ -16,7 +16,7 @@ use crate::values::time::Duration;
 /// ```
 /// use sim_core::rng::Key;
 ///
-/// // The draws for one link do not depend on those for any other.
+/// // Each link gets its own independent stream of random numbers.
 /// let network = Key::new(42);
 /// let fate = |link, time| network.about(link).about(time).draw().below(100);
 /// assert_eq!(fate(3, 1_000), fate(3, 1_000));
@@ -40,7 +40,7 @@ impl Key {
         self.about_both(0, what)
     }
 
-    /// Derives a child key from two words with a single multiplication.
+    /// Derives a child key from two `u64` values at once. This takes only one multiplication.
     #[must_use]
     #[inline]
     pub const fn about_both(self, one: u64, other: u64) -> Self {
@@ -54,7 +54,7 @@ impl Key {
         self.0
     }
 
-    /// Returns the random number generator that this key seeds.
+    /// Creates a random number generator seeded with this key.
     #[must_use]
     #[inline]
     pub const fn draw(self) -> KeyedRng {
@@ -62,7 +62,8 @@ impl Key {
     }
 }
 
-/// A small random number generator for one purpose: SplitMix64 (Steele, Lea & Flood 2014), seeded by a [`Key`].
+/// A small random number generator that is created from a [`Key`] and used for a single purpose. The algorithm is
+/// SplitMix64 (Steele, Lea & Flood 2014).
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -84,7 +85,7 @@ pub struct KeyedRng {
 pub use self::KeyedRng as Draw;
 
 impl KeyedRng {
-    /// Returns a key whose generator continues from this one's current position.
+    /// Saves the generator's current state as a key. A generator created from that key continues the same sequence.
     pub(crate) const fn key(&self) -> Key {
         Key(self.state)
     }
@@ -96,10 +97,12 @@ impl KeyedRng {
         finish(self.state)
     }
 
-    /// Returns a uniformly random number in `0..bound` (Lemire 2019, with rejection).
+    /// Returns a uniformly random number in `0..bound`. This uses Lemire's method (2019), with rejection sampling to
+    /// avoid bias.
     ///
     /// # Panics
-    /// If `bound` is zero.
+    ///
+    /// Panics if `bound` is zero.
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         assert!(bound > 0, "cannot choose among zero alternatives");
@@ -117,8 +120,8 @@ impl KeyedRng {
         usize::try_from(self.below(length as u64)).expect("the result is less than a usize")
     }
 
-    /// Rejects the words that would make some numbers more likely than others. Takes the generator by value, so that
-    /// the common path need not store it in memory.
+    /// The slow path of `below`. Rejects and redraws any random value that would bias the result. The generator is
+    /// passed by value so that the fast path can keep it in a register.
     #[cold]
     fn without_bias(mut self, mut product: u128, bound: u64) -> (Self, u64) {
         let unfair = bound.wrapping_neg() % bound;
@@ -137,7 +140,8 @@ impl KeyedRng {
     /// Returns a uniformly random duration in `from..=to`.
     ///
     /// # Panics
-    /// If the bounds are reversed.
+    ///
+    /// Panics if `from` is greater than `to`.
     #[inline]
     pub fn between(&mut self, from: Duration, to: Duration) -> Duration {
         if from > to {
@@ -152,7 +156,8 @@ impl KeyedRng {
     }
 }
 
-/// Panics out of line, so that the caller need not store the bounds in memory for the message.
+/// Panics with a message about a reversed range. This is a separate function so that the caller does not have to spill
+/// the bounds to memory just to format the message.
 #[cold]
 #[track_caller]
 fn reversed_range(from: Duration, to: Duration) -> ! {
@@ -195,7 +200,8 @@ pub struct RootKeys {
 pub use self::RootKeys as Keys;
 
 impl RootKeys {
-    /// Expands a seed into its keys. New keys must be added at the end, so that existing ones keep their values.
+    /// Derives all root keys from a run's seed. New keys must be added at the end, so that the existing keys keep their
+    /// values.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut stream = ChaCha8Rng::seed_from_u64(seed);
@@ -239,8 +245,8 @@ const fn high(product: u128) -> u64 {
 mod tests {
     use super::*;
 
-    /// Pins the output of `rand_chacha`. It implements a published cipher, so updating the crate must not change these
-    /// values.
+    /// Checks the output of `rand_chacha` against known values. The crate implements a published cipher, so upgrading
+    /// it must not change them.
     #[test]
     fn the_keys_of_a_seed_never_change() {
         let mut stream = ChaCha8Rng::seed_from_u64(42);
@@ -255,7 +261,7 @@ mod tests {
     #[test]
     fn the_draws_of_a_key_never_change() {
         let mut draw = Key::new(0).draw();
-        // SplitMix64 from state 0, as published with the algorithm.
+        // These are the published reference outputs of SplitMix64 for an initial state of 0.
         assert_eq!(draw.word(), 0xE220_A839_7B1D_CDAF);
         assert_eq!(draw.word(), 0x6E78_9E6A_A1B9_65F4);
         assert_eq!(Key::new(1).about(2).about(3), Key(4_496_730_813_268_787_559));
@@ -287,7 +293,8 @@ mod tests {
 
     #[test]
     fn draws_about_neighbouring_things_are_spread_evenly() {
-        // The first draw for each of 60,000 messages on one link, then for each of 60,000 links.
+        // Sample the first random number from each of 60,000 keys. The keys represent consecutive messages on one link
+        // in the first pass, and different links in the second.
         let key = Key::new(11);
         for about in
             [|key: Key, n| key.about_both(5 << 44, n), |key: Key, n| key.about_both(n << 24, 5)]

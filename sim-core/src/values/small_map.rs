@@ -2,9 +2,9 @@
 
 /// An ordered map for small collections off the hot path.
 ///
-/// Each combination of key and value types instantiates about ten kilobytes of code for a
-/// `BTreeMap`, and a small fraction of that for this map. In exchange, inserting takes linear time
-/// unless the keys arrive in ascending order.
+/// This type exists to reduce code size. `BTreeMap` generates about ten kilobytes of code for each combination of key
+/// and value types, whereas this map generates a small fraction of that. The trade-off is that insertion takes linear
+/// time unless keys are inserted in ascending order.
 #[derive(Clone, Debug)]
 pub(crate) struct SmallMap<K, V>(Vec<(K, V)>);
 
@@ -33,7 +33,7 @@ impl<K: Ord, V> SmallMap<K, V> {
         }
     }
 
-    /// The value of a key, after inserting the default if the key is missing.
+    /// Returns a mutable reference to the value for `key`, first inserting the default value if the key is missing.
     pub(crate) fn get_or_default(&mut self, key: K) -> &mut V
     where
         V: Default,

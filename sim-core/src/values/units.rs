@@ -1,7 +1,7 @@
 //! Parses the quantities used in scenarios, such as `50ms`, `2%`, `1ms..10ms`, `50/s` and `-500ms`.
 //!
-//! Every quantity has a unit. Numbers are exact: a value finer than a nanosecond or a part per
-//! million is an error, and never rounded.
+//! Every quantity must have a unit. Values are never rounded, so it is an error to specify more precision than one
+//! nanosecond or one part per million.
 
 mod bandwidth;
 mod durations;
@@ -67,12 +67,12 @@ pub struct Rate {
 }
 
 impl Rate {
-    /// Returns the mean interval between events at each source, when the rate is split evenly among `sources`. Returns
-    /// `None` if it is shorter than a nanosecond or longer than [`Duration::MAX`].
+    /// Returns the mean interval between events at each source, if the rate is split evenly among `sources` sources.
+    /// Returns `None` if the interval is shorter than a nanosecond or longer than [`Duration::MAX`].
     ///
     /// # Panics
     ///
-    /// If `times` is zero. Parsing never produces such a rate.
+    /// Panics if `times` is zero. A parsed rate always has a nonzero `times`.
     #[must_use]
     pub fn gap(self, sources: u32) -> Option<Duration> {
         let nanos = u128::from(self.per.as_nanos()) * u128::from(sources) / u128::from(self.times);
@@ -134,7 +134,8 @@ pub struct ClockJump(pub i64);
 /// The former name of [`ClockJump`], kept for backward compatibility.
 pub use self::ClockJump as Shift;
 
-/// A clock drift, faster (`+50ppm`) or slower (`-50ppm`), in parts per million.
+/// The rate at which a clock drifts, in parts per million. It is written as `+50ppm` for a fast clock or `-50ppm` for a
+/// slow clock.
 ///
 /// ```
 /// use sim_core::units::Drift;

@@ -10,14 +10,15 @@ use sim_core::id::RequestId;
 use sim_core::world::{RequestPacing, World};
 use sim_core::{Context, NodeId, Setup, Simulation, Time};
 
-/// Replies to each request with its number plus one.
+/// A handler that replies to a request for `n` with `n + 1`.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if let Input::Request(id, asked) = input {
         cx.reply(id, asked + 1);
     }
 }
 
-/// A client whose requests must queue rather than go to an extra client, as with a transactional client.
+/// A client that runs one operation at a time, as a transactional client does. New requests queue while it is busy,
+/// instead of being handed to an extra client.
 struct SequentialClient;
 
 impl Client<TestNode> for SequentialClient {
@@ -49,7 +50,8 @@ impl Client<TestNode> for SequentialClient {
     fn on_timer(&mut self, _: &mut ClientContext<TestNode, Self>) {}
 }
 
-/// One client with a request every 10 ms on average, and a node 50 ms away from it.
+/// Sets up one node and one client, with a latency of 50 ms between them. The client gets a new request every 10 ms on
+/// average.
 fn busy<C: Client<TestNode, Task = u64>>() -> Setup<TestNode, C> {
     let mut far: World = world(1, ms(50), 10_000);
     far.clients.count = 1;
@@ -76,7 +78,7 @@ fn arrivals<C: Client<TestNode>>(run: &Simulation<TestNode, C>) -> Vec<Time> {
 fn an_extra_client_sends_the_request_as_soon_as_it_arrives() {
     let run = ran(busy::<SingleReplyClient<TestNode>>());
     let operations = run.history().operations();
-    // Expect 10 s / 10 ms = 1,000 with σ = 32, and allow 5σ.
+    // Expect 10 s / 10 ms = 1,000 requests, with a standard deviation of 32. Allow five standard deviations.
     assert!((842..1_158).contains(&operations.len()), "{} requests", operations.len());
     let took = operations.iter().filter_map(|one| Some(one.ended?.time.since(one.invoked.time)));
     assert!(took.into_iter().all(|took| took == ms(100)), "each takes a round trip");

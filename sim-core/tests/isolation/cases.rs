@@ -4,7 +4,7 @@ use super::*;
 
 const SNAPSHOTS: [IsolationLevel; 2] = [IsolationLevel::Snapshot, IsolationLevel::StrongSnapshot];
 
-/// Returns the levels that allow a history, and asserts that the reference checker agrees.
+/// Returns the isolation levels that the history in `text` satisfies, and asserts that the reference checker agrees.
 fn allowed(text: &str) -> Vec<IsolationLevel> {
     let transactions = parse(text);
     let holds = |level: &IsolationLevel| check(*level, &transactions) == HistoryVerdict::Holds;
@@ -77,7 +77,8 @@ fn write_skew_between_transactions_that_append_to_one_list_is_an_anomaly() {
     assert_eq!(allowed(skewed), []);
     let reasons = reasons(IsolationLevel::Snapshot, skewed);
     assert_eq!(reasons[2], "c1#1 and c2#1 appended to z, so they must not be concurrent");
-    // Reading one of the appends to z fixes their order, which turns the conflict into a dependency cycle.
+    // A read that sees only one of the appends to `z` determines their order. The write conflict then becomes a
+    // dependency cycle.
     assert_eq!(allowed(&format!("{skewed} | r z [1]")), []);
 }
 

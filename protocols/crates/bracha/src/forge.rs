@@ -25,8 +25,8 @@ pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
     },
 ];
 
-/// Flips the lowest bit of the value. All Byzantine nodes forge the same value, which is as harmful as if they
-/// colluded.
+/// Forges a message by flipping the lowest bit of its value. All Byzantine nodes therefore send the same wrong value,
+/// which has the same effect as collusion.
 #[expect(clippy::unnecessary_wraps, reason = "every forgery must return an `Option`")]
 fn another_value(_: &mut Context<Bracha>, message: &Message) -> Option<Message> {
     let other = |value: Value| Value(value.0 ^ 1);

@@ -56,8 +56,8 @@ fn unsigned(_: &mut Context<General>, message: &Message) -> Option<Message> {
     Some(Message::Written(before.to_vec()))
 }
 
-/// Replaces one general on an oral message's path at random. For a signed message, the traitor either signs twice or
-/// signs the opposite order.
+/// Forges the list of generals who relayed a message. In an oral message, one general in the list is replaced at
+/// random. In a signed message, the traitor either adds its signature twice or signs the opposite order.
 fn false_path(cx: &mut Context<General>, message: &Message) -> Option<Message> {
     let mut forged = message.clone();
     match &mut forged {

@@ -10,7 +10,8 @@ use super::{Cx, Message, Record, Row};
 #[derive(Clone, Default, Debug)]
 pub struct Database {
     pub(super) rows: SortedMap<Key, Row>,
-    /// The result of each client's latest write, which the client may retry through any cache node.
+    /// The result of each client's latest write, used to answer retries. It is kept in the database because a retry may
+    /// arrive through any cache node.
     pub(super) sessions: Sessions<Row>,
 }
 

@@ -13,7 +13,8 @@ pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };
 pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
-/// Creates node `me` of a four-node cluster. Node 0 is the database, and the other three cache every key.
+/// Creates node `me` of a four-node cluster. Node 0 is the database. The other three nodes are caches, and each of them
+/// handles every key.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }

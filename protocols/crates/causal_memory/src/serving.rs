@@ -10,7 +10,7 @@ use super::wire::{Command, Message, Record, Reply, Request, Write};
 use super::{CausalMemory, ConflictResolution, rules};
 
 impl CausalMemory {
-    /// Executes a request, unless it is a retry of a write.
+    /// Executes a client request. A write that has already been executed is not executed again.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         let Command::Store(command) = request.command else { return self.retire(cx, id) };
         let (key, is_read) = (command.key(), command.is_read());
@@ -28,13 +28,13 @@ impl CausalMemory {
             kv::Command::Get { .. } => self.answer(cx, id, key),
             kv::Command::Put { value, .. } => self.write(cx, id, key, Some(value), request),
             kv::Command::Delete { .. } => self.write(cx, id, key, None, request),
-            // Compare-and-set is not supported: it requires consensus, because no single node is sure to have the
+            // Reject compare-and-set. It would require consensus, because no single node is guaranteed to have the
             // latest value.
             kv::Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
 
-    /// Serves the waiting requests for which this node has now caught up.
+    /// Serves any waiting requests whose causal dependencies have now been applied on this node.
     pub(super) fn serve_waiting(&mut self, cx: &mut Context<Self>) {
         if self.waiting.is_empty() {
             return;
@@ -56,7 +56,8 @@ impl CausalMemory {
         cx.reply(id, self.reply_of(key));
     }
 
-    /// Executes a write, which depends on everything that the client has seen and replaces the values that it has read.
+    /// Executes a write. The write causally depends on everything that the client has seen, and overwrites the values
+    /// that the client has read for this key.
     fn write(
         &mut self,
         cx: &mut Context<Self>,
@@ -69,10 +70,11 @@ impl CausalMemory {
         let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
         let wall = match self.config.resolve {
             ConflictResolution::LastWriter => cx.wall().as_nanos() / 1_000_000,
-            // These resolvers ignore time, so timestamps are purely logical.
+            // These conflict resolution strategies do not use wall-clock time, so their timestamps are purely logical.
             ConflictResolution::Siblings | ConflictResolution::Sum => 0,
         };
-        // The timestamp must exceed those of all dependencies, even if clocks are wrong.
+        // Ensure that the timestamp is later than that of every write this write depends on, even if the wall clocks
+        // are wrong.
         let at = wall.max(self.clock + 1);
         if at > wall && wall > 0 {
             cx.reached("clock_behind");
@@ -111,7 +113,7 @@ impl CausalMemory {
     }
 }
 
-/// Checks that each reply matches the resolved value of the node's stored writes.
+/// Checks that each reply contains the value obtained by applying conflict resolution to the node's stored writes.
 impl ReplyOracle for CausalMemory {
     /// One step can answer several requests, because an incoming write may unblock all of them.
     const SERVES_SEVERAL: bool = true;

@@ -2,30 +2,32 @@
 //!
 //! # Guarantees
 //!
-//! The service recovers quickly from an overload or a pause. A confirmed payment is never repeated, however often it is
-//! requested.
+//! The service recovers quickly from an overload or a pause. A confirmed payment is never made twice, no matter how
+//! often the request is retried.
 //!
 //! There is **no** guarantee that a payment is made, since requests are rejected while a circuit is open.
 //!
 //! # How it works
 //!
-//! The first node is the service. It processes payments one at a time in arrival order, and each takes a fixed time.
-//! All other nodes are callers, which call the service on behalf of clients. A call that times out has failed, and is
-//! retried after a back-off.
+//! The first node is the service. It processes payments one at a time in arrival order, and each payment takes a fixed
+//! time. All other nodes are callers, which call the service on behalf of clients. A call that times out counts as a
+//! failure and is retried after a back-off.
 //!
-//! Retries keep an overloaded service overloaded: the longer its queue, the more calls time out and are repeated, until
-//! all its work is for callers that have given up. An overload that outlasts its cause is a *metastable failure*
-//! (Bronson et al. 2021). To prevent it, each caller has a [`CircuitBreaker`]. After too many consecutive failures, the
-//! circuit opens and no calls are made. After a cool-down, a single call probes the service: a reply closes the
-//! circuit, and a timeout starts another cool-down.
+//! Retries can prevent an overloaded service from recovering. The longer its queue gets, the more calls time out and
+//! are retried, until the service spends all its time on calls that have already been abandoned. An overload that
+//! persists after its original cause has gone is called a *metastable failure* (Bronson et al. 2021).
+//!
+//! To prevent this, each caller has a [`CircuitBreaker`]. After too many consecutive failures, the circuit opens and no
+//! calls are made. After a cool-down, the caller probes the service with a single call. A reply closes the circuit, and
+//! a timeout starts another cool-down.
 //!
 //! A call's result counts only if the circuit has not changed state since the call was made. Replies that arrive after
 //! the timeout are ignored.
 //!
 //! # Assumptions
 //!
-//! The service has enough capacity for all requests as long as none is retried. Monotonic clocks run at about the same
-//! rate; wall clocks may be wrong.
+//! The service has enough capacity for all requests, not counting retries. Monotonic clocks run at about the same rate;
+//! wall clocks may be wrong.
 //!
 //! # Differences from the book
 //!
@@ -71,7 +73,7 @@ pub use self::wire::{Message, PaymentAttempt, PaymentOutcome, PaymentRequest, Re
 
 sim_protocol_parts::engine!(CircuitBreakerSubject);
 
-/// The service: the first node. All others are callers.
+/// The ID of the payment service, which is the first node. All other nodes are callers.
 pub const SERVICE: NodeId = NodeId(0);
 
 /// The settings of a node.
@@ -109,8 +111,8 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Returns the back-off after `failed` failed calls. It is random so that callers do not retry in lockstep, and its
-    /// upper limit doubles with each failure.
+    /// Returns how long to wait before retrying, given the number of calls that have failed. The delay is random so
+    /// that callers do not retry in lockstep, and its upper limit doubles with each failure.
     fn back_off(&self, failed: u32) -> Delay {
         let longest = self.pause.as_nanos() << (failed - 1).min(16);
         (Duration::ZERO..=Duration::from_nanos(longest)).into()

@@ -1,4 +1,5 @@
-//! Anti-entropy: how updates reach every replica (Almeida et al. 2018, Algorithm 2).
+//! The anti-entropy protocol, which ensures that every update eventually reaches every replica (Almeida et al. 2018,
+//! Algorithm 2).
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,10 +10,11 @@ use super::{CrdtState, Replica, ReplicationMode};
 /// full state.
 const MAX_DELTAS: usize = 1_000;
 
-/// A replica's recent changes, and how far each peer has acknowledged them.
+/// Buffers a replica's recent changes and tracks which of them each peer has acknowledged.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct DeltaBuffer {
-    /// The sequence number of the latest change. It equals the number of records on disk, so it survives a crash.
+    /// The sequence number of the latest change. It equals the number of records on disk, so it can be recovered after
+    /// a crash.
     last: u64,
     /// The most recent deltas, each with the replica that it came from. They are lost in a crash.
     pub(super) deltas: VecDeque<(NodeId, Rc<CrdtState>)>,
@@ -30,7 +32,8 @@ impl DeltaBuffer {
         self.acknowledged.get(&node).copied().unwrap_or(0)
     }
 
-    /// Records that `node` has every change through `up_to`, and discards the deltas that all peers have.
+    /// Records that `node` has received all changes up to and including `up_to`. Deltas that every peer has now
+    /// acknowledged are discarded.
     fn acknowledge(&mut self, node: NodeId, up_to: u64, others: usize) {
         let before = self.acknowledged.entry(node).or_insert(0);
         *before = up_to.max(*before);
@@ -54,7 +57,7 @@ impl Replica {
         }
     }
 
-    /// Sends a random peer the changes that it is not known to have.
+    /// Picks a random peer and sends it any changes that it may be missing.
     pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
         for to in cx.sample(1).iter() {
             let message = match self.config.spread {
@@ -71,8 +74,8 @@ impl Replica {
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
     }
 
-    /// Builds a message that combines all changes that `to` has not acknowledged. Falls back to the full state if some
-    /// of them are no longer buffered.
+    /// Builds a single message containing all changes that the peer `to` has not acknowledged. If some of these changes
+    /// are no longer buffered, the message contains the full state instead.
     fn sync_message(&mut self, cx: &mut Context<Self>, to: NodeId) -> Option<Message> {
         let DeltaBuffer { last, deltas, .. } = &self.changes;
         let (up_to, others) = (*last, cx.peers().len());
@@ -139,7 +142,8 @@ mod tests {
     use super::super::{Command, Flaw};
     use super::*;
 
-    /// Fires the anti-entropy timer and returns the effects, except for the one that resets the timer.
+    /// Fires the anti-entropy timer and returns the resulting effects, omitting the final effect that sets the timer
+    /// again.
     fn sync_effects(node: &mut Node) -> Vec<String> {
         let mut effects = node.fire_timer(Timer::AntiEntropy);
         assert_eq!(effects.pop().expect("the timer is reset"), "timer AntiEntropy in 200ms");

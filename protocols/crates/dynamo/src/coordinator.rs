@@ -1,5 +1,5 @@
-//! The coordinator, which forwards a request to the replicas and replies once enough of them have the result to satisfy
-//! the consistency level.
+//! Request coordination. The coordinator forwards a client's request to the key's replicas. It replies once the result
+//! is stored on as many replicas as the consistency level requires.
 
 use sim_protocol_parts::dots::DotSet;
 use sim_protocol_parts::kv::Command;
@@ -27,7 +27,7 @@ pub(super) struct PendingRequest {
     substitutes: usize,
 }
 
-/// How far a coordinator has got with a request.
+/// The stage that a coordinated request has reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum RequestStage {
     /// Waiting for replicas to return their copies.
@@ -74,7 +74,7 @@ impl Dynamo {
             Command::Get { .. } => self.read(cx, id, key, level),
             Command::Put { value, .. } => self.write(cx, id, key, level, seen, Some(value)),
             Command::Delete { .. } => self.write(cx, id, key, level, seen, None),
-            // Compare-and-set is not supported: it requires consensus, because no single node is sure to have the
+            // Reject compare-and-set. It would require consensus, because no single node is guaranteed to have the
             // latest value.
             Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
@@ -94,7 +94,8 @@ impl Dynamo {
         }
     }
 
-    /// Restores the coordinator's state for a write recovered from disk, because the client may retry it.
+    /// Rebuilds the coordinator's state for a write that was recovered from disk, so that the write can be resumed if
+    /// the client retries it.
     pub(super) fn resume_after_restart(
         &mut self,
         key: Key,
@@ -123,7 +124,7 @@ impl Dynamo {
         self.advance(cx, id);
         match self.open.get(&id).map(|open| open.stage) {
             Some(RequestStage::Query) => self.send_to_replicas(cx, id),
-            // The read was served locally, so no responses will arrive.
+            // The read was served locally and no responses will arrive, so stop tracking it.
             Some(RequestStage::Replied) => drop(self.open.remove(&id)),
             _ => {}
         }
@@ -166,7 +167,8 @@ impl Dynamo {
         cx.set_timer(Timer::Late(id), self.config.patience);
     }
 
-    /// Returns the open operation `id` and the message to send to replicas at its current stage.
+    /// Looks up the pending request `id`. Returns it together with the message that should be sent to the replicas at
+    /// its current stage.
     fn message(&self, id: RequestId) -> Option<(&PendingRequest, Message)> {
         let operation = self.open.get(&id)?;
         let (key, epoch) = (operation.key, self.placement.epoch());
@@ -242,8 +244,8 @@ impl Dynamo {
         }
     }
 
-    /// Stores the operation's result locally if this node is a replica of the key. If the result is then on this node's
-    /// disk, adds the node to the operation's `holders`.
+    /// Stores the operation's result locally if this node is a replica of the key. This node is added to the
+    /// operation's `holders` if it now has the result on disk.
     fn store_locally(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let operation = self.open.get(&id).filter(|open| open.stage == RequestStage::Store);
         let Some((key, copy)) = operation.map(|open| (open.key, open.copy.clone())) else { return };
@@ -280,7 +282,8 @@ impl Dynamo {
         epoch: u64,
         copy: Rc<Siblings>,
     ) {
-        // Ignore responses from another version of the ring, because the key may have had different replicas there.
+        // Ignore a response that was sent under a different version of the ring, because that version may assign the
+        // key to different replicas.
         if epoch != self.placement.epoch() {
             return;
         }
@@ -304,8 +307,8 @@ impl Dynamo {
         id: RequestId,
         epoch: u64,
     ) {
-        // Ignore acknowledgements from an older version of the ring. The sender may not have been a replica then, and
-        // may have dropped the key since.
+        // Ignore an acknowledgement that was sent under an older version of the ring. The sender may not have been a
+        // replica in that version, so it may have since dropped the key.
         if epoch < self.placement.epoch() {
             return;
         }
@@ -316,8 +319,8 @@ impl Dynamo {
         self.advance(cx, id);
     }
 
-    /// Handles a request timeout. The next nodes on the ring substitute for those that have not responded, so that a
-    /// write still reaches enough healthy nodes (hinted handoff; DeCandia et al. 2007, §4.6).
+    /// Handles a request timeout. Replicas that have not responded are replaced by the next nodes on the ring, so that
+    /// a write still reaches enough healthy nodes (hinted handoff; DeCandia et al. 2007, §4.6).
     pub(super) fn on_request_timeout(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.open.get(&id) else { return };
         let (key, is_write) = (operation.key, operation.write.is_some());
@@ -382,7 +385,7 @@ impl PendingRequest {
         (self.stage == RequestStage::Query).then_some(self.reports.len())
     }
 
-    /// Creates an operation. A write skips the query stage, because its result is already known.
+    /// Creates a pending request. A write skips the query stage, because the value to store is already known.
     fn new(
         key: Key,
         level: ConsistencyLevel,

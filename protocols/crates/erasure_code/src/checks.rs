@@ -50,7 +50,8 @@ impl Invariant<StorageNode> for ObjectRecoverability {
     fn observe(&mut self, step: &Step<'_, StorageNode>) -> Result<(), String> {
         let node = step.node;
         let Some(state) = step.state else {
-            // The node crashed during this step, and will recover the shards that were already durable.
+            // The node crashed during this step, so its state is not available. Count the shards that it had already
+            // written durably, because it will recover them.
             for record in step.records() {
                 if let Record::Shard(key, version, _) = record {
                     let known = self.objects.entry(*key).or_default();
@@ -70,7 +71,7 @@ impl Invariant<StorageNode> for ObjectRecoverability {
         if self.incarnations.insert(node, step.incarnation) == Some(step.incarnation) {
             return Ok(());
         }
-        // The node has restarted, and may have lost shards of any object.
+        // The node has restarted and may have lost shards, so check every object again.
         let keys: Vec<Key> = self.objects.keys().copied().collect();
         keys.into_iter().try_for_each(|key| self.check_object(node, state, key))
     }

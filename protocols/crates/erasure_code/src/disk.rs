@@ -1,5 +1,5 @@
-//! Shard storage. A disk keeps its shard of a version until a later version is *complete*, which means stored on a
-//! write quorum.
+//! Stores shards on a node's disk. A shard is kept until a later version of its object is *complete*, meaning that a
+//! write quorum has stored that version.
 
 use sim_protocol_parts::prelude::*;
 
@@ -17,8 +17,8 @@ impl StorageNode {
         }
     }
 
-    /// Records that a write quorum has stored `version`. If this disk is missing that version's shard, it keeps its
-    /// older shards until the shard has been rebuilt.
+    /// Records that a write quorum has stored `version`. If this node does not have its shard of that version, it keeps
+    /// its older shards until the missing shard has been rebuilt.
     pub(super) fn complete(&mut self, cx: &mut Cx, key: Key, version: Version) {
         if self.finish(key, version) {
             self.touched = Some(key);
@@ -37,7 +37,7 @@ impl StorageNode {
         is_new
     }
 
-    /// Sends a random peer the latest complete version of each object on this disk.
+    /// Sends a random peer a list of the objects on this disk, with the latest complete version number of each.
     pub(super) fn send_inventory(&self, cx: &mut Cx) {
         let complete = |(key, object): (&Key, &super::Object)| (*key, object.complete);
         let inventory = Rc::new(self.objects.iter().map(complete).collect());

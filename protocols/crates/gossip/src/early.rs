@@ -8,8 +8,8 @@ impl DurableProtocol for GossipNode {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("clock", &self.clock);
         state.part("client sessions", &self.written);
-        // Tombstones are not compared, because an expired one is dropped only from memory and so reappears after a
-        // restart.
+        // Leave tombstones out of the comparison. An expired tombstone is removed from memory but not from disk, so it
+        // reappears after a restart.
         for (item, copy) in self.map.copies.iter().filter(|(_, copy)| copy.stored.value.is_some()) {
             state.part("copies", &(item, copy.stored));
         }

@@ -71,7 +71,8 @@ impl Subject for GossipMap {
     }
 }
 
-/// Generates a random request. The first node is never removed, so that at least one member remains.
+/// Generates a random request. A `remove` request never targets the first node, so the cluster always has at least one
+/// member.
 fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
     match GossipMap::OPERATIONS.names[operation] {
         "add" => Request::Add(node_after(1, scope, draw)),

@@ -30,7 +30,7 @@ pub(super) const fn stored(counter: u64, by: u32, value: Option<u64>) -> Version
     VersionedValue { version: Version { counter, by: NodeId(by) }, value }
 }
 
-/// Returns a payload that contains one copy of the key `x`.
+/// Returns a message payload with a single entry, which maps the key `x` to `stored`.
 pub(super) fn copies(stored: VersionedValue) -> VersionedItems {
     [(X, stored)].into()
 }

@@ -87,8 +87,8 @@ impl MembershipManager {
         self.waiting.insert(id);
     }
 
-    /// Stops waiting for the nodes that a `members` request leaves out. By omitting them, the administrator declares
-    /// that they have failed permanently.
+    /// If `order` is a `members` request, stops waiting for any node that it does not list. Omitting a node is how the
+    /// administrator declares that the node has failed permanently.
     fn declare_failed(&mut self, cx: &mut Context<HashRingNode>, order: &Order) {
         let Order::Members(members) = order else { return };
         let lost: NodeSet = self.unsettled.iter().filter(|node| !members.contains(*node)).collect();
@@ -108,14 +108,14 @@ impl MembershipManager {
         match order {
             Order::Add(node) if *node != KEEPER => drop(members.insert(*node)),
             Order::Remove(node) => drop(members.remove(*node)),
-            // The request may list the membership manager, but that node is never on the ring.
+            // Filter out the membership manager. The request may list it, but it is never part of the ring.
             Order::Members(all) => members = all.iter().filter(|node| *node != KEEPER).collect(),
             _ => return None,
         }
         (!members.is_empty()).then_some(members)
     }
 
-    /// Sends the change to the nodes that have not completed it.
+    /// Sends the current ring change to the nodes that have not yet finished their key transfers.
     pub(super) fn announce(&self, cx: &mut Context<HashRingNode>) {
         if !self.unsettled.is_empty() {
             cx.multicast(self.unsettled.clone(), Message::Ring(self.change.clone()));
@@ -127,7 +127,7 @@ impl MembershipManager {
         }
     }
 
-    /// Records that a node has finished its transfers, and completes the change if it was the last to do so.
+    /// Records that a node has finished its key transfers. The ring change is complete once all nodes have done so.
     pub(super) fn on_settled(&mut self, cx: &mut Context<HashRingNode>, from: NodeId, ring: u64) {
         if ring != self.ring().number {
             return;

@@ -23,13 +23,14 @@ pub enum Reply {
     /// The reply to a producer or a consumer.
     #[debug("{_0:?}")]
     Log(sim_replicated_log::Reply),
-    /// The partition is on the requested brokers, and on no others.
+    /// The reassignment is complete: the partition is now stored on exactly the requested brokers.
     #[debug("moved")]
     Moved,
-    /// A later reassignment has taken the place of this one.
+    /// The reassignment was superseded by a later request.
     #[debug("superseded")]
     Superseded,
-    /// The target includes a controller, or has fewer than `min_insync_replicas` brokers.
+    /// The reassignment was rejected because the requested set of nodes includes a controller or has fewer than
+    /// `min_insync_replicas` brokers.
     #[debug("invalid")]
     Invalid,
 }
@@ -66,7 +67,7 @@ pub enum Record {
     Quorum(sim_raft::Record<Metadata>),
     /// A change to a broker's log.
     Broker(sim_replicated_log::DiskRecord),
-    /// A broker's latest metadata. If the metadata does not list the broker as a replica, this record also deletes the
-    /// broker's log.
+    /// The latest partition metadata that a broker has received. If the broker is no longer listed as a replica,
+    /// applying this record also deletes the broker's log.
     Partition(PartitionState),
 }

@@ -16,7 +16,7 @@ impl DurableProtocol for Mvcc {
         }
     }
 
-    /// A replica may lose commits, because it fetches them from the primary again.
+    /// Allows a replica to lose commits in a crash, because it can fetch them from the primary again.
     fn may_lose(&self, _: &Self::Record) -> bool {
         matches!(self, Self::Replica(_))
     }

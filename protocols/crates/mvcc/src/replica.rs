@@ -11,7 +11,7 @@ use super::{Config, Mvcc, PRIMARY};
 pub struct Replica {
     pub(super) config: Config,
     pub(super) versions: VersionStore,
-    /// Reads that are waiting for the replica to catch up with their snapshot.
+    /// Reads that must wait until this replica has applied all commits up to the requested snapshot.
     waiting: SortedMap<RequestId, (Key, Timestamp)>,
     /// Writes whose installation has been deferred. This is always `None` unless the `installs_one_by_one` bug is
     /// enabled.
@@ -28,7 +28,7 @@ impl Replica {
         }
     }
 
-    /// Polls the primary for new commits, since a push may have been lost.
+    /// Asks the primary for new commits, in case the messages that announced them were lost.
     pub(super) fn pull(&self, cx: &mut Context<Mvcc>) {
         cx.send(PRIMARY, Message::Pull(self.versions.latest()));
         cx.set_timer(Timer::Pull, Duration::from_millis(50));
@@ -66,8 +66,8 @@ impl Replica {
             cx.write(commit.clone());
             self.install(commit);
         }
-        // The primary's garbage collection horizon may be ahead of this replica, so limit it to the last commit
-        // installed here.
+        // Garbage collect old versions. The horizon from the primary may be later than this replica's latest commit, so
+        // use whichever is earlier.
         self.versions.collect(horizon.min(self.versions.latest()), &self.config);
         let latest = self.versions.latest();
         let ready = |(id, (key, at)): (&RequestId, &(Key, Timestamp))| {
@@ -79,7 +79,7 @@ impl Replica {
         }
     }
 
-    /// Returns whether a read is still queued even though the replica has reached its snapshot.
+    /// Returns whether any read is still queued even though this replica has caught up enough to answer it.
     pub(super) fn has_overdue_read(&self) -> bool {
         self.waiting.values().any(|(_, at)| *at <= self.versions.latest())
     }

@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 #[debug("{self}")]
 pub struct Coin(pub u64);
 
-/// A payment of a coin to a node. Two payments conflict if they spend the same coin.
+/// A payment that transfers one coin to a node. Two payments conflict if they spend the same coin.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("{coin} to {to}")]
 #[debug("{self}")]

@@ -1,4 +1,4 @@
-//! Chain reorganisation, and its effect on pending payments.
+//! Switches a node to a different chain (a reorganisation), and updates its pending payments accordingly.
 
 use sim_protocol_parts::prelude::*;
 

@@ -1,14 +1,15 @@
-//! Paxos as presented in two teaching texts, with the minimum of additions needed to run it. It shows common mistakes,
-//! and is not an example to follow.
+//! Two flawed versions of Paxos, taken from an exercise and a lecture, with only the additions needed to make them run.
+//! They illustrate common mistakes and should not be used as a model.
 //!
 //! In both texts, each proposer numbers its ballots with a local counter, promises and acceptances are kept only in
-//! memory, and replies are counted without checking their sender or ballot. The *exercise* leaves the acceptor to the
-//! reader, so it is run with a correct one; its `propose` reports success instead of returning the chosen value. The
-//! *lecture* includes an acceptor and uses `if accepted` to test for an accepted ballot, so its first ballot, number 0,
-//! is mistaken for no ballot.
+//! memory, and replies are counted without checking their sender or ballot.
 //!
-//! The additions are that calls become messages, a proposer continues as soon as enough acceptors have replied, and the
-//! client retries after a timeout.
+//! The *exercise* does not define an acceptor, so a correct acceptor is used here. Its `propose` function reports
+//! success instead of returning the chosen value. The *lecture* does define an acceptor. It tests for an accepted
+//! ballot with `if accepted`, so the first ballot, number 0, is treated as if no ballot had been accepted.
+//!
+//! Three changes were needed to run the code: function calls become messages, a proposer continues as soon as enough
+//! acceptors have replied, and the client retries after a timeout.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
@@ -23,7 +24,7 @@ impl Paxos {
         matches!(self.flaw, Some(Flaw::ExerciseAsWritten | Flaw::LectureAsWritten))
     }
 
-    /// The first part of the texts' `propose(value)` function, which sends the prepare requests.
+    /// Sends the prepare requests. This is the first part of `propose(value)` in the teaching texts.
     pub(super) fn propose_as_written(
         &mut self,
         cx: &mut Context<Self>,
@@ -70,7 +71,8 @@ impl Paxos {
         }
     }
 
-    /// The second part of the texts' `propose(value)` function, which collects promises and sends the accept requests.
+    /// Counts a promise, and sends the accept requests once there are enough promises. This is the second part of
+    /// `propose(value)` in the teaching texts.
     fn on_promise_as_written(&mut self, cx: &mut Context<Self>, accepted: Option<Proposal>) {
         let majority = self.majority();
         let counts = |accepted: &Proposal| {
@@ -93,7 +95,8 @@ impl Paxos {
         self.multicast(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
-    /// The last part of the texts' `propose(value)` function, which collects acceptances and replies to the client.
+    /// Counts an acceptance, and replies to the client once there are enough acceptances. This is the last part of
+    /// `propose(value)` in the teaching texts.
     fn on_accepted_as_written(&mut self, cx: &mut Context<Self>) {
         let majority = self.majority();
         let Some(tally) = &mut self.tally else { return };
@@ -104,7 +107,8 @@ impl Paxos {
         let value = tally.latest.value;
         (self.tally, self.attempt) = (None, None);
         for (request, asked) in std::mem::take(&mut self.waiting) {
-            // The exercise returns `True`, which the client takes to mean that its own value was chosen.
+            // In the exercise version, `propose` only returns `True`, so the client assumes that its own value was
+            // chosen. Model this by replying with the value that the client proposed.
             let returns_chosen = self.flaw == Some(Flaw::LectureAsWritten);
             cx.reply(request, if returns_chosen { value } else { asked });
         }

@@ -16,7 +16,7 @@ pub struct ReplicatedState<M: Machine> {
     /// A running digest of all executed batches.
     history: Digest,
     machine: M,
-    /// The last reply to each client, so that each request is executed once (§4.1).
+    /// The last reply sent to each client. It is used to answer a retried request without executing it again (§4.1).
     sessions: Sessions<M::Output>,
 }
 
@@ -72,7 +72,8 @@ impl<M: Machine> ReplicatedState<M> {
     }
 }
 
-/// The batches that a replica has executed since it started or adopted a checkpoint. Only the invariants use this.
+/// The batches that a replica has executed since it last started or adopted a checkpoint. This is only used by the
+/// invariant checkers.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct ExecutionHistory {
     /// The last sequence number included in the replica's starting state.
@@ -82,7 +83,7 @@ pub struct ExecutionHistory {
 }
 
 impl<M: Machine> Pbft<M> {
-    /// Executes committed batches, up to the first gap.
+    /// Executes committed batches in order, stopping at the first sequence number that is not yet committed.
     pub(super) fn execute(&mut self, cx: &mut Context<Self>) {
         let before = self.state.executed;
         while let Some((sequence, certificate)) = self.next_committed() {

@@ -1,4 +1,4 @@
-//! Acquiring and releasing locks, and resolving those that a client has abandoned.
+//! Acquires and releases locks, and cleans up locks that a client has abandoned.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::ReadResults;
@@ -11,9 +11,9 @@ use super::{Percolator, holder};
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{values:?}, primary {primary:?}")]
 pub struct Lock {
-    /// The primary key, whose node decides the outcome of the transaction.
+    /// The transaction's primary key. The node that stores this key decides whether the transaction commits.
     pub primary: Key,
-    /// The locked keys and the lists to write to them.
+    /// The locked keys, each with the list value that will be written to it on commit.
     pub values: ReadResults,
 }
 
@@ -83,8 +83,8 @@ impl Percolator {
         }
     }
 
-    /// Handles a lock timeout. Aborts the transaction if its primary key is on this node, and otherwise asks for the
-    /// outcome.
+    /// Handles a lock timeout. If the transaction's primary key is on this node, aborts the transaction. Otherwise,
+    /// asks the node that stores the primary key for the outcome.
     pub(super) fn on_lock_timeout(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         let Some(lock) = self.locks.get(&start) else { return };
         let primary_node = holder(lock.primary, self.nodes);
@@ -121,7 +121,7 @@ impl Percolator {
         }
     }
 
-    /// Records an outcome on disk, so that it is final, and applies it.
+    /// Makes a transaction's outcome final by writing it to disk, and then applies it.
     pub(super) fn settle(
         &mut self,
         cx: &mut Context<Self>,
@@ -134,7 +134,7 @@ impl Percolator {
         self.retry_reads(cx);
     }
 
-    /// Removes the locks of a transaction, and adds its versions if it committed.
+    /// Releases a transaction's locks. If the transaction committed, also stores its writes as new versions.
     pub(super) fn apply(&mut self, start: Timestamp, fate: TransactionOutcome) {
         let lock = self.locks.remove(&start);
         if let (Some(lock), TransactionOutcome::Committed(end)) = (lock, fate) {

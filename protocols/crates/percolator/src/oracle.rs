@@ -5,7 +5,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Record, Reply, Timestamp};
 use super::{ORACLE, Percolator};
 
-/// The number of timestamps reserved by each disk write. A crash may skip up to this many.
+/// The number of timestamps that the oracle reserves with each disk write. Up to this many timestamps may be skipped
+/// after a crash.
 const RESERVED: u64 = 100;
 
 /// The state of the oracle.
@@ -17,7 +18,8 @@ pub(super) struct TimestampOracle {
 }
 
 impl TimestampOracle {
-    /// Resumes after the reserved range, since a restarted oracle cannot know how much of it was used.
+    /// Restores the oracle after a crash. It skips all timestamps up to `limit`, because there is no record of which
+    /// reserved timestamps were already issued.
     pub(super) const fn restored(limit: Timestamp) -> Self {
         Self { latest: limit, limit }
     }

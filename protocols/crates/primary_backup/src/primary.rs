@@ -35,8 +35,9 @@ impl<M: Machine> PrimaryState<M> {
 }
 
 impl<M: Machine> Server<M> {
-    /// Becomes primary, in a new view or after a restart, and starts a state transfer to the backup. Pending replies
-    /// from an earlier view are kept, since their clients are still waiting.
+    /// Makes this server the primary and starts a state transfer to the backup. This is called on entering a new view
+    /// and after a restart. Pending replies from an earlier view are kept, because the clients are still waiting for
+    /// them.
     pub(super) fn become_primary(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         let waiting = self.primary.take().map(|before| before.waiting);
         let (waiting, unacknowledged) = (waiting.unwrap_or_default(), VecDeque::new());
@@ -61,7 +62,8 @@ impl<M: Machine> Server<M> {
             self.state.sessions().output(id).cloned()
         } else {
             let operation = Operation { id, command };
-            // Persist before forwarding, so that a crash cannot leave the primary behind its backup.
+            // Persist the operation before forwarding it. Otherwise, after a crash, the backup could have an operation
+            // that the primary has lost.
             cx.persist(Record::Operation(operation.clone()));
             let output = self.state.apply(&operation);
             if let Some(primary) = self.primary.as_mut().filter(|_| self.view.backup.is_some()) {
@@ -113,7 +115,8 @@ impl<M: Machine> Server<M> {
         }
         let missing =
             usize::try_from(self.state.length().saturating_sub(length)).unwrap_or(usize::MAX);
-        // Ignore an acknowledgement from before a crash: the operations after it are no longer buffered for forwarding.
+        // Ignore a stale acknowledgement that was sent before this server crashed. The operations that the backup would
+        // need next are no longer buffered, so they could not be forwarded.
         let Some(confirmed) = primary.unacknowledged.len().checked_sub(missing) else { return };
         primary.acknowledged = Some(length);
         primary.unacknowledged.drain(..confirmed);
@@ -125,7 +128,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Sends the replies whose operations would survive a failure of this server.
+    /// Sends the pending replies for all operations that can no longer be lost if this server fails.
     fn answer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         let replicated_length = self.replyable_length();
         let Some(primary) = &mut self.primary else { return };
@@ -136,8 +139,9 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Returns how many operations would survive a failure of this server: those that the backup has acknowledged. A
-    /// primary without a backup is never replaced and recovers from its disk, so all of its operations count.
+    /// Returns the number of operations that would survive a failure of this server. Normally, this is the number that
+    /// the backup has acknowledged. If there is no backup, all operations count, because the primary cannot be replaced
+    /// and will recover them from its own disk.
     pub(super) fn replicated_length(&self) -> u64 {
         match (&self.primary, self.view.backup) {
             (Some(primary), Some(_)) => primary.acknowledged.unwrap_or(0),

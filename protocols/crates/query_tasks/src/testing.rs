@@ -17,12 +17,12 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     TestNode::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
 }
 
-/// An execution of the first client's query.
+/// Returns the ID of execution `number` of client 0's query.
 pub(super) const fn run(number: u64) -> ExecutionId {
     ExecutionId { client: ClientId(0), number }
 }
 
-/// A task attempt in the first client's first execution.
+/// Returns the ID of attempt `number` at `task`, within the first execution of client 0's query.
 pub(super) const fn attempt(task: u32, number: u32) -> TaskAttempt {
     TaskAttempt { run: run(1), task, number }
 }

@@ -46,8 +46,8 @@ impl Invariant<Server> for LeaseExclusivity {
         let Some((shard, epoch)) = step.state.and_then(|server| server.lease_read) else {
             return Ok(());
         };
-        // Skip steps that waited for the disk. The checker sees them only after the wait, whereas the read happened
-        // before it, so the lease may legitimately have expired in between.
+        // Skip steps that waited for a disk flush. The read happened before the flush, but the checker only sees the
+        // step afterwards, when the lease may legitimately have expired.
         if step.effects.iter().any(|effect| matches!(effect, Effect::Flush)) {
             return Ok(());
         }
@@ -66,12 +66,14 @@ impl Invariant<Server> for LeaseExclusivity {
     }
 }
 
-/// Remembers one value per replica from each node's previous step, so that a check can skip unchanged replicas.
+/// Detects which of a node's replicas have changed since the node's previous step, so that a checker can skip the rest.
+/// It stores one value per replica for comparison.
 #[derive(Clone, Default, Hash, Debug)]
 struct ChangeTracker<T>(Vec<Vec<Option<(ShardId, T)>>>);
 
 impl<T: Copy + PartialEq> ChangeTracker<T> {
-    /// Yields each of the node's replicas whose `value` has changed. After a split, it may also yield unchanged ones.
+    /// Yields the node's replicas for which `value` returns a different result than last time. After a shard split, it
+    /// may also yield replicas that have not changed.
     fn changed<'a>(
         &mut self,
         node: NodeId,
@@ -111,8 +113,8 @@ struct CommittedLogs {
 impl CommittedLogs {
     /// Calls `visit` for each entry that the node has applied since its previous step.
     ///
-    /// The arguments are the shard, the entry, the entry that was first committed at the same position, and whether
-    /// this node is the first to apply that position.
+    /// `visit` receives the shard, the entry that this node applied, and the first entry that any node applied at the
+    /// same log position. Its last argument is `true` if this node is the first to apply that position.
     fn follow(
         &mut self,
         step: &Step<'_, Server>,
@@ -157,7 +159,7 @@ impl Invariant<Server> for CommittedLogAgreement {
 
 /// `one_shard`: a row is written in only one shard at a time.
 ///
-/// After a split, the original shard never writes the rows that moved to the new one.
+/// After a split, the original shard must not write any row that has moved to the new shard.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneShardPerRow {
     entries: CommittedLogs,
@@ -252,7 +254,8 @@ impl Invariant<Server> for MultiRegionDurability {
             }
         }
         let Some(server) = step.state else { return Ok(()) };
-        // A restarted node may recover entries whose writes this check never observed.
+        // Also take the versions from the node's state, because a restarted node may recover entries that this checker
+        // never saw being written.
         for (shard, replica) in self.1.changed(step.node, server, Replica::version) {
             let stored = self.0.entry((shard, step.node)).or_default();
             *stored = replica.version().max(*stored);

@@ -21,8 +21,8 @@ impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
 
 /// Converts the history to single-key operations.
 ///
-/// A transaction becomes two writes, the second attributed to an extra client. An asynchronous write may be lost, so
-/// its outcome is unknown. Bounded-staleness reads are omitted.
+/// A two-key transaction is split into two writes, and the second write is attributed to an extra client. An
+/// asynchronous write may be lost, so it is given an unknown outcome. Bounded-staleness reads are omitted.
 fn by_row(history: &ClientHistory) -> History<Command, Output> {
     let operations = history.operations();
     let clients = operations.iter().map(|operation| operation.id.client.0 + 1).max().unwrap_or(0);
@@ -66,8 +66,8 @@ fn by_row(history: &ClientHistory) -> History<Command, Output> {
     converted
 }
 
-/// Maps each acknowledged write to its version. Asynchronous writes are omitted, because a delayed retry may repeat a
-/// lost one under a later version.
+/// Maps each acknowledged write to its version. Asynchronous writes are omitted because they may have no unique
+/// version: such a write can be lost, and then applied again with a later version by a delayed retry.
 fn versions(history: &ClientHistory) -> BTreeMap<(Key, u64), Version> {
     let acknowledged = history.operations().iter().filter_map(|operation| {
         let Outcome::Ok(reply) = &operation.outcome else { return None };
@@ -234,8 +234,8 @@ mod tests {
         assert!(!judge(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
     }
 
-    /// Regression test, found by a sweep: an asynchronous write was lost after its acknowledgement, and a delayed retry
-    /// wrote it again.
+    /// Regression test for a case found by a sweep. An asynchronous write was acknowledged and then lost, and a delayed
+    /// retry later applied it again.
     #[test]
     fn an_asynchronous_write_may_be_written_again() {
         let writes = [

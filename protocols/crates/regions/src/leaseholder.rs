@@ -1,4 +1,5 @@
-//! The leaseholder of a shard, which replicates the log and commits the entries that a majority has stored.
+//! The leaseholder role. A shard's leaseholder replicates the shard's log, and commits entries once a majority has
+//! stored them.
 
 use sim_protocol_parts::prelude::*;
 
@@ -17,13 +18,14 @@ pub struct LeaseholderState {
     pub(super) busy: SortedMap<Key, UnblockCondition>,
     /// The requests to answer when an entry commits, keyed by the entry's log position.
     pub(super) writing: SortedMap<u64, Vec<ForwardedRequest>>,
-    /// The requests that are blocked on the lease or on a transaction.
+    /// The requests that are waiting for the lease to become valid or for a transaction to finish.
     pub(super) waiting: SortedMap<ClientId, ForwardedRequest>,
     /// The transactions that this leaseholder coordinates.
     pub(super) open: SortedMap<Transaction, OpenTransaction>,
     /// The transactions that are waiting to lock their second row, in arrival order.
     pub(super) locking: Vec<Transaction>,
-    /// The split key of a pending split. This row and all later ones are about to move to a new shard.
+    /// The key at which the shard is about to be split, if any. Rows with this key or a higher key will move to the new
+    /// shard.
     pub(super) pending_split_key: Option<Key>,
     /// The number of requests for each row since the last load report.
     pub(super) served: SortedMap<Key, u64>,
@@ -32,22 +34,22 @@ pub struct LeaseholderState {
 /// The event after which a blocked row can be read again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum UnblockCondition {
-    /// The entry at this log position commits.
+    /// The row is unblocked when the entry at this log position commits.
     Committed(u64),
-    /// The outcome of the transaction that locked the row becomes known.
+    /// The row is unblocked when the outcome of the transaction that locked it becomes known.
     Outcome,
 }
 
 /// The leaseholder's view of another replica.
 #[derive(Clone, Copy, Debug)]
 struct PeerProgress {
-    /// The length of the log prefix that is known to match the leaseholder's.
+    /// The number of entries at the start of the replica's log that are known to match the leaseholder's log.
     length: u64,
     /// The number of entries sent to the replica.
     sent: u64,
     /// The time at which the most recently acknowledged update was sent.
     last_ack: Time,
-    /// The replica's clock reading in that acknowledgement.
+    /// The replica's clock reading, as reported in its latest acknowledgement.
     clock: Time,
 }
 
@@ -134,7 +136,8 @@ impl Server {
         self.update(cx, shard);
     }
 
-    /// Acknowledges an update. The reply carries the promised epoch, so a stale leaseholder learns of a newer one.
+    /// Acknowledges a log update. The reply includes the highest epoch that this replica has promised, so that a stale
+    /// leaseholder finds out about the newer epoch.
     pub(super) fn answer_update(
         &mut self,
         cx: &mut Cx,
@@ -162,9 +165,9 @@ impl Server {
         let (epoch, length) = (replica.accepted, replica.length());
         let Some(leaseholder) = &mut replica.leaseholder_state else { return };
         if answer.epoch > epoch {
-            // The replica has promised a later epoch to a candidate, and will reject this node until it claims an even
-            // later one. Do that only while the lease is still valid. Otherwise, the candidate may be about to take
-            // over.
+            // The replica has promised a later epoch to a candidate, so it will reject updates until this node claims
+            // an even later epoch. Only claim a new epoch if this node's lease is still valid. If the lease has
+            // expired, the candidate may be about to take over.
             if self.has_lease(shard, cx.now()) {
                 self.claim(cx, shard, Some(epoch), None);
             }
@@ -179,8 +182,8 @@ impl Server {
         self.serve_waiting(cx, shard);
     }
 
-    /// Returns whether this node holds a valid lease: a majority has promised not to accept another leaseholder yet.
-    /// The lease is shortened by 1 % to allow for clock drift.
+    /// Returns whether this node holds a valid lease, meaning that a majority is still bound by a promise not to accept
+    /// another leaseholder. The lease duration is reduced by 1% to allow for clock drift.
     pub(super) fn has_lease(&self, shard: ShardId, now: Time) -> bool {
         let lease = Duration::from_nanos(self.config.lease.as_nanos() / 100 * 99);
         let replica = &self.replicas[&shard];
@@ -190,8 +193,8 @@ impl Server {
         self.has_quorum(shard, grants) && self.has_applied_own_epoch(replica)
     }
 
-    /// Commits the entries that are stored on a majority and in at least two regions. A majority alone is not enough,
-    /// because it may lie within a single region.
+    /// Commits the entries that are stored on a majority of replicas and in at least two regions. A majority alone is
+    /// not enough, because all of those replicas could be in the same region.
     pub(super) fn advance_commit(&mut self, cx: &mut Cx, shard: ShardId) {
         let replica = &self.replicas[&shard];
         let Some(leaseholder) = &replica.leaseholder_state else { return };

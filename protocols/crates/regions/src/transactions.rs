@@ -1,5 +1,5 @@
-//! Two-row transactions using two-phase commit. Both leaseholders record their progress in replicated logs, so losing a
-//! region does not block a transaction for long.
+//! Transactions that write two rows, using two-phase commit. The leaseholder of each row records its progress in its
+//! shard's replicated log, so the failure of a region does not block a transaction for long.
 
 use sim_protocol_parts::prelude::*;
 
@@ -18,15 +18,15 @@ pub(super) struct OpenTransaction {
 enum TransactionPhase {
     /// Waiting for the lock on the second row.
     Locking,
-    /// The second row is locked, but another transaction still holds the first.
+    /// This transaction has locked its second row, and is waiting for another transaction to release the first row.
     Locked,
     /// The commit decision has been appended to the log.
     Decided,
 }
 
 impl Server {
-    /// Starts a transaction, coordinated by the leaseholder of its first row. Locking rows in descending order prevents
-    /// deadlock, and granting each lock in request order prevents starvation.
+    /// Starts a transaction. The leaseholder of the transaction's first row acts as its coordinator. Rows are locked in
+    /// descending order to prevent deadlock, and each lock is granted in request order to prevent starvation.
     pub(super) fn begin(
         &mut self,
         cx: &mut Cx,
@@ -38,8 +38,8 @@ impl Server {
         let replica = self.replica(first);
         let txn = Transaction { id: asked.id, epoch: replica.accepted, keys, value };
         let Some(leaseholder) = &mut replica.leaseholder_state else { return };
-        // Keep only the client's newest transaction and any that are already decided. A client has one outstanding
-        // request at a time, so it has abandoned the earlier ones.
+        // Discard this client's older transactions, unless they are already decided. A client has only one request
+        // outstanding at a time, so it must have given up on them.
         let (client, number) = (txn.id.client, txn.id.number);
         if leaseholder
             .open
@@ -81,7 +81,7 @@ impl Server {
         }
     }
 
-    /// Grants the lock on `key`, if it is free, to the transaction that has waited longest.
+    /// If `key` is not locked, grants its lock to the transaction that has been waiting longest.
     fn lock_next(&mut self, cx: &mut Cx, shard: ShardId, key: Key) {
         let is_moving_out = self.is_moving_out(shard, key);
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
@@ -94,7 +94,8 @@ impl Server {
         }
     }
 
-    /// Unlocks a row. Blocked operations that need no lock go first, and then the next transaction gets the lock.
+    /// Unlocks a row. First serves the waiting operations that do not need the lock, and then grants the lock to the
+    /// next waiting transaction.
     fn unlock(&mut self, cx: &mut Cx, shard: ShardId, key: Key) {
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         leaseholder.busy.remove(&key);
@@ -127,8 +128,9 @@ impl Server {
         }
     }
 
-    /// Answers a participant's query about the outcome. A transaction that is neither open nor committed can never
-    /// commit, because the current coordinator does not know it.
+    /// Answers a participant that asks for a transaction's outcome. If the transaction is neither in progress nor
+    /// committed, it is reported as aborted. This is safe because the current coordinator has no record of it and so
+    /// can never commit it.
     pub(super) fn send_outcome(&mut self, cx: &mut Cx, txn: Transaction) {
         let (first, second) = (self.shard(txn.keys.0), self.shard(txn.keys.1));
         let replica = self.replica(first);
@@ -139,7 +141,7 @@ impl Server {
         }
     }
 
-    /// Logs the transaction's outcome, which unlocks its second row.
+    /// Appends a transaction's outcome to the log, in order to release the lock on the transaction's second row.
     pub(super) fn finish(&mut self, cx: &mut Cx, txn: Transaction, is_committed: bool) {
         let shard = self.shard(txn.keys.1);
         if self.is_moving_out(shard, txn.keys.1) {

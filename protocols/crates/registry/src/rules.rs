@@ -16,21 +16,22 @@ impl Registry {
         now.since(renewed) >= self.config.lease && self.config.flaw != Some(Flaw::KeepsTheSilent)
     }
 
-    /// Returns whether a registration first removes expired leases. It must, because it sends the list to all watchers,
-    /// and after a pause it may be handled before the lease timers fire.
+    /// Returns whether expired leases are removed before a registration is handled. This is necessary because a
+    /// registration sends the updated list to all watchers. After a pause, the registration may be handled before the
+    /// lease timers fire, so the list could otherwise contain expired entries.
     pub(super) fn checks_leases_first(&self) -> bool {
         self.config.flaw != Some(Flaw::WaitsForTheTimer)
     }
 
-    /// Returns whether to answer a watch immediately, because the list has changed since the client last received it.
-    /// Another change may never come.
+    /// Returns whether the list has changed since it was last sent to `client`. If so, the client's watch request must
+    /// be answered immediately, because there may never be another change to trigger a reply.
     pub(super) fn has_update_for(&self, client: ClientId) -> bool {
         let last_sent = self.sessions.get(&client).map(|session| &session.last_sent);
         last_sent != Some(&self.list.shared)
             && (last_sent.is_none() || self.config.flaw != Some(Flaw::WaitsForTheNext))
     }
 
-    /// Syncs changes to the list before any client learns of them.
+    /// Writes changes to the registry and syncs them to disk, so that they are durable before any client sees them.
     pub(super) fn write(&self, cx: &mut Context<DiscoveryNode>, changes: &[RegistryChange]) {
         changes.iter().for_each(|change| cx.write(*change));
         if self.config.flaw != Some(Flaw::TellsUnwritten) {

@@ -1,4 +1,4 @@
-//! The broker state and handlers that leaders and followers share.
+//! The broker state and handlers that are common to the leader and follower roles.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,7 +8,7 @@ use super::log::Log;
 use super::wire::{DiskRecord, LeaderAndIsr, Message, Record, Timer};
 use super::{CONTROLLER, Config, ReplicatedLog};
 
-/// A broker, with a replica of the log.
+/// A broker node, which stores one replica of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Broker {
     pub(super) me: NodeId,
@@ -16,8 +16,8 @@ pub struct Broker {
     replicas: NodeSet,
     pub(super) config: Config,
     pub(super) flaw: Option<Flaw>,
-    /// The latest known leader and in-sync replicas. They are persisted, because following an older epoch's leader
-    /// after a restart could truncate committed records.
+    /// The latest known leader and in-sync replicas. This is stored on disk. Otherwise, a restarted broker could follow
+    /// the leader of an older epoch and truncate committed records.
     pub(super) state: LeaderAndIsr,
     pub(super) log: Log,
     /// The number of records known to be committed.
@@ -44,13 +44,13 @@ impl Broker {
         &self.log
     }
 
-    /// Returns the number of records known to be committed, which consumers may read.
+    /// Returns the number of records that are known to be committed. Consumers may only read these records.
     #[must_use]
     pub const fn high_watermark(&self) -> u64 {
         self.high_watermark
     }
 
-    /// Returns all brokers, each of which holds a replica.
+    /// Returns the IDs of all brokers that store a replica of the log.
     #[must_use]
     pub const fn replicas(&self) -> &NodeSet {
         &self.replicas
@@ -71,8 +71,8 @@ impl Broker {
         }
     }
 
-    /// Starts as a follower. A former leader may lead again only in a new epoch, because a request that it sent before
-    /// crashing could still reach the controller.
+    /// Starts the broker as a follower. If it was the leader before it crashed, it must wait for a new epoch before
+    /// leading again, because a request that it sent before the crash could still reach the controller.
     pub(super) fn start(&mut self, cx: &mut Context<ReplicatedLog>) {
         if self.state.leader != Some(self.me) {
             self.follow(cx);
@@ -129,7 +129,8 @@ impl Broker {
         self.high_watermark = self.high_watermark.min(offset);
     }
 
-    /// Advances the high watermark. It need not be flushed, because later fetches restore it after a crash.
+    /// Advances the high watermark to `offset`. The new value is written but not flushed. If it is lost in a crash,
+    /// subsequent fetches will restore it.
     pub(super) fn commit_up_to(&mut self, cx: &mut Context<ReplicatedLog>, offset: u64) {
         if offset > self.high_watermark {
             self.high_watermark = offset;

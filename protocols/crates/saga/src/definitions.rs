@@ -51,7 +51,8 @@ pub enum NamedSagaRecord {
     /// A new or updated definition.
     #[debug("Defined({_0}, {_1:?}, {})", _2.iter().format(","))]
     Defined(RequestId, DefinitionName, Vec<NodeId>),
-    /// A booking that named an unknown definition. It is logged so that a delayed duplicate is also rejected.
+    /// Records that a booking was rejected because its definition did not exist. This ensures that a delayed duplicate
+    /// of the request is also rejected.
     #[debug("Unknown({_0})")]
     Unknown(RequestId),
     /// The definition and steps of a trip that is about to start.
@@ -178,7 +179,7 @@ impl Protocol for NamedSagaNode {
         };
         let trip = match request {
             Request::Book(trip) => trip,
-            // This is a retry, so the trip's steps are already fixed.
+            // This request is a retry, so keep the steps that were chosen for the trip the first time.
             Request::BookAs(trip, _) if node.knows(id) => trip,
             Request::BookAs(..) if node.has_answered(id) => return cx.reply(id, Reply::Unknown),
             Request::BookAs(trip, name) => {
@@ -212,9 +213,9 @@ impl Protocol for NamedSagaNode {
     }
 }
 
-/// Variants that wrap a plain [`Saga`] value hash exactly like that value. Requests, replies and records are hashed
-/// into the fingerprint that identifies a run, so this keeps the fingerprints of runs without named definitions
-/// unchanged.
+/// The variants that wrap a plain [`Saga`] value have the same hash as the wrapped value. A run's fingerprint includes
+/// the hashes of its requests, replies and records, so this leaves the fingerprint unchanged for runs that do not use
+/// named definitions.
 impl Hash for Request {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
@@ -262,7 +263,8 @@ mod tests {
         node.deliver_request(number, Request::Define(name(), steps))
     }
 
-    /// Returns a coordinator of three services, with `tour` defined to visit the third and then the first.
+    /// Creates the coordinator of a cluster with three services, and defines a saga named `tour` that calls service 3
+    /// and then service 1.
     fn coordinator() -> TestNode<NamedSagaNode> {
         let mut node = TestNode::new(0, 4, Config::default());
         let defined = ["write Defined(c1#1, tour, n3,n1)", "flush", "=> c1#1 defined"];

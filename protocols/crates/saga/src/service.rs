@@ -6,12 +6,13 @@ use super::flaw::Flaw;
 use super::wire::{Message, Record};
 use super::{COORDINATOR, Config, Saga};
 
-/// A node that reserves seats. It logs its own steps, because the coordinator does not.
+/// A service node, which reserves seats. It records its reservations on its own disk, because the coordinator does not
+/// log individual steps.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Service {
     config: Config,
     pub(super) flaw: Option<Flaw>,
-    /// The day of each trip's reservation.
+    /// Maps each trip to the day for which it has reserved a seat.
     pub(super) seats: SortedMap<RequestId, Key>,
     /// The trips that were undone. Delayed requests for them are ignored.
     pub(super) undone: BTreeSet<RequestId>,
@@ -50,7 +51,7 @@ impl Service {
         cx.send(COORDINATOR, Message::Done(id));
     }
 
-    /// Cancels a trip's reservation. The reservation request may not have arrived yet.
+    /// Cancels a trip's reservation. This also works if the cancellation arrives before the reservation request.
     pub(super) fn on_undo(&mut self, cx: &mut Context<Saga>, id: RequestId) {
         if !self.undone.contains(&id) {
             if !self.seats.contains_key(&id) {

@@ -126,8 +126,8 @@ fn name(draw: &mut KeyedRng) -> DefinitionName {
     DefinitionName(format!("kind{}", 1 + draw.below(3)))
 }
 
-/// Generates a random request. A definition has one of three names, and a random subset of the services in random
-/// order.
+/// Generates a random request. A request that defines a saga picks one of three names and a random subset of the
+/// services, in random order.
 fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
     match NamedSagaSubject::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),

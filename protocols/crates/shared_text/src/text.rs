@@ -1,4 +1,4 @@
-//! The text as a tree of letters (Weidner and Kleppmann 2023, §3).
+//! Stores the text as a tree with one node per letter (Weidner and Kleppmann 2023, §3).
 //!
 //! Each letter has left and right children, and the children on each side are sorted by ID. The text is the in-order
 //! traversal of the tree: a letter's left subtrees, the letter itself, and then its right subtrees.
@@ -21,7 +21,7 @@ pub struct Text {
     /// text.
     tree: Vec<LetterNode>,
     indexes: EditMap<u32>,
-    /// Indexes of dropped letters, for reuse.
+    /// The indexes in `tree` that were freed when letters were discarded, and can be reused.
     unused: Vec<u32>,
     pub(super) order: LetterSequence,
     /// A cache for `letters()`, which is cleared on every change.
@@ -52,12 +52,13 @@ pub struct Letter {
 struct LetterNode {
     letter: Letter,
     parent: (u32, ChildSide),
-    /// The sort key among siblings: the letter's own ID, or the ID of the discarded tombstone that it replaced.
+    /// The key by which this letter is sorted among its siblings. This is the letter's own ID, unless the letter took
+    /// the place of a discarded tombstone and inherited its key.
     key: EditId,
     children: [Vec<u32>; 2],
     /// The number of letters that were typed directly after this one.
     followers: u32,
-    /// Whether this is a tombstone that no future edit can refer to.
+    /// Whether this letter is a tombstone that can be garbage collected, because no future edit can refer to it.
     is_collectable: bool,
 }
 
@@ -104,13 +105,13 @@ impl Text {
         letters - visible - 1
     }
 
-    /// Returns the position of `letter`, including tombstones in the count.
+    /// Returns the index of `letter` in the text, counting both visible letters and tombstones.
     pub(super) fn position(&self, letter: EditId) -> Option<usize> {
         self.order.index(*self.indexes.get(letter)?)
     }
 
-    /// Returns whether an unrelated letter separates the letter at `position` from the letters that were typed directly
-    /// after it.
+    /// Returns whether concurrent edits are interleaved at `position`. This means that an unrelated letter has come
+    /// between the letter at `position` and the letters that were typed directly after it.
     pub(super) fn is_interleaved(&self, position: usize) -> bool {
         let letter = |position| self.order.letter(position).map(|index| self.at(index));
         let (Some(left), Some(right)) = (letter(position), letter(position + 1)) else {
@@ -123,7 +124,7 @@ impl Text {
         &self.tree[index as usize]
     }
 
-    /// Returns whether several letters were typed concurrently at this position, which makes them siblings.
+    /// Returns whether several letters were typed concurrently at this position. Such letters are siblings in the tree.
     pub(super) fn is_contested(
         &self,
         after: EditId,
@@ -135,7 +136,7 @@ impl Text {
         parent.is_some_and(|parent| self.at(*parent).children[side as usize].len() > 1)
     }
 
-    /// Whether a letter is hidden.
+    /// Returns whether a letter has been erased. A letter that is not in the tree counts as erased.
     pub(super) fn is_erased(&self, letter: EditId) -> bool {
         let index = self.indexes.get(letter);
         letter != EditId::BEGINNING && index.is_none_or(|index| self.at(*index).letter.is_erased)
@@ -154,32 +155,35 @@ impl Text {
         (name(left), right.map(name))
     }
 
-    /// Returns the side on which to attach a new letter. It goes after its left neighbour, so that a word forms one
-    /// subtree. If that neighbour already has right children, it goes before its right neighbour instead.
+    /// Decides where in the tree to attach a letter typed between `after` and `before`. The letter normally becomes a
+    /// right child of `after`, so that a word forms one subtree. If `after` already has right children, the letter
+    /// becomes a left child of `before` instead.
     pub(super) fn side(&self, after: EditId, before: Option<EditId>) -> ChildSide {
         let index = |name| self.indexes.get(name).copied();
         let after = index(after).unwrap_or(BEGINNING);
         if self.at(after).children[ChildSide::After as usize].is_empty() {
             return ChildSide::After;
         }
-        // When tombstones are collected, `before` is the next visible letter, which need not be a descendant of
-        // `after`. If it is one, the new letter becomes its left child as usual. Otherwise, the whole right subtree of
-        // `after` has been erased, and the new letter can be another right child of `after`.
+        // When tombstones are garbage collected, `before` is the next visible letter and is not necessarily a
+        // descendant of `after`. If it is a descendant, the new letter becomes the left child of `before` as usual.
+        // Otherwise, the whole right subtree of `after` has been erased, so the new letter can become another right
+        // child of `after`.
         let is_descendant = |before| self.is_descendant(before, after);
         let is_last =
             self.collects_tombstones && !before.and_then(index).is_some_and(is_descendant);
         if is_last { ChildSide::After } else { ChildSide::Before }
     }
 
-    /// Returns whether the visible `letter` is a descendant of `last`, the visible letter that precedes it.
+    /// Returns whether `letter` is a descendant of `last`. Both must be visible, and `last` must be the visible letter
+    /// immediately before `letter`.
     fn is_descendant(&self, mut letter: u32, last: u32) -> bool {
         while letter != BEGINNING {
             let (parent, side) = self.at(letter).parent;
             if parent == last {
                 return true;
             }
-            // Stop at a visible ancestor that precedes `letter`. It must precede `last` too, so `last` cannot be
-            // further up the tree.
+            // Stop early at a visible ancestor that comes before `letter` in the text. That ancestor must also come
+            // before `last`, so `last` cannot be further up the tree.
             if side == ChildSide::After && !self.at(parent).letter.is_erased {
                 return false;
             }
@@ -195,7 +199,7 @@ impl Text {
         shown.map(|index| self.at(index).letter.name)
     }
 
-    /// Applies an edit. All letters that it refers to must be known.
+    /// Applies an edit. Every letter that the edit refers to must already have been inserted.
     pub(super) fn change(&mut self, edit: &Edit) {
         self.letters_cache.take();
         match edit.change {
@@ -209,8 +213,8 @@ impl Text {
                     let parent = self.index(parent);
                     self.attach(index, (parent, side))
                 };
-                // Insert directly after the start marker if the adjacent letter is the marker itself, which must stay
-                // first, or if a simulated bug has removed that letter.
+                // Insert directly after the start marker in two cases: when `beside` is the marker itself, which must
+                // stay first, and when `beside` has been removed by a deliberate bug.
                 if beside == BEGINNING || !self.order.contains(beside) {
                     self.order.insert(index, letter, ChildSide::After, BEGINNING);
                 } else {
@@ -254,8 +258,8 @@ impl Text {
         self.at(letter).key
     }
 
-    /// Attaches a letter to its parent, and returns where to insert it in the reading order, as a side and an adjacent
-    /// letter.
+    /// Attaches a letter to its parent in the tree. Returns `(side, neighbour)`, meaning that the letter belongs on
+    /// that side of `neighbour` in the text.
     fn attach(&mut self, letter: u32, (parent, side): (u32, ChildSide)) -> (ChildSide, u32) {
         let siblings = &self.at(parent).children[side as usize];
         let nth = self.sibling_position(siblings, letter);
@@ -285,8 +289,9 @@ impl Text {
 
     /// Marks a tombstone as no longer needed by future edits, and returns whether it was discarded.
     ///
-    /// A tombstone is discarded once it has at most one child, which takes its place. Every remaining tombstone joins
-    /// two subtrees that end in visible letters, so there are fewer such tombstones than visible letters.
+    /// A tombstone is discarded once it has at most one child, and that child takes its place. Any marked tombstone
+    /// that remains has at least two subtrees containing visible letters, so there are always fewer of these tombstones
+    /// than visible letters.
     pub(super) fn forget(&mut self, name: EditId) -> bool {
         let Some(&letter) = self.indexes.get(name) else { return false };
         self.letters_cache.take();
@@ -305,7 +310,8 @@ impl Text {
                 siblings.splice(nth..=nth, only_child);
             }
             if let Some(only_child) = only_child {
-                // Inherit the sort key, because nodes that still have the tombstone order its siblings by that key.
+                // Give the child the tombstone's sort key. Replicas that still have the tombstone sort by that key, and
+                // all replicas must agree on the order.
                 let only_child = &mut self.tree[only_child as usize];
                 (only_child.parent, only_child.key) = ((parent, side), key);
             }
@@ -320,7 +326,7 @@ impl Text {
         is_dropped
     }
 
-    /// Removes a tombstone from the reading order.
+    /// Removes a tombstone from `order`, the linear sequence of letters.
     pub(super) fn remove_from_order(&mut self, letter: u32) {
         if self.order.contains(letter) {
             self.order.remove(letter);
@@ -331,7 +337,8 @@ impl Text {
     }
 }
 
-/// Compares only the letters. Each ID identifies one edit, so equal letters imply equal trees.
+/// Compares only the letters and not the tree structure. A letter's ID identifies the edit that inserted it, so texts
+/// with equal letters also have equal trees.
 impl PartialEq for Text {
     fn eq(&self, other: &Self) -> bool {
         self.letters() == other.letters()
@@ -367,7 +374,8 @@ mod tests {
         EditId { number, by: NodeId(by) }
     }
 
-    /// Returns the edits with which node `by` types a word, numbered from `first`.
+    /// Returns the edits that node `by` would make to type `word` at position `at`. Their sequence numbers start at
+    /// `first`.
     fn word(text: &Text, word: &str, at: u32, (first, by): (u32, u32)) -> Vec<Edit> {
         let (mut after, before) = text.gap(at);
         let edits = (first..).zip(word.chars()).map(|(number, letter)| {

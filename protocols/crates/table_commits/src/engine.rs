@@ -13,7 +13,7 @@ pub struct QueryEngine {
     me: NodeId,
     config: Config,
     pub(super) flaw: Option<Flaw>,
-    /// The last number assigned to an attempt or a file.
+    /// The most recent value of the counter used to generate attempt IDs and file IDs.
     pub(super) latest: u64,
     operations: SortedMap<ClientId, TransactionState>,
 }
@@ -31,7 +31,7 @@ pub(super) struct TransactionState {
     /// The new file that the current attempt wrote for each partition.
     written: Vec<(Key, FileId)>,
     written_at: Time,
-    /// The attempts that may have been committed, with the lists that they read.
+    /// The attempts whose commit was sent and may have succeeded, each with the results of its reads.
     pub(super) in_doubt: Vec<(AttemptId, ReadResults)>,
     reply: Option<ReadResults>,
 }
@@ -41,7 +41,7 @@ impl QueryEngine {
         Self { me, config, flaw, latest: 0, operations: SortedMap::new() }
     }
 
-    /// Starts a transaction, or repeats its last message if its client retries it.
+    /// Starts a transaction. If the request is a retry, resends the last message for that transaction instead.
     pub(super) fn execute(&mut self, cx: &mut Cx, id: RequestId, transaction: Transaction) {
         if let Some(operation) = self.operations.get(&id.client) {
             let latest = operation.attempt.id.number;
@@ -122,7 +122,8 @@ impl QueryEngine {
                 }
                 operation.write(cx, self.me, &mut self.latest);
             }
-            // The write took so long that its files could soon be removed as orphans, so start again.
+            // Restart the transaction if the write took more than half the retention period, because the new files
+            // could be deleted as orphans before they are committed.
             Message::Written(_)
                 if cx.now().since(operation.written_at).as_nanos()
                     > self.config.retention.as_nanos() / 2 =>
@@ -201,7 +202,8 @@ impl TransactionState {
         self.send(cx, STORE, Message::Write(self.attempt, files));
     }
 
-    /// Commits a snapshot that has the new files in place of the old ones.
+    /// Asks the catalogue to commit a new snapshot, in which the files just written replace the previous files for
+    /// their partitions.
     fn commit(&mut self, cx: &mut Cx) {
         let mut files = (*self.snapshot.files).clone();
         files.extend(self.written.iter().copied());

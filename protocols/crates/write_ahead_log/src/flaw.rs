@@ -29,7 +29,7 @@ pub enum Flaw {
     GoesOnAfterGap,
     /// Recovery leaves a gap in the log, and the next recovery stops there and loses newer entries.
     ///
-    /// Recovery does not truncate the log after the last complete entry.
+    /// The gap remains because recovery does not truncate the log after the last complete entry.
     #[breaks(answered_is_kept, recovers_the_past)]
     #[flaw(trigger = "tail_found", scenario = "write_ahead_log/power_cuts")]
     KeepsTheTail,
@@ -43,7 +43,7 @@ pub enum Flaw {
     MarkerBeforeSnapshot,
     /// The log is truncated while a crash can still bring back the old snapshot.
     ///
-    /// The log is truncated before the snapshot's rename is synced.
+    /// This happens because the truncation does not wait for the rename of the new snapshot file to be synced.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
     TruncatesBeforeMarker,

@@ -2,7 +2,8 @@
 
 use crate::prelude::*;
 
-/// Samples `count` peers uniformly from those not in `left_out`. Returns all of them if there are fewer.
+/// Picks `count` peers uniformly at random, excluding the nodes in `left_out`. If fewer than `count` peers are
+/// eligible, returns all eligible peers.
 pub fn sample_without<P: Protocol>(
     cx: &mut Context<P>,
     count: usize,
@@ -11,7 +12,7 @@ pub fn sample_without<P: Protocol>(
     let me = cx.me();
     let eligible = cx.peers().len() - left_out.iter().filter(|node| *node != me).count();
     let mut picked = NodeSet::new();
-    // Floyd's algorithm (Bentley and Floyd 1987) needs only one random choice per sampled peer.
+    // Use Floyd's sampling algorithm (Bentley and Floyd 1987), which needs only one random number per chosen peer.
     for last in eligible - eligible.min(count)..eligible {
         let position = usize::try_from(cx.choose(last as u64 + 1))
             .expect("the value is less than a usize bound");
@@ -22,7 +23,7 @@ pub fn sample_without<P: Protocol>(
     picked
 }
 
-/// Returns the peer at `position`, skipping those in `left_out`.
+/// Returns the peer at index `position`, counting only peers that are not in `left_out`.
 fn nth<P: Protocol>(cx: &Context<P>, mut position: usize, left_out: &NodeSet) -> NodeId {
     let me = cx.me();
     for node in left_out.iter().filter(|node| *node != me) {

@@ -1,27 +1,29 @@
 //! Metadata that `sim replay --export` adds to a history to say how it should be checked.
 //!
 //! A simulated protocol may guarantee less than linearizability, or have properties that cannot be checked from a
-//! history. The default check could then disagree with the simulation's verdict. To prevent this, the first line of
-//! such an export names the check to use, or states that none applies.
+//! history alone. Running the default check on its history could then give a different verdict than the simulation did.
+//! To prevent this, the first line of the exported file names the check to use, or states that no check applies.
 
 use crate::{
     CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory, inapplicable,
 };
 
-/// The check name that an export uses when no check can reproduce its run's verdict.
+/// The check name written to an exported history when no history check can reproduce the simulation's verdict.
 pub const NO_CHECK: &str = "none";
 
 /// The metadata in an exported history. It is empty for histories from other sources.
 #[derive(Default)]
 pub(crate) struct ExportMetadata {
-    /// The check that the file requests: the name of a workload or consistency model, or [`NO_CHECK`].
+    /// The check that should be applied to this history. This is the name of a workload or consistency model, or
+    /// [`NO_CHECK`].
     pub(crate) check: Option<String>,
     /// The number of operations that are marked to be skipped.
     pub(crate) skipped: usize,
 }
 
 impl RecordedHistory {
-    /// Returns the check that the file requests, which can be passed to [`CheckSettings::named`].
+    /// Returns the name of the check specified in the file's metadata, if any. The name can be passed to
+    /// [`CheckSettings::named`].
     #[must_use]
     pub fn requested_check(&self) -> Option<&str> {
         self.metadata.check.as_deref()
@@ -32,7 +34,8 @@ impl CheckSettings {
     /// Returns settings for checking a history against the named workload or consistency model.
     ///
     /// # Errors
-    /// If the name is [`NO_CHECK`], is unknown, or does not apply to the history.
+    ///
+    /// Returns an error if `name` is [`NO_CHECK`], is unknown, or names a check that does not apply to this history.
     pub fn named(history: &RecordedHistory, name: &str) -> Result<Self, HistoryError> {
         const HELP: &str = "to check it anyway, choose a check with --consistency or --model, such as \
                             --consistency linearizable for registers";

@@ -1,4 +1,5 @@
-//! A program on the host: the command that starts it, and the files that it needs.
+//! Works out how to run a program from the host inside a guest, including the command that starts it and the files that
+//! it needs.
 
 use std::fs::{self, File};
 use std::io::Read as _;
@@ -12,8 +13,8 @@ use crate::tracee::Tracee;
 const SYSTEM: [&str; 8] =
     ["usr", "bin", "sbin", "lib", "lib64", "etc/ld.so.cache", "etc/alternatives", "nix/store"];
 
-/// The entries that a guest can read in its interpreter's or server's installation prefix, such as a virtual
-/// environment.
+/// The files and directories that a guest may read under the installation prefix of its interpreter or server. A Python
+/// virtual environment is an example of such a prefix.
 const PREFIX_ENTRIES: [&str; 7] = ["bin", "lib", "lib64", "share", "conf", "release", "pyvenv.cfg"];
 
 const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
@@ -22,11 +23,13 @@ const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 struct LanguageRuntime {
     /// The file extensions of programs and modules.
     extensions: &'static [&'static str],
-    /// The command for a program without a `#!` line. A `#!` line with this command also selects the language.
+    /// The command used to run a script that has no `#!` line. A script whose `#!` line names this command is also
+    /// recognised as this language.
     command: &'static [&'static str],
     /// Additional files and directories that the program needs from its package.
     includes: &'static [&'static str],
-    /// The file that marks the root of a package, which can be above the program's folder.
+    /// The name of the manifest file that marks a package's root directory. The root may be an ancestor of the
+    /// directory that contains the program.
     manifest: Option<&'static str>,
 }
 
@@ -57,7 +60,7 @@ pub struct Executable {
 }
 
 impl Executable {
-    /// Whether a file with this name and these contents is meant to run as a Linux program.
+    /// Returns whether a file looks like a Linux executable or a script, judging by its name and contents.
     #[must_use]
     pub fn recognises(path: &Path, contents: &[u8]) -> bool {
         contents.starts_with(b"\x7fELF")
@@ -69,7 +72,7 @@ impl Executable {
     ///
     /// # Errors
     ///
-    /// Returns the reason why the file cannot run, followed by a semicolon and a suggested fix.
+    /// Returns an error if the file cannot be run. The message has the form `problem; suggested fix`.
     pub fn new(path: &Path, contents: &[u8]) -> Result<Self, String> {
         let real = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
         let mut language = language_of(&real);
@@ -113,15 +116,16 @@ impl Executable {
         Ok(Self { command, search_path, image })
     }
 
-    /// Finds an installed program in `directories` or on the `PATH`. The program keeps its path in the guest, and its
-    /// directory is added to the guest's `PATH`.
+    /// Finds an installed program in `directories` or on the `PATH`. The program has the same path in the guest as on
+    /// the host, and its directory is added to the guest's `PATH`.
     #[must_use]
     pub fn installed(name: &str, directories: &[PathBuf]) -> Option<Self> {
         let directories: Vec<PathBuf> =
             directories.iter().filter_map(|it| it.canonicalize().ok()).collect();
         let file = if name.contains('/') {
             let written = Path::new(name);
-            // Do not resolve the last component, because some programs behave differently depending on their name.
+            // Canonicalise only the directory and keep the file name as given. The file may be a symbolic link to a
+            // program whose behaviour depends on the name it is invoked with.
             Some(written.parent()?.canonicalize().ok()?.join(written.file_name()?))
                 .filter(|it| it.is_file())?
         } else {
@@ -139,19 +143,20 @@ impl Executable {
         Some(Self { command, search_path, image: HostImage { system, ..HostImage::default() } })
     }
 
-    /// Returns a shell with the same files and `PATH`, which runs its first argument as a script and stops at the first
-    /// error.
+    /// Returns an `Executable` for `/bin/sh` that has the same files and `PATH` as this program. The shell runs its
+    /// first argument as a script and stops at the first error.
     #[must_use]
     pub fn shell(&self) -> Self {
         Self { command: vec!["/bin/sh".into(), "-ec".into()], ..self.clone() }
     }
 
-    /// Returns the host files that the program needs, plus `paths`. Absolute paths keep their location in the guest,
-    /// and relative paths start in the program's folder.
+    /// Builds the image of host files that the guest can read. It contains the files that the program needs, plus
+    /// `paths`. An absolute path appears at the same location in the guest, and a relative path is resolved from the
+    /// program's folder.
     ///
     /// # Errors
     ///
-    /// Returns a description of the invalid path, followed by a semicolon and a suggested fix.
+    /// Returns an error if a path is invalid. The message has the form `problem; suggested fix`.
     pub fn image(&self, paths: &[String]) -> Result<HostImage, String> {
         let mut image = self.image.clone();
         for written in paths {
@@ -207,8 +212,8 @@ fn language_of(path: &Path) -> Option<&'static LanguageRuntime> {
     LANGUAGES.iter().find(|language| language.extensions.contains(&extension))
 }
 
-/// Returns the folder to mount as `/app`, and the program's path within it. `written` is the user's path, and `real` is
-/// its canonical form.
+/// Returns the folder to mount as `/app`, and the program's path within that folder. `written` is the program's path as
+/// the user gave it, and `real` is the canonical form of that path.
 fn package(
     written: &Path,
     real: &Path,
@@ -245,17 +250,18 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     })
 }
 
-/// The absolute directories of the user's `PATH`.
+/// Returns the directories in the host's `PATH`, skipping relative paths.
 fn host_search_path() -> impl Iterator<Item = PathBuf> {
     let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
     let directories: Vec<PathBuf> = std::env::split_paths(&search_path).collect();
     directories.into_iter().filter(|directory| directory.is_absolute())
 }
 
-/// Returns the host paths that a guest can read, given its interpreter or installed program.
+/// Returns the system paths on the host that a guest may read. If `installed` names an interpreter or installed
+/// program, its files are included too.
 fn system_files(installed: Option<PathBuf>) -> Vec<String> {
     let mut system: Vec<String> = SYSTEM.map(String::from).into();
-    // Debian keeps Java's configuration in `/etc`, and Java does not start without it.
+    // Include Java's configuration, which Debian keeps in `/etc`. Java does not start without it.
     let java = names_in(Path::new("/etc")).filter(|name| name.starts_with("java"));
     system.extend(java.map(|name| format!("etc/{name}")));
     system.extend(installed.into_iter().flat_map(installation));
@@ -263,7 +269,8 @@ fn system_files(installed: Option<PathBuf>) -> Vec<String> {
     system
 }
 
-/// Returns the paths that an interpreter needs: each symbolic link that leads to it, and their installation prefixes.
+/// Returns the host paths needed to run an interpreter. This follows the chain of symbolic links to the executable, and
+/// includes each link along with its installation prefix.
 fn installation(interpreter: PathBuf) -> Vec<String> {
     let follow = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
     let real = interpreter.canonicalize().ok();
@@ -275,7 +282,7 @@ fn installation(interpreter: PathBuf) -> Vec<String> {
     roots
 }
 
-/// If `directory` is `PREFIX/bin`, returns the visible entries of that prefix.
+/// If `directory` has the form `PREFIX/bin`, returns the paths under `PREFIX` that a guest may read.
 fn prefix_of(directory: &Path) -> impl Iterator<Item = String> {
     let prefix = directory.parent().filter(|_| directory.ends_with("bin"));
     prefix.into_iter().flat_map(|prefix| PREFIX_ENTRIES.map(|name| guest_path(&prefix.join(name))))

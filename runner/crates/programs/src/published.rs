@@ -1,4 +1,5 @@
-//! Messages to the special node `sim`, through which a program reports its state and coverage points.
+//! Lets a program report its state and the coverage points it reaches, by sending messages to a pseudo-node named
+//! `sim`.
 
 use std::fmt;
 use std::rc::Rc;
@@ -7,7 +8,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use sim_core::subject::{Highlights, Point};
 
-/// The name of the special node. Messages to it bypass the network.
+/// The name of the pseudo-node that represents the simulator. Messages sent to it bypass the simulated network.
 pub(crate) const SIM: &str = "sim";
 
 /// The coverage point that a node reaches when it publishes its state.
@@ -18,8 +19,8 @@ pub(crate) const LEADER: &str = "leader";
 /// The allowed values of the `role` field. The first is the default.
 pub(crate) const ROLES: &[&str] = &["node", LEADER, "follower", "candidate"];
 
-/// The available coverage points. Programs cannot define their own, because a scenario is validated before any program
-/// runs.
+/// The coverage points that a program can report. The list is fixed because the names used in a scenario are validated
+/// before any program runs.
 pub(crate) const POINTS: &[Point] = &[
     Point { name: "answered", about: "a node replied to a client" },
     Point {
@@ -53,7 +54,8 @@ pub(crate) struct PublishedState {
     fields: Rc<Map<String, Value>>,
 }
 
-/// The body of a message to `sim`. Unknown fields are allowed, because libraries add some, such as `msg_id`.
+/// The body of a message to `sim`. Unknown fields are ignored, because client libraries add their own fields, such as
+/// `msg_id`.
 #[derive(Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 enum RawSimMessage {
@@ -62,7 +64,7 @@ enum RawSimMessage {
 }
 
 impl SimMessage {
-    /// Parses a message body. An error gives the problem, followed by a semicolon and a suggested fix.
+    /// Parses a message body. On failure, returns a message of the form `problem; suggested fix`.
     pub(crate) fn read(body: &str) -> Result<Self, String> {
         let body = serde_json::from_str(body).map_err(|error| {
             format!(
@@ -97,7 +99,8 @@ fn known(
 }
 
 impl PublishedState {
-    /// Shows the fields in the HTML view of the cluster. A list named `log` is the replicated log.
+    /// Adds the state's fields to the HTML view of the cluster. A list field named `log` is displayed as the node's
+    /// replicated log.
     pub(crate) fn highlight(&self, highlights: &mut dyn Highlights) {
         for (name, value) in self.fields.iter() {
             match (name.as_str(), value) {
@@ -114,8 +117,8 @@ impl PublishedState {
         }
     }
 
-    /// Looks up a field that a property checks. A missing field is an error, so that a misspelt name cannot make the
-    /// check pass trivially.
+    /// Looks up a field on behalf of a property checker. Returns an error if the field is missing, so that a misspelt
+    /// name cannot make the check pass trivially.
     pub(crate) fn field(&self, name: &str) -> Result<&Value, String> {
         self.fields.get(name).ok_or_else(|| {
             let fields: Vec<&str> = self.fields.keys().map(String::as_str).collect();

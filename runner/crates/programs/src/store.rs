@@ -1,5 +1,5 @@
-//! An in-memory store of registers, lists and logs. In the reference solution, the first node runs it for the whole
-//! cluster.
+//! An in-memory store of registers, lists and logs. In the reference solution, the first node hosts this store on
+//! behalf of the whole cluster.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::flaw::Flaw;
 #[derive(Clone, Default, Debug)]
 pub(crate) struct ReferenceStore {
     flaw: Option<Flaw>,
-    /// Registers and lists by their keys.
+    /// The current value of each register and list, indexed by key.
     values: BTreeMap<String, Value>,
     /// The values before the latest transaction.
     before: BTreeMap<String, Value>,
@@ -23,7 +23,7 @@ impl ReferenceStore {
         Self { flaw, ..Self::default() }
     }
 
-    /// Serves a request; returns the body of the reply.
+    /// Handles a request and returns the body of the reply.
     pub(crate) fn serve(&mut self, request: &Value) -> Value {
         let key = request["key"].to_string();
         let mut reply = match request["type"].as_str().unwrap_or_default() {

@@ -1,18 +1,19 @@
-//! Classifies a history violation by its anomaly, such as `stale read` or `lost update`.
+//! Determines which kind of anomaly a history checker has found, such as `stale read` or `lost update`.
 //!
-//! A violation in the history of client operations is not caused by any single step, so the last steps of the run say
-//! nothing about the bug. The anomaly is therefore parsed from the violation message, which is all that a history
-//! checker returns and all that a result file stores. Where possible, the names follow Adya 1999, and Kingsbury and
-//! Alvaro 2020.
+//! A violation in the history of client operations is not caused by any single step, so it cannot be classified by
+//! looking at the last steps of the run. Instead, the anomaly is parsed from the violation message. That message is the
+//! only information that a history checker returns or that a result file stores. Where possible, the anomaly names
+//! follow Adya 1999, and Kingsbury and Alvaro 2020.
 //!
-//! Result files from earlier releases word these messages differently, so both wordings are accepted.
+//! Earlier releases worded the violation messages differently. Both the old and the new wording are recognised, so that
+//! old result files can still be read.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use sim_core::check::{Violation, builtin};
 
-/// The fallback for a message that does not identify an anomaly.
+/// The generic anomaly name to use when a violation message does not identify a specific anomaly.
 const UNNAMED: &str = "wrong reply";
 
 /// Returns the name of the consistency anomaly that a violation reports, such as "stale read".
@@ -69,8 +70,7 @@ impl<'a> ReportedOperation<'a> {
         Some(Self { id, invoked, ended, verb, result })
     }
 
-    /// Whether `other` is a different operation of the same kind that overlaps this one in time and has the same
-    /// result.
+    /// Returns whether `other` is a separate, concurrent operation with the same kind and result as this operation.
     fn is_concurrent_duplicate_of(&self, other: &Self) -> bool {
         let overlap = self.invoked < other.ended && other.invoked < self.ended;
         self.id != other.id && overlap && (self.verb, self.result) == (other.verb, other.result)
@@ -88,14 +88,15 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     let (state, due) = state_and_result(end.lines().nth(1)?)?;
     let is_read = ["get", "read"].iter().any(|verb| stuck.verb.eq_ignore_ascii_case(verb));
     if is_read || state == due {
-        // The report lists only the conflicting operations. If the read is the only one, no write explains its result.
+        // The report lists only the operations involved in the conflict. If it lists nothing but the read, the read
+        // returned a value that no write could have produced.
         return Some(if window.len() == 1 { "garbage read" } else { "stale read" });
     }
     if window.iter().any(|one| window.iter().any(|other| one.is_concurrent_duplicate_of(other))) {
         return Some("one reply twice");
     }
-    // For a counter, a result beyond the expected value means that an update was applied twice, and a result short of
-    // it means that an update was lost.
+    // Treat the object as a counter. If the result overshoots the expected value, an update was applied twice. If it
+    // falls short, an update was lost.
     let number = |text: &str| text.parse::<i128>().ok();
     let (state, due, result) = (number(state)?, number(due)?, number(stuck.result)?);
     Some(match result.cmp(&due) {
@@ -115,7 +116,7 @@ fn state_and_result(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("  with ")?.strip_suffix('`')?.split_once(" stored, the result would be `")
 }
 
-/// Pairs of a phrase in a checker's explanation and the anomaly that the phrase identifies.
+/// Maps phrases that can appear in a checker's explanation to the anomaly that each phrase indicates.
 const REASONS: [(&str, &str); 15] = [
     (" what it appended", "own write missed"),
     (" twice and got different results", "non-repeatable read"),
@@ -134,7 +135,8 @@ const REASONS: [(&str, &str); 15] = [
     (" so they did not overlap", "lost update"),
 ];
 
-/// Classifies a dependency cycle by its anti-dependencies, which are the reads that miss a write.
+/// Classifies a dependency cycle according to the anti-dependencies in it. An anti-dependency arises when a
+/// transaction's read does not see another transaction's write.
 fn not_isolated(reasons: &str) -> &'static str {
     if let Some((_, name)) = REASONS.iter().find(|(words, _)| reasons.contains(words)) {
         return name;
@@ -246,7 +248,8 @@ mod tests {
         assert_eq!(named(lists), Some("write skew"));
     }
 
-    /// This test fails if a checker changes the wording from which anomalies are parsed.
+    /// Anomalies are parsed from violation messages, so this test catches any rewording of a message that breaks the
+    /// parsing.
     #[test]
     fn known_flaws_have_their_anomalies() {
         for (flaw, anomaly) in [

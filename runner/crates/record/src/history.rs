@@ -59,7 +59,7 @@ impl Operation {
     }
 }
 
-/// The operations of a finished run, in order of invocation.
+/// Returns the client operations of a finished run, in the order in which they were invoked.
 pub(crate) fn operations_of(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
     let mut told = Vec::new();
     run.operations(&mut |operation| {

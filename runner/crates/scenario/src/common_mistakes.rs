@@ -12,7 +12,8 @@ use super::error::ScenarioDiagnostic;
 use super::splice::{follow, path_to};
 use super::suggestion::{ScenarioEdit, SuggestedFix, write};
 
-/// Rewords errors caused by common mistakes, and drops "missing key" errors for keys that are only misnamed.
+/// Rewords errors that are caused by common mistakes. Also drops the "missing key" error if the key is present under a
+/// wrong name.
 pub(super) fn reword_errors(
     text: &str,
     tree: &Node,
@@ -119,7 +120,7 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, SuggestedFix)> {
     Some(("a number cannot contain a comma", of_commas(text)?))
 }
 
-/// Whether the expected value can be written as a range with `..`.
+/// Returns whether the setting that caused `problem` accepts a range written with `..`.
 fn may_be_a_range(problem: &ScenarioDiagnostic) -> bool {
     let notations = problem.changes().iter().flatten().filter_map(|edit| match edit {
         ScenarioEdit::Choose(notations) => Some(notations),
@@ -135,7 +136,7 @@ fn with_values(names: &[&str], example: &str) -> SuggestedFix {
     write(format!("{{ {} }}", entries.join(", ")))
 }
 
-/// An example value for a map from names to values, if `path` refers to such a map.
+/// If `path` refers to a map from names to values, returns an example of a valid value for an entry.
 fn example_of(path: &[&str]) -> Option<&'static str> {
     const MAPS: [([&str; 2], &str); 4] = [
         (["expect", "eventually"], "2s"),

@@ -1,4 +1,5 @@
-//! Suggested fixes, each consisting of machine-applicable edits and help text generated from them.
+//! Suggested fixes for scenario errors. Each fix consists of machine-applicable edits and help text that describes
+//! them.
 //!
 //! For example, `set("count", "3").or(remove("clients"))` prints "write `count: 3`, or remove `clients`". A test
 //! applies every fix to the scenario that caused the error, to verify that the advice works.
@@ -8,7 +9,8 @@ use std::ops::Range;
 
 use sim_text::suggest;
 
-/// A suggested fix for an error. One created from a plain string has no edits, and must be applied manually.
+/// A suggested fix for an error. A fix that is created from a plain string contains only help text, so it must be
+/// applied manually.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct SuggestedFix {
     /// Alternative changes, any one of which fixes the error.
@@ -19,7 +21,7 @@ pub struct SuggestedFix {
 /// A set of edits that must be applied together.
 pub(super) type EditSet = Vec<ScenarioEdit>;
 
-/// An edit to a scenario, usually relative to the span of an error.
+/// An edit to a scenario. Most edits are located relative to the text that the error highlights.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum ScenarioEdit {
     /// Replace the highlighted text.
@@ -82,7 +84,7 @@ pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) 
     )
 }
 
-/// A final path segment that means "append to this list".
+/// A special path segment. When it is the last segment of a path, the value is appended to the list at that path.
 pub(super) const APPENDED: &str = "-";
 
 /// Suggests removing a key from the nearest enclosing map that has it.
@@ -109,12 +111,12 @@ pub(super) fn cut_entry() -> SuggestedFix {
     SuggestedFix::new("remove this entry", ScenarioEdit::CutEntry)
 }
 
-/// Suggests choosing one of `names`. `words` is the help text, and should list them.
+/// Suggests choosing one of `names`. `words` is the help text, which should list the names.
 pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> SuggestedFix {
     SuggestedFix::new(words, ScenarioEdit::Choose(names.into_iter().map(String::from).collect()))
 }
 
-/// Suggests the closest match for a misspelt word, or all known names if none is close.
+/// Suggests the closest match for a misspelt word. If there is no close match, lists all known names instead.
 pub(super) fn did_you_mean<'a>(
     word: &str,
     known: impl IntoIterator<Item = &'a str> + Clone,

@@ -6,7 +6,7 @@ use super::error::ScenarioDiagnostic;
 use super::quantities;
 use super::suggestion::SuggestedFix;
 
-/// Parses one document and normalises the quantities in it.
+/// Parses a single YAML document, and rewrites quantities such as durations into their standard notation.
 pub(super) fn parse(text: &str) -> Result<Node, ScenarioDiagnostic> {
     match sim_yaml::read(text) {
         Ok(mut tree) => {

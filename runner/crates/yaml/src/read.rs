@@ -1,7 +1,7 @@
 //! Parses YAML. Only this file uses the YAML library, which makes the library easy to replace.
 //!
-//! The library only builds a tree with source positions, which the caller interprets. All of its errors are therefore
-//! syntax errors, which `explain` rewords for users.
+//! The library is only used to build a tree with source positions, and the caller interprets that tree. Any error from
+//! the library is therefore a syntax error. `explain` rewords these errors for users.
 
 mod errors;
 
@@ -53,7 +53,8 @@ impl YamlSyntaxError {
 /// Parses one document. The parser is recursive, so it runs on a thread with a large stack.
 ///
 /// # Errors
-/// If the text is not YAML, or larger or nested more deeply than a scenario may be.
+///
+/// Returns an error if the text is not valid YAML, or if it exceeds the limits on size or nesting depth.
 pub fn read(text: &str) -> Result<Node, YamlSyntaxError> {
     thread::scope(|scope| {
         let reader = thread::Builder::new().stack_size(STACK);
@@ -83,7 +84,8 @@ fn alias_limits() -> AliasLimits {
     serde_saphyr::alias_limits! { max_total_replayed_events: MAX_NODES }
 }
 
-/// A parsed value, before the source text of its plain scalars is attached.
+/// A value as returned by the YAML parser. Unquoted scalars have no content yet, because their text is copied from the
+/// source later.
 enum RawValue {
     Null,
     Plain,
@@ -129,7 +131,8 @@ fn bytes(text: &str, location: &Location) -> Range<usize> {
         text.get(start..end).map(|_| start..end)
     });
     known.unwrap_or_else(|| {
-        // Syntax errors have only a line and a column, both counted from 1, in characters.
+        // A syntax error has no byte offset, so compute it from the line and column. Both are one-based, and the column
+        // counts characters rather than bytes.
         let line = usize::try_from(location.line()).unwrap_or_default().saturating_sub(1);
         let column = usize::try_from(location.column()).unwrap_or_default().saturating_sub(1);
         let start: usize = text.split_inclusive('\n').take(line).map(str::len).sum();

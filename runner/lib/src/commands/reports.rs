@@ -31,7 +31,7 @@ pub(super) struct ReportWriter<'a> {
 }
 
 impl<'a> ReportWriter<'a> {
-    /// Checks that each format's destination is writable.
+    /// Creates a report writer, after checking that every requested output file can be written.
     pub(super) fn new(
         formats: &'a [FormatArg<ReportFormat>],
         is_quiet: bool,
@@ -59,7 +59,7 @@ impl<'a> ReportWriter<'a> {
         Ok(())
     }
 
-    /// The level of detail that the requested formats need.
+    /// Returns how much detail a sweep must collect for the requested report formats.
     pub(super) fn detail(&self) -> SummaryDetail {
         match self.formats.iter().any(|export| export.format == ReportFormat::Html) {
             true => SummaryDetail::OverTime,
@@ -72,7 +72,7 @@ impl<'a> ReportWriter<'a> {
         self.scenarios == 1
     }
 
-    /// The position of the current scenario, such as `3 of 78`.
+    /// Formats the progress through the list of scenarios, such as `3 of 78`.
     pub(super) fn place(&self) -> String {
         format!("{} of {}", self.reports.borrow().len() + 1, self.scenarios)
     }
@@ -91,7 +91,8 @@ impl<'a> ReportWriter<'a> {
         self.deferred_errors.borrow_mut().push(error);
     }
 
-    /// Whether to skip the remaining scenarios, because of an interruption or `--fail-fast`.
+    /// Returns whether to skip the remaining scenarios. This is the case if the last scenario was interrupted, or if it
+    /// failed and `--fail-fast` is set.
     pub(super) fn should_stop(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
         let last = reports.last().map(|report| report.ending.word);
@@ -129,7 +130,7 @@ impl<'a> ReportWriter<'a> {
         })
     }
 
-    /// The format for standard output.
+    /// Returns the report format to use for standard output.
     fn printed(&self) -> ReportFormat {
         let printed = self.formats.iter().find(|export| export.file.is_none());
         printed.map_or(ReportFormat::Human, |export| export.format)

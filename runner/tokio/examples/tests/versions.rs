@@ -1,4 +1,5 @@
-//! Tests that a generated simulation crate uses its service's dependency versions, and only the simulated tokio.
+//! Tests that a generated simulation crate uses the same dependency versions as the service under test, and that it
+//! uses the simulated tokio instead of the real one.
 
 use std::fs;
 use std::process::Command;

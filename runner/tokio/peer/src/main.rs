@@ -1,12 +1,12 @@
-//! The workloads of the runner's example `peer` as async programs: nodes of `sim_core::process`, or services that use the
-//! UDP sockets and timers of tokio.
+//! Async versions of the workloads in the runner's `peer` example. They run either as `sim_core::process` nodes or as
+//! services that use tokio's UDP sockets and timers.
 //!
 //! ```text
 //! cargo build --release -p sim-tokio-peer
 //! PROGRAMS=nodes|services target/release/peer w1|w2|w3|w4 N SEED
 //! ```
 //!
-//! `sim-core/benches/peers.sh` compares them with the same programs on other simulators.
+//! `sim-core/benches/peers.sh` benchmarks these programs against the same programs running on other simulators.
 
 mod nodes;
 #[path = "../../../examples/peer/run.rs"]
@@ -39,10 +39,11 @@ fn main() -> ExitCode {
     run::main(&catalogue)
 }
 
-/// Runs each program for a moment, before the measurement starts.
+/// Runs each program briefly before the measurement starts.
 ///
-/// The first time that a process uses a service, the runner simulates seed 0 to initialise static variables. Workloads
-/// W1 to W3 consist of one long run, so without this function they would be simulated twice and counted once.
+/// The first time a service is used in a process, the runner performs an extra run with seed 0 to initialise static
+/// variables. Workloads W1 to W3 each consist of one long run, so without this short warm-up their measured time would
+/// include two long runs instead of one.
 fn warm_up(catalogue: &Catalogue) {
     for protocol in ["ping_pong", "storm", "heartbeat"] {
         let scenario = format!(

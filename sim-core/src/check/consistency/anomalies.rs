@@ -9,9 +9,9 @@ use super::{
 };
 
 impl Transactions {
-    /// Returns all anomalies that the model forbids: every invalid read, and one short cycle of each kind from each
-    /// strongly connected component of the dependency graph. See [`judge_while`](Self::judge_while) for `budget` and
-    /// `should_continue`.
+    /// Returns the anomalies that the consistency model forbids. The result contains every invalid read. For each
+    /// strongly connected component of the dependency graph, it also contains one short cycle of each kind. See
+    /// [`judge_while`](Self::judge_while) for the meaning of `budget` and `should_continue`.
     ///
     /// ```
     /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions};
@@ -56,8 +56,8 @@ impl Transactions {
         found
     }
 
-    /// Returns the shortest dependency cycle of any kind. Returns `None` below snapshot isolation, where some cycles
-    /// are allowed.
+    /// Returns the shortest dependency cycle of any kind. Returns `None` for models weaker than snapshot isolation,
+    /// because they allow some cycles.
     pub(super) fn shortest_cycle(
         &self,
         level: ConsistencyModel,
@@ -78,8 +78,8 @@ impl Transactions {
         ))
     }
 
-    /// Returns the cycles among the known and inferred dependencies. If there are none, falls back on searching for an
-    /// order.
+    /// Returns the cycles formed by the observed and inferred dependencies. If there are no cycles, falls back to
+    /// searching for a valid order of the transactions.
     fn cycles(
         &self,
         versions: &VersionHistory,

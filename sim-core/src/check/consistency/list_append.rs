@@ -19,10 +19,11 @@ pub use self::OperationConverter as ReadingOf;
 
 /// Checks histories whose transactions read lists and append to them.
 ///
-/// Reading a list reveals the order of its appends, and so which transactions the reader saw and which it missed
-/// (Kingsbury & Alvaro, "Elle", VLDB 2020). The checker works with any protocol, through the same [`GenericOperation`] that is
-/// used to export histories. Each [`Append`](history::Access::Append) must use a value that is unique within its list.
-/// Each client is a session, and transactions that were *declined* or refused count as aborted.
+/// The contents of a list reveal the order of the appends to it. A read therefore shows which transactions were visible
+/// to the reader and which were not (Kingsbury & Alvaro, "Elle", VLDB 2020). The checker works with any protocol,
+/// because it uses the same [`GenericOperation`] representation as exported histories. Each
+/// [`Append`](history::Access::Append) must use a value that is unique within its list. Each client is treated as one
+/// session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
 /// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppend};
@@ -45,7 +46,7 @@ pub use self::OperationConverter as ReadingOf;
 ///     Some(GenericOperation { function, object: None, given, found: None, declined: false, accesses })
 /// }
 ///
-/// // Write skew: two doctors on duty see that the other one is on duty too, and both leave.
+/// // Write skew: two doctors each see that the other is on duty, so both go off duty.
 /// let mut history = History::default();
 /// for (client, asked) in [(0, ("a", "b")), (1, ("b", "a"))] {
 ///     let id = RequestId { client: ClientId(client), number: 1 };
@@ -77,7 +78,7 @@ impl<O, R> ListAppend<O, R> {
     }
 }
 
-/// The step limit when searching for the order of appends that no read observed.
+/// The maximum number of steps to spend searching for a valid order of the appends that were never read.
 const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppend<O, R> {
@@ -112,7 +113,7 @@ pub(super) struct TransactionRecord {
     pub(super) fate: CommitStatus,
     /// The positions of the invocation and the return in the history's sequence of events.
     pub(super) open: Range<u64>,
-    /// `None` if the transaction does anything other than read and append.
+    /// The transaction's reads and appends, or `None` if it contains any other kind of operation.
     pub(super) accesses: Option<Vec<history::Access>>,
 }
 
@@ -145,7 +146,8 @@ struct InternedList<'a> {
     number: u32,
     /// Each value's ID, and whether a transaction has appended it.
     values: BTreeMap<&'a Value, (u32, bool)>,
-    /// The most recent read, whose IDs are cached in `numbers`. The next read usually shares a long prefix with it.
+    /// The values returned by the most recent read of this list. Their IDs are cached in `numbers`, because the next
+    /// read usually starts with the same values.
     latest: &'a [Value],
     numbers: Vec<u32>,
 }
@@ -160,7 +162,8 @@ impl<'a> ListInterner<'a> {
         let mut history = Transactions::default();
         for record in records {
             if let Err(why) = self.add(record, &mut history) {
-                // An invalid read that was already found is a violation, even if the rest cannot be checked.
+                // The rest of the history cannot be checked. If an invalid read has already been found, still report it
+                // as a violation.
                 let wrong = history.reads.direct_anomalies(level).next().cloned();
                 let unknown = || Verdict::Unknown(format!("{} {why}", record.id));
                 return wrong.map_or_else(unknown, Verdict::Violated);

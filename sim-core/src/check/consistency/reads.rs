@@ -1,8 +1,9 @@
 //! Matches each read to the transaction whose write it observed.
 //!
-//! The last element of a list read identifies the version, just as a register's value does, and the other elements
-//! reveal the order of earlier appends. Only the longest read of each list is stored, and all others must be prefixes
-//! of it. Memory use is therefore proportional to the data appended, not to the data read.
+//! When a list is read, its last element identifies the version that was read, just as a register's value does. The
+//! other elements reveal the order of earlier appends. Only the longest value read from each list is stored, and every
+//! other read must return a prefix of it. Memory use is therefore proportional to the amount of data appended rather
+//! than the amount read.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +28,7 @@ pub(super) struct AccessLog {
     own: Vec<u32>,
 }
 
-/// A read by a committed transaction, excluding the transaction's own writes.
+/// A read by a committed transaction. Reads of the transaction's own writes are not recorded.
 #[derive(Clone, Copy)]
 pub(super) struct Read {
     pub(super) transaction: u32,
@@ -120,7 +121,8 @@ impl AccessLog {
         }
     }
 
-    /// Checks that a read agrees with the longest version of the list so far, and extends that version if possible.
+    /// Checks that `values` is consistent with the longest version of the list that has been read so far. If it is
+    /// consistent and longer, it becomes the new longest version.
     fn add_list(&mut self, reader: u32, object: u32, values: &[u32]) {
         let index = *self.indexes.entry(object).or_insert_with(|| {
             self.lists.push(LongestRead { object, values: Vec::new(), reader });
@@ -168,15 +170,17 @@ impl AccessLog {
         CandidateWriters { reads: self, written, indexes, initial }
     }
 
-    /// Infers the initial values that were not set explicitly, since a history may start with existing data. If exactly
-    /// one value is read from a register without being written, it is taken to be the initial value.
+    /// Infers the initial values that were not set explicitly, since a history may start with existing data. If the
+    /// reads of a register return exactly one value that was never written, that value is assumed to be the initial
+    /// value.
     fn initial(&self, indexes: &[(usize, usize)]) -> BTreeMap<u32, Option<u32>> {
         let mut initial = self.begins.clone();
         for (Read { object, value, .. }, (_, write)) in self.reads.iter().zip(indexes) {
             let is_open = !self.indexes.contains_key(object) && !self.begins.contains_key(object);
             if *write == NOT_FOUND && is_open {
                 let known = initial.entry(*object).or_insert(*value);
-                // Two different unwritten values cannot both be initial, so assume that the register started empty.
+                // Two different values were read without ever being written. They cannot both be the initial value, so
+                // assume that the register started empty.
                 if *known != *value {
                     *known = None;
                 }
@@ -186,11 +190,12 @@ impl AccessLog {
     }
 }
 
-/// The reads of a history, with all writes that each may have seen.
+/// Maps each read in a history to the writes that it may have observed.
 pub(super) struct CandidateWriters<'a> {
     reads: &'a AccessLog,
     written: WriteIndex,
-    /// For each read, the index of its object and of the first write of its value.
+    /// For each read, two indexes into `written`: the object that was read, and the first write of the value that was
+    /// returned.
     indexes: Vec<(usize, usize)>,
     /// The initial value of each register, where known.
     initial: BTreeMap<u32, Option<u32>>,
@@ -249,7 +254,8 @@ impl CandidateWriters<'_> {
         self.written.same(self.indexes[index].1).len() == 1
     }
 
-    /// Matches every read to its writer, using `choices` for ambiguous reads. Fails on the first invalid read.
+    /// Matches every read to the transaction that wrote its value. If there are several candidates, `choices` selects
+    /// the writer. Returns an error for the first invalid read.
     pub(super) fn versions(&self, choices: &WriterAssignment) -> Result<VersionHistory, Verdict> {
         match self.all_versions(choices) {
             (versions, wrong) if wrong.is_empty() => Ok(versions),
@@ -257,7 +263,8 @@ impl CandidateWriters<'_> {
         }
     }
 
-    /// Like [`versions`](Self::versions), but skips invalid reads and lists, and returns their verdicts separately.
+    /// Like [`versions`](Self::versions), but skips invalid reads and lists instead of failing. Also returns a verdict
+    /// for each item that was skipped.
     pub(super) fn all_versions(
         &self,
         choices: &WriterAssignment,
@@ -295,7 +302,7 @@ impl CandidateWriters<'_> {
                 object.reads.push((transaction, source));
             }
         }
-        // Contradictory reads do not establish any order.
+        // If the reads of an object contradict each other, do not use them to order transactions.
         let contradicts = |odd: &&Finding| odd.anomaly == Anomaly::IncompatibleOrder;
         for odd in self.reads.direct_anomalies(ConsistencyModel::Serializable).filter(contradicts) {
             let index = odd.object.map_or(NOT_FOUND, |object| written.object(object));
@@ -303,7 +310,7 @@ impl CandidateWriters<'_> {
                 object.reads.clear();
             }
         }
-        // The writers of each list that was read, sorted.
+        // For each list, the transactions whose appends were observed by a read, in sorted order.
         let mut listed: Vec<Vec<u32>> = vec![Vec::new(); objects.len()];
         for list in &self.reads.lists {
             let index = written.object(list.object);
@@ -366,7 +373,8 @@ impl CandidateWriters<'_> {
 }
 
 impl AccessLog {
-    /// Returns the writer of an unambiguous read, given all writes of its value. Fails if the read is invalid.
+    /// Returns the transaction that wrote the value returned by an unambiguous read. `found` contains all writes of
+    /// that value. Returns an error if the read is invalid.
     fn writer(
         &self,
         found: &[Write],
@@ -393,8 +401,8 @@ impl AccessLog {
         Err(Verdict::Violated(Finding::of(anomaly, &among, object, Some(value))))
     }
 
-    /// Returns the first append of a value, given all appends of it. Fails if the writer is missing, aborted or
-    /// ambiguous.
+    /// Returns the first append of a value that was read from a list. `found` contains all appends of that value.
+    /// Returns an error unless exactly one transaction appended the value and that transaction did not abort.
     fn appender(
         &self,
         found: &[Write],
@@ -422,7 +430,7 @@ fn garbage(reader: u32, object: u32, value: u32) -> Verdict {
     Verdict::Violated(Finding::of(Anomaly::GarbageRead, &[reader], object, Some(value)))
 }
 
-/// The reason given when an ambiguous read prevents a verdict.
+/// The message reported when no verdict can be reached because a read matches several writes.
 pub(super) const AMBIGUOUS: &str =
     "the same value was written more than once, so it is unclear which write a read observed";
 
@@ -448,7 +456,7 @@ impl WriteIndex {
         Self { writes, objects }
     }
 
-    /// Returns the index of an object.
+    /// Returns an object's index in `objects`, or `NOT_FOUND` if the object was never written.
     fn object(&self, name: u32) -> usize {
         self.objects.binary_search_by_key(&name, |(object, _)| *object).unwrap_or(NOT_FOUND)
     }
@@ -468,7 +476,8 @@ impl WriteIndex {
         if is_match { self.objects[index].1 + found } else { NOT_FOUND }
     }
 
-    /// Returns the indexes of a read's object and of the first write of its value.
+    /// Returns the index of the object that `read` accessed, and the index of the first write of the value that it
+    /// returned.
     fn find(&self, read: &Read) -> (usize, usize) {
         let index = self.object(read.object);
         (index, read.value.map_or(NOT_FOUND, |value| self.value(index, value)))
@@ -485,8 +494,9 @@ impl WriteIndex {
     }
 }
 
-/// Returns the append in `found` that can follow `before`, given that a transaction's appends must be contiguous and in
-/// order. `found` has several entries if the transaction appended the same value more than once.
+/// Returns the append in `found` that can come directly after `before` in the list. A transaction's appends must appear
+/// consecutively and in program order. `found` has several entries if the transaction appended the same value more than
+/// once.
 fn follower(found: &[Write], before: Option<Write>, writer: Write) -> Option<Write> {
     let nth = match before {
         Some(before) if !before.is_last && before.transaction != writer.transaction => return None,
@@ -519,7 +529,8 @@ pub(super) struct VersionHistory {
 /// The versions of one object: the initial version and one for each writer.
 pub(super) struct ObjectVersions {
     pub(super) name: u32,
-    /// The transactions that wrote to the object. For a list, the first `ordered` of them are in version order.
+    /// The transactions that wrote to the object. If the object is a list, `writers[..ordered]` is sorted in the order
+    /// of their appends.
     pub(super) writers: Vec<u32>,
     pub(super) ordered: usize,
     /// Whether the object is a list rather than a register.

@@ -25,7 +25,7 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct ClientSettings {
-    /// The number of clients. An open-loop load may add more.
+    /// The initial number of clients. An open-loop workload may add more clients during the run.
     pub count: u32,
     /// How requests are spaced in time.
     pub pace: RequestPacing,
@@ -33,7 +33,7 @@ pub struct ClientSettings {
     pub mix: Vec<u32>,
     /// The number of distinct keys that requests use.
     pub keys: u32,
-    /// How long a client waits before it abandons an operation, whose outcome is then unknown.
+    /// How long a client waits for a reply before giving up. The operation's outcome is then recorded as unknown.
     pub timeout: Duration,
     /// The time after which an unanswered request is retried with another node.
     pub retry: Duration,
@@ -44,7 +44,7 @@ pub struct ClientSettings {
 }
 
 impl ClientSettings {
-    /// Settings without any generated load. Scripted requests still use these timeouts.
+    /// Returns settings that generate no requests. The `timeout` and `retry` values still apply to scripted requests.
     #[must_use]
     pub const fn none() -> Self {
         Self {
@@ -75,13 +75,13 @@ impl ClientSettings {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RequestPacing {
-    /// Open loop: operations arrive as a Poisson process, whether or not the previous one was answered. If the client
-    /// is busy and [operations may overlap](super::Client::OVERLAPS), an extra client sends the request.
+    /// Open loop: new operations arrive as a Poisson process, without waiting for earlier operations to complete. If
+    /// the client is busy and [operations may overlap](super::Client::OVERLAPS), an extra client sends the request.
     Open {
-        /// The mean time between two arrivals at one client.
+        /// The mean interval between a single client's operations.
         every: Duration,
     },
-    /// Closed loop: the next operation follows the answer to the last one.
+    /// Closed loop: a client starts its next operation only after the previous operation has completed.
     Closed {
         /// The pause between an answer and the next operation.
         think: Delay,

@@ -11,8 +11,8 @@ use crate::values::time::{Duration, Time};
 
 /// Settings for random traps, which inject a fault when a given protocol event occurs.
 ///
-/// Faults at fixed times rarely hit a narrow window, such as when a leader has replicated an entry to only one
-/// follower. A fault that is triggered by the leader's election is much more likely to.
+/// A fault at a fixed time rarely hits a narrow window, such as the moment when a leader has replicated an entry to
+/// only one follower. Triggering the fault on the leader's election makes it much more likely to hit that window.
 ///
 /// ```
 /// use sim_core::fault::FaultCategory;
@@ -34,7 +34,7 @@ pub struct TriggeredFaultSettings {
     pub at: Vec<Trigger>,
     /// The maximum number of event-triggered faults (traps) to set up in a run.
     pub count: u32,
-    /// The range from which each trap's maximum delay between trigger and fault is chosen.
+    /// Controls the delay between a trigger and its fault. Each trap picks a maximum delay from this range.
     pub after: Span<Duration>,
     /// The duration of a fault.
     pub lasting: Span<Duration>,
@@ -43,8 +43,8 @@ pub struct TriggeredFaultSettings {
 /// The former name of [`TriggeredFaultSettings`], kept for backward compatibility.
 pub use self::TriggeredFaultSettings as Traps;
 
-/// The possible probabilities, in percent, that a trap fires when its trigger occurs. If traps always fired, the
-/// protocol might never make enough progress for a fault to do any damage.
+/// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,
+/// the protocol might never make enough progress for a fault to expose a bug.
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl Swarm {
@@ -58,18 +58,19 @@ impl Swarm {
             let (from, to) = traps.lasting;
             let lasting = Some(Delay::Uniform { from, to });
             let set = Trap::set(when, blow, self.chaos);
-            // The cooldown makes each fault end before the next one starts.
+            // Set the cooldown (`rest`) so that each fault ends before the trap can fire again.
             world.traps.push(Trap { chance, rest: to, after, lasting, ..set });
         }
     }
 }
 
-/// The possible probabilities, in percent, that a message gets a late duplicate.
+/// The probability of delivering a late duplicate of a message is chosen from these percentages.
 const DUPLICATE_PERCENTS: [u32; 3] = [20, 5, 1];
 
 impl Swarm {
-    /// Delivers some messages a second time long after they were sent, for example after a restart or two elections.
-    /// This applies to half of the runs that have message triggers, and only if the network is allowed to duplicate.
+    /// Adds traps that deliver a duplicate of a message much later, for example after a restart or two elections. These
+    /// traps are added to half of the runs that have message triggers, and only if the scenario allows the network to
+    /// duplicate messages.
     pub(super) fn draw_late_copies(&self, world: &mut World, draw: &mut KeyedRng) {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
@@ -80,7 +81,7 @@ impl Swarm {
         }
         let chaos = self.chaos.as_nanos();
         let (from, to) = (Duration::from_nanos(chaos / 100), Duration::from_nanos(chaos / 4));
-        // Stop early enough that the last duplicates arrive within the fault phase.
+        // Stop creating duplicates early enough that all of them arrive before fault injection ends.
         let until = Time::from_nanos(chaos - chaos / 4);
         for when in messages {
             let copy = TrapAction::Tamper(Tampering::Copy(Delay::Uniform { from, to }));
@@ -89,8 +90,8 @@ impl Swarm {
     }
 }
 
-/// Chooses a fault for the triggering node: a crash, a mid-step crash, a pause, or a partition that isolates it either
-/// alone or with one other node.
+/// Chooses the fault to apply to the node that triggers a trap. This is a crash, a mid-step crash, a pause or a
+/// partition. A partition isolates either that node alone, or that node and one other.
 fn blow(draw: &mut KeyedRng) -> TrapAction {
     let partition = |with: &[MachineId]| {
         let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();

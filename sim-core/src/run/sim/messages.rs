@@ -1,4 +1,4 @@
-//! Messages between processes, from sending to delivery or loss.
+//! Handles messages between processes, from the time they are sent until they are delivered or lost.
 
 use super::step::SEND;
 use super::{Event, FingerprintTag, Simulation, count};
@@ -63,7 +63,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Sends a message to a node, and to any twin that shares its identity.
+    /// Sends a message to a node. If the node has a Byzantine twin (a second process with the same identity), the
+    /// message is sent to the twin too.
     #[inline]
     fn send_to(&mut self, from: MachineId, node: NodeId, hash: u64, message: &P::Message) {
         self.check_receiver(node);
@@ -122,7 +123,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         });
     }
 
-    /// Queues the arrival of a message, request or reply, or counts its loss.
+    /// Schedules the delivery of a message, request or reply. If `fate` says that it is dropped, updates the loss
+    /// counters instead.
     #[inline(always)]
     pub(super) fn travel(
         &mut self,

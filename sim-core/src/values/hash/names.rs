@@ -1,8 +1,8 @@
-//! Hashing under a permutation of node IDs, for symmetry reduction.
+//! Hashes a value as if its node IDs had been permuted. This is used for symmetry reduction.
 //!
-//! A `Hasher` only sees numbers and bytes, not their types. Node IDs, node sets and the boundaries of unordered
-//! collections are therefore written as 128-bit numbers whose upper half is a tag. The ordinary [content
-//! hash](super::content) ignores the tags.
+//! A `Hasher` only sees numbers and bytes, so it cannot tell which of them are node IDs. To make them recognisable,
+//! node IDs, node sets and the boundaries of unordered collections are written as 128-bit numbers with a tag in the
+//! upper 64 bits. The ordinary [content hash](super::content) ignores these tags.
 
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
@@ -10,12 +10,14 @@ use std::ops::{Deref, DerefMut};
 use super::{ContentHasher, START, content};
 use crate::values::id::{NodeId, NodeSet};
 
-/// The tags for the upper half. They are random, so that real data is very unlikely to contain them.
+/// Tags that are stored in the upper 64 bits of a hashed `u128` to mark what it represents. The values were chosen at
+/// random, so that real data is very unlikely to contain them.
 pub(super) const NODE: u64 = 0xD1B5_4A32_D192_ED03;
 pub(super) const NODES: u64 = 0xAEF1_7502_108E_F2D9;
 pub(super) const BOUNDARY: u64 = 0x94D0_49BB_1331_11EB;
 
-/// The kinds of boundary markers, stored in the lower half.
+/// Markers for the start of an unordered collection, the end of an element, and the end of the collection. They are
+/// stored in the lower 64 bits of a value tagged `BOUNDARY`.
 const OPENS: u64 = 0;
 const ENDS_ONE: u64 = 1;
 const CLOSES: u64 = 2;
@@ -58,7 +60,8 @@ impl NodePermutation {
     /// Creates the permutation that maps node `i` to `names[i]`.
     ///
     /// # Panics
-    /// If a name is missing or given twice.
+    ///
+    /// Panics unless `names` contains each node ID in `0..names.len()` exactly once.
     #[must_use]
     pub fn new(names: Vec<NodeId>) -> Self {
         let given: NodeSet = names.iter().copied().collect();
@@ -93,8 +96,8 @@ impl NodePermutation {
 struct PermutingHasher<'a> {
     names: &'a NodePermutation,
     hash: ContentHasher,
-    /// For each unordered collection that is open: the hash of everything before it, and the sum of
-    /// the hashes of its elements so far.
+    /// A stack with one entry for each unordered collection that is currently being hashed. An entry holds the hasher
+    /// state from before the collection, and the sum of the element hashes so far.
     around: Vec<(ContentHasher, u64)>,
 }
 
@@ -140,8 +143,9 @@ impl Hasher for PermutingHasher<'_> {
     }
 }
 
-/// Wraps a collection that is sorted by node IDs, or by values that contain them. Permuting the IDs would change its
-/// order, so its hash under [`NodePermutation`] is independent of the order.
+/// Wraps a collection so that [`NodePermutation`] ignores the order of its elements when hashing it. Use this for
+/// collections that are sorted by node ID, or by values that contain node IDs, because permuting the IDs would change
+/// their order.
 ///
 /// ```
 /// use std::collections::BTreeMap;

@@ -41,12 +41,13 @@ impl Hasher for ByteCounter {
         };
     }
 
-    /// Lengths always count as 64 bits, so that message sizes are the same on 32-bit targets such as WebAssembly.
+    /// Counts every `usize` as eight bytes, so that message sizes do not change on 32-bit targets such as WebAssembly.
     fn write_usize(&mut self, _: usize) {
         self.0 += 8;
     }
 
-    /// Counts an enum discriminant, which derived `Hash` implementations write as an `isize`, as one byte.
+    /// Counts an `isize` as one byte, because derived `Hash` implementations use this method to write enum
+    /// discriminants.
     fn write_isize(&mut self, _: isize) {
         self.0 += 1;
     }

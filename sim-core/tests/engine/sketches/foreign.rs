@@ -1,5 +1,5 @@
-//! An adapter around the state machine of another library, which can be neither copied nor hashed,
-//! takes a random number generator, and calls back through a trait of its own.
+//! Tests that a state machine from a third-party library can be wrapped as a protocol. The state machine implements
+//! neither `Clone` nor `Hash`, needs a random number generator, and uses its own callback trait.
 
 use rand_chacha::rand_core::Rng;
 use sim_core::client::NoClient;

@@ -1,6 +1,6 @@
-//! Group commit: many requests share one fsync, and none is answered before it is done. After a
-//! failed fsync all writes of its group are lost, and another fsync does not bring them back: the
-//! group is refused.
+//! Tests group commit, in which several requests share one fsync and are only answered once it completes. If the fsync
+//! fails, all writes in the group are lost and a second fsync cannot recover them, so every request in the group is
+//! refused.
 
 use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
@@ -14,7 +14,7 @@ use crate::common::*;
 #[derive(Debug)]
 struct Ledger {
     saved: Vec<u64>,
-    /// The group whose fsync is running.
+    /// The requests that are covered by the fsync in progress.
     syncing: Vec<(RequestId, u64)>,
     /// The requests that are waiting for the next fsync.
     gathering: Vec<(RequestId, u64)>,

@@ -4,11 +4,11 @@ use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use sim_protocol_parts::prelude::*;
 
-/// A message authentication code (MAC), which authenticates a statement to one node.
+/// A message authentication code (MAC). It lets one particular receiver verify who made a statement.
 pub(super) type Code = [u8; 32];
 
-/// The keys that a node shares with each of its peers. The node also has a key for itself, because its own statements
-/// come back to it in other nodes' certificates.
+/// The keys that a node shares with each of its peers. The node also has a key for itself, because it must verify its
+/// own statements when they appear in certificates from other nodes.
 #[derive(Clone, CustomDebug)]
 #[debug("the keys of {owner}")]
 pub(super) struct Keyring {
@@ -18,8 +18,9 @@ pub(super) struct Keyring {
 }
 
 impl Keyring {
-    /// Derives each key from the IDs of the two nodes that share it, so that a run needs no secrets. Byzantine nodes
-    /// cannot exploit this, because they are only given their own keyring.
+    /// Creates the keyring for `owner`. Each key is derived from the IDs of the two nodes that share it, so the
+    /// simulation needs no real secrets. Byzantine nodes cannot exploit this, because they only have access to their
+    /// own keyring.
     pub(super) fn of(owner: NodeId, nodes: usize) -> Self {
         let key = |other: u32| {
             let mut key = [0; 8];
@@ -34,13 +35,14 @@ impl Keyring {
         self.owner
     }
 
-    /// Computes the statement's MAC for each node.
+    /// Computes one MAC of `statement` for each receiving node.
     pub(super) fn codes(&self, statement: &impl Hash) -> Rc<[Code]> {
         let code = |key| mac(key, statement).finalize().into_bytes().into();
         self.keys.iter().map(code).collect()
     }
 
-    /// Returns whether the owner's MAC in `codes` proves that `by` made the statement.
+    /// Verifies that node `by` made `statement`, by checking the MAC in `codes` that is intended for this keyring's
+    /// owner.
     pub(super) fn verify(&self, by: NodeId, codes: &[Code], statement: &impl Hash) -> bool {
         let (key, code) = (self.keys.get(by.index()), codes.get(self.owner.index()));
         key.zip(code).is_some_and(|(key, code)| mac(key, statement).verify_slice(code).is_ok())
@@ -53,7 +55,8 @@ fn mac(key: &Hmac<Sha256>, statement: &impl Hash) -> Hmac<Sha256> {
     fields.0
 }
 
-/// Feeds the fields of a statement to the MAC, with a platform-independent width and byte order.
+/// A `Hasher` that feeds a statement's fields into an HMAC. Integers are written with the same width and byte order on
+/// every platform.
 struct MacHasher(Hmac<Sha256>);
 
 impl Hasher for MacHasher {
@@ -81,13 +84,13 @@ impl Hasher for MacHasher {
         self.write_u64(value as u64);
     }
 
-    /// Never called: a MAC does not fit in 64 bits.
+    /// Required by `Hasher` but never called, because a MAC does not fit in a `u64`.
     fn finish(&self) -> u64 {
         0
     }
 }
 
-/// The keys are derived from the node IDs, so they need not be compared.
+/// Compares only the owner and the number of nodes, because the keys are derived from the node IDs.
 impl PartialEq for Keyring {
     fn eq(&self, other: &Self) -> bool {
         (self.owner, self.keys.len()) == (other.owner, other.keys.len())

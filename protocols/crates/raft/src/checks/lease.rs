@@ -9,8 +9,9 @@ use crate::{Raft, ReadMode};
 
 /// `lease_is_exclusive`: while a leader serves reads under its lease, no later term has a leader.
 ///
-/// See dissertation §6.4.1. The check uses true time rather than the nodes' clocks. A leader that has sent `TimeoutNow`
-/// must not hold a lease for the rest of its term, because that message may arrive at any time.
+/// See §6.4.1 of the Raft dissertation. The check uses the simulator's global time rather than the nodes' clocks. Once
+/// a leader has sent `TimeoutNow`, it must not use a lease for the rest of its term, because that message could arrive
+/// and trigger an election at any time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseExclusivity {
     latest: Option<(Term, NodeId)>,

@@ -1,4 +1,5 @@
-//! The interface through which the invariants inspect a node, so that they can check other Raft implementations too.
+//! The trait that the invariant checkers use to inspect a node. Implementing it allows other Raft implementations to be
+//! checked too.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -28,15 +29,15 @@ pub trait RaftNode: Protocol {
         None
     }
 
-    /// Returns the sender's role and term as implied by `message`. Messages are the only evidence left by a step that a
-    /// crash interrupted.
+    /// Returns the role and term that a node must have had in order to send `message`. If a node crashes during a step,
+    /// its state is lost, so checkers can only infer these from the messages it sent.
     fn claimed_by(message: &Self::Message) -> Option<(ClaimedRole, Term)>;
     /// Returns whether `reply` is the result of a command that went through the log, as opposed to a read that bypassed
     /// it or an administrative command.
     fn is_applied(reply: &Self::Reply) -> bool;
 }
 
-/// The role that a message claims for its sender.
+/// The role that a node must have had in order to send a particular message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ClaimedRole {
     /// The sender is the leader of the term.

@@ -1,5 +1,5 @@
-//! Runs three nodes without the simulator: one types, one receives the edits individually, and one receives them all as
-//! a single state.
+//! Replays an editing trace on three nodes, without the simulator. The first node makes the edits, the second receives
+//! them one at a time, and the third receives the final state in a single message.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +8,7 @@ use sim_shared_text::{Command, Config, Edit, Message, SharedText};
 
 use super::trace::{EditingTrace, Patch};
 
-/// Returns the time that each node took, or an error if a node ends up with the wrong text.
+/// Replays `trace` and returns how long each node took. Returns an error if any node ends up with the wrong text.
 pub(crate) fn replay(trace: &EditingTrace) -> Result<[Duration; 3], String> {
     let cluster = Cluster::new(vec![Config::default(); 3]);
     let mut nodes = [0, 1, 2].map(|me| SharedText::new(NodeId(me), &cluster));

@@ -8,7 +8,7 @@ use itertools::Itertools as _;
 
 use super::{Iter, SortedMap};
 
-/// An ordered set for few elements, with the interface of `BTreeSet`.
+/// An ordered set that is optimised for a small number of elements. Its API mirrors that of `BTreeSet`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SortedSet<T>(SortedMap<T, ()>);
 
@@ -86,12 +86,12 @@ impl<T: Ord> SortedSet<T> {
         self.0.remove(element).is_some()
     }
 
-    /// Iterates over the elements in `range`. A reversed range is empty.
+    /// Iterates over the elements in `range`. Yields nothing if the start of the range is greater than its end.
     pub fn range(&self, range: impl RangeBounds<T>) -> SetIter<'_, T> {
         SetIter(self.0.range(range))
     }
 
-    /// Removes and returns the elements that are at least `element`.
+    /// Removes and returns all elements that are greater than or equal to `element`.
     pub fn split_off(&mut self, element: &T) -> Self {
         Self(self.0.split_off(element))
     }
@@ -111,7 +111,7 @@ impl<T: Ord> SortedSet<T> {
         self.iter().filter(|element| other.contains(element))
     }
 
-    /// Iterates over the elements that are not in `other`, in ascending order.
+    /// Iterates over the elements that are in this set but not in `other`, in ascending order.
     pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
         self.iter().filter(|element| !other.contains(element))
     }

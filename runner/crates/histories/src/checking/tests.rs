@@ -1,10 +1,12 @@
-//! Tests for underspecified histories. Each case has an incorrect history and a correct one that must pass.
+//! Tests histories that leave out some information, such as initial values. Each case pairs an incorrect history with a
+//! correct history that must pass.
 
 use super::*;
 use crate::read;
 
-/// Converts sequential operations, written as `PROCESS FUNCTION REQUEST > REPLY`, to EDN. The reply `!` is a failure
-/// and `?` is an unknown outcome. An omitted reply repeats the request.
+/// Converts sequential operations, written as `PROCESS FUNCTION REQUEST > REPLY`, to EDN. A reply of `!` means that the
+/// operation failed, and `?` means that its outcome is unknown. If the reply is omitted, it has the same value as the
+/// request.
 fn edn(operations: &str) -> String {
     let events = operations.split("; ").flat_map(|operation| {
         let (request, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
@@ -23,7 +25,7 @@ fn edn(operations: &str) -> String {
     events.collect()
 }
 
-/// Checks a file with flags such as `model=set total=100`.
+/// Checks the history whose text is `file`, using settings given as flags such as `model=set total=100`.
 fn checked(file: &str, flags: &str) -> Result<CheckReport, HistoryError> {
     let mut history = read(file.as_bytes(), None)?;
     let mut settings = CheckSettings::from(CheckRequest::about(&history)?);
@@ -49,7 +51,8 @@ fn checked(file: &str, flags: &str) -> Result<CheckReport, HistoryError> {
     history.check(&settings, &|| true)
 }
 
-/// Asserts the exit code that `sim check` would return, and that the verdict or an assumption contains `words`.
+/// Asserts that `sim check` would exit with `code` for this history, and that `words` appears in the verdict or in one
+/// of the reported assumptions.
 #[track_caller]
 fn expect_of(file: &str, flags: &str, code: u8, words: &str) {
     let checked = checked(file, flags);
@@ -95,7 +98,7 @@ fn an_unconventional_initial_value_needs_a_flag() {
     expect("0 write 1; 0 read nil > 1", "", 0, "starts as nil");
     expect("0 read nil > 0; 0 write 1; 0 read nil > 1", "", 0, "starts as 0");
     expect("0 read [:x nil] > [:x 1]; 0 read [:y nil] > [:y 2]", "", 3, "--infer-initial");
-    // An initial value of 0 is only assumed if it fits every register.
+    // The checker only assumes an initial value of 0 if that is consistent with the reads of every register.
     expect(
         "0 read [:x nil] > [:x 0]; 0 read [:y nil] > [:y nil]",
         "",
@@ -110,7 +113,8 @@ fn an_unconventional_initial_value_needs_a_flag() {
         3,
         "--initial 0",
     );
-    // The history itself writes 0, so an initial 0 may be left over from an earlier run and is not assumed.
+    // The checker must not assume an initial value of 0 here. The workload itself writes 0, so the value could be left
+    // over from an earlier run.
     expect("0 read [:x nil] > [:x 0]; 0 write [:x 0]", "", 3, "--initial 0");
     // Reading 3 again after the write of 1 is a violation, whatever the initial value was.
     expect("0 read nil > 3; 0 write 1; 0 read nil > 3", "", 1, "starts as 3");

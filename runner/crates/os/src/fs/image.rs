@@ -1,4 +1,5 @@
-//! The entries that a machine starts with: a read-only image, and built-in files.
+//! The initial contents of a machine's file system, which come from a read-only image and from built-in files such as
+//! `/dev/null`.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +8,8 @@ use sim_core::files::Contents;
 use super::{Directory, FileSystem, InodeData, InodeId};
 use crate::{Errno, Result};
 
-/// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
-/// the empty path. They never lead through a symbolic link.
+/// A read-only directory tree that is shared by all runs. Paths have no leading slash, and the empty path refers to the
+/// root. The paths passed to these methods never traverse a symbolic link.
 pub trait ReadOnlyImage: Send + Sync {
     /// Returns the entry at a path, if there is one.
     fn entry(&self, path: &str) -> Option<ImageEntry>;
@@ -52,7 +53,7 @@ pub enum ImageEntry {
     },
     /// A directory.
     Directory {
-        /// Whether programs can add their own files to it.
+        /// Whether programs can create files in this directory.
         is_writable: bool,
     },
     /// A symbolic link, with its target.
@@ -84,8 +85,8 @@ pub enum Device {
 }
 
 impl FileSystem {
-    /// Installs a built-in entry at a path without a leading slash, and creates missing parents as
-    /// read-only directories. It replaces any entry of that name, except for a directory.
+    /// Installs a built-in entry at `path`, which must not have a leading slash. Missing parent directories are created
+    /// as read-only. An existing entry at `path` is replaced, unless it is a directory.
     pub fn install(&mut self, path: &str, builtin: BuiltinEntry) -> Result<()> {
         let (parents, name) = path.rsplit_once('/').unwrap_or(("", path));
         let mut parent = InodeId::ROOT;

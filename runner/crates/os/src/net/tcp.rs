@@ -25,7 +25,7 @@ pub(super) struct Listener {
 
 /// Operations on listening sockets.
 impl Network {
-    /// Listens at a [local](Self::check_local) address. If its port is 0, a free one is chosen.
+    /// Starts listening on a [local](Self::check_local) address. If the port is 0, a free port is chosen.
     pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<PortBinding> {
         self.opened += 1;
         let binding = self.bind(at, |binding| self.listeners.is_taken(binding))?;
@@ -46,7 +46,7 @@ impl Network {
         Ok(PortBinding::of_path(port))
     }
 
-    /// Takes the oldest connection whose handshake is complete.
+    /// Accepts the oldest pending connection that has completed its handshake.
     pub fn accept(&mut self, listener: PortBinding) -> Result<Stream> {
         Ok(self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?)
     }
@@ -57,7 +57,7 @@ impl Network {
         !self.listeners.get(listener).ready.is_empty()
     }
 
-    /// Closes a listener. As on Linux, the connections that it has not accepted are reset.
+    /// Closes a listener. As on Linux, any connections that are still waiting to be accepted are reset.
     pub fn close_listener(&mut self, listener: PortBinding) {
         self.paths.retain(|_, port| PortBinding::of_path(*port) != listener);
         for stream in self.listeners.close(listener).into_iter().flat_map(|it| it.ready) {
@@ -81,7 +81,7 @@ impl Network {
         Ok(self.add(|stream, interface| Connection::connect(interface, stream, route, number)))
     }
 
-    /// The state of a stream.
+    /// Returns the connection state of `stream`.
     #[must_use]
     pub fn connection(&self, stream: Stream) -> &Connection {
         &self.connections[stream.0]
@@ -113,18 +113,19 @@ impl Network {
         self.connections[stream.0].peek(max_len, sink)
     }
 
-    /// Writes a prefix of `bytes`, and returns its length.
+    /// Writes as much of `bytes` as the stream can currently accept, and returns the number of bytes written.
     pub fn write(&mut self, stream: Stream, bytes: &[u8]) -> Result<usize> {
         self.with_connection(stream, |connection, interface| connection.write(interface, bytes))
     }
 
-    /// Takes the error that broke a connection, unless the program has already seen it.
+    /// Returns and clears the connection's pending error. Returns `None` if there was no error or it has already been
+    /// reported.
     pub fn take_error(&mut self, stream: Stream) -> Option<Errno> {
         self.connections[stream.0].error.take()
     }
 
-    /// Sets whether closing a stream discards its unsent bytes and resets it, as `SO_LINGER` with a
-    /// time of 0 does.
+    /// Sets whether closing the stream discards unsent data and resets the connection. This is equivalent to setting
+    /// `SO_LINGER` with a timeout of zero.
     pub fn set_resets_on_close(&mut self, stream: Stream, resets: bool) {
         self.connections[stream.0].resets_on_close = resets;
     }
@@ -141,7 +142,7 @@ impl Network {
         self.with_connection(stream, Connection::end);
     }
 
-    /// Closes a stream. As on Linux, it is reset if it has unread bytes.
+    /// Closes a stream. As on Linux, the connection is reset if any received data has not been read.
     pub fn close(&mut self, stream: Stream) {
         self.with_connection(stream, Connection::close);
     }
@@ -168,7 +169,7 @@ impl Network {
                     return;
                 }
                 if let Some(old) = known {
-                    // The peer has restarted, and has chosen the same port again.
+                    // The peer has restarted and reused the same port, so reset the old connection.
                     self.with_connection(old, |old, interface| {
                         old.fail(interface, Errno::ConnReset)
                     });
@@ -202,7 +203,8 @@ impl Network {
         stream
     }
 
-    /// Applies an operation to a connection, and then updates the routes and the timer.
+    /// Calls `operation` on a connection, and then updates the `routes` table and the network timer to match the
+    /// connection's new state.
     pub(super) fn with_connection<T>(
         &mut self,
         stream: Stream,

@@ -1,4 +1,4 @@
-//! Decides which reads are final, for properties of the state at the end of a run.
+//! Decides which reads count as *final*, meaning that they can be used to check the state at the end of a run.
 //!
 //! An eventually consistent program may return stale data. A stale read is therefore only a violation if it began after
 //! all writes and faults had ended, and after the nodes had time to converge.
@@ -10,8 +10,8 @@ use sim_core::{Duration, Time};
 use super::{HistoryEntry, result};
 use crate::operation::{Operation, ReadPhase};
 
-/// The minimum time that nodes get to converge before a read counts as final. The `sim learn` exercises wait this long,
-/// whereas Maelstrom waits 10 s.
+/// How long nodes must be given to converge before a read counts as final. This matches the wait in the `sim learn`
+/// exercises. For comparison, Maelstrom waits 10 s.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// When the last fault ended; `None` if a fault lasted until the end of the run.
@@ -20,7 +20,7 @@ pub(super) type LastFaultEnd = Option<Time>;
 /// A predicate for whether a read counts as final.
 pub(super) type FinalReadFilter<'a> = &'a dyn Fn(&HistoryEntry) -> bool;
 
-/// Whether the scenario says that a request is a final read.
+/// Returns whether the scenario explicitly marks this operation as a final read.
 pub(super) const fn is_declared(operation: &Operation) -> bool {
     matches!(
         operation,
@@ -33,9 +33,9 @@ pub(super) const fn is_declared(operation: &Operation) -> bool {
 
 /// Checks a property of the final state.
 ///
-/// `check` receives a predicate that selects the final reads. If it selects none, `check` must only report violations
-/// that do not depend on a final read. `example` is a sample final read for this workload, which is shown in error
-/// messages.
+/// The `check` callback receives a predicate that identifies the final reads. If no read matches, the callback must
+/// only report violations that can be established without a final read. `example` shows how to write a final read for
+/// this workload, and is used in error messages.
 pub(super) fn check(
     operations: &[&HistoryEntry],
     faults_ended: LastFaultEnd,
@@ -77,8 +77,9 @@ pub(super) fn check(
     if reads().any(is_settled) && declared.iter().all(|read| is_settled(read)) {
         return settled;
     }
-    // The reads did not leave enough time to converge, so fall back to reads after the last write. If those are up to
-    // date, the check passes. If they are stale, it is inconclusive, because the nodes might have converged later.
+    // The reads began before the nodes had enough time to converge, so fall back to the reads that followed the last
+    // write. If these reads are up to date, the check passes. If they are stale, the result is inconclusive, because
+    // the nodes might have converged later.
     let is_late = |read: &HistoryEntry| {
         is_read(read)
             && (declared.is_empty() || is_declared(&read.asked))
@@ -96,8 +97,8 @@ pub(super) fn check(
     }
 }
 
-/// Returns whether a read is intended as final. A `drain` has no `finally` marker, and qualifies if it covers every log
-/// that was written.
+/// Returns whether a read is meant to observe the final state. A `drain` cannot be marked `finally`, so it counts as
+/// final if it reads every log that was written to.
 fn is_meant_as_final(read: &HistoryEntry, writes: &[&HistoryEntry]) -> bool {
     match read.asked {
         Operation::Drain(keys) => {
@@ -107,8 +108,8 @@ fn is_meant_as_final(read: &HistoryEntry, writes: &[&HistoryEntry]) -> bool {
     }
 }
 
-/// Returns whether [`PAUSE`] passed between a write and a read. It counts from the write's acknowledgement, or else
-/// from its invocation.
+/// Returns whether `read` began at least [`PAUSE`] after `write` was acknowledged. If the write was never acknowledged,
+/// its invocation time is used instead.
 fn has_had_time(write: &HistoryEntry, read: &HistoryEntry) -> bool {
     let acknowledged = write.ended.filter(|_| result(write).is_some());
     acknowledged.unwrap_or(write.invoked).time + PAUSE <= read.invoked.time

@@ -6,7 +6,7 @@ use sim_core::files::Call;
 use crate::config::ProgramOptions;
 use crate::running::{RunningProgram, Termination};
 
-/// Uninhabited, because this platform cannot run Linux programs.
+/// A placeholder type that can never be constructed, because this platform cannot run Linux programs.
 pub(crate) enum Executable {}
 
 impl Executable {

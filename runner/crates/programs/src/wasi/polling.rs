@@ -1,4 +1,4 @@
-//! `poll_oneoff`, which waits for a timeout or for input.
+//! Implements the WASI `poll_oneoff` call, which waits for a timeout or for input.
 
 use sim_core::Time;
 use sim_os::START_DATE;
@@ -7,18 +7,20 @@ use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
 use super::{BlockedCall, CallResult, StopReason, WasiState};
 
-/// The number of consecutive empty, zero-timeout polls after which a program counts as busy-waiting.
+/// A program is considered to be busy-waiting after this many consecutive polls that have a zero timeout and find no
+/// input.
 pub(super) const MAX_EMPTY_POLLS: u32 = 64;
 
-/// How long each poll of a busy-waiting program blocks, unless input arrives. Computation takes no simulated time, so a
-/// busy loop would otherwise stall the simulation.
+/// How long to block each poll once a program is busy-waiting, unless input arrives first. Computation takes no
+/// simulated time, so without this delay a busy loop would stop simulated time from advancing.
 pub(super) const BUSY_POLL_NS: u64 = 1_000_000;
 
 /// A blocked `poll_oneoff` call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct PendingPoll {
     subscriptions: Vec<Subscription>,
-    /// The addresses at which to write the events and their count.
+    /// The address in the program's memory at which to write the ready events. Their number is written to the address
+    /// `count`.
     events: u64,
     count: u64,
 }

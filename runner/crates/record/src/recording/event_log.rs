@@ -1,8 +1,8 @@
 //! A compact event log that is saved with a failure and compared with later replays.
 //!
-//! Each entry holds an event's time, participants and kinds of effects, none of which depend on a build's random number
-//! generator or hash function. Message contents are not recorded, so a change in them is only noticed when it changes
-//! later events.
+//! Each entry holds an event's time, its participants and the kinds of its effects. None of these depends on the
+//! build's random number generator or hash function. Message contents are not recorded, so a replay only detects a
+//! change in a message if it affects later events.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -24,10 +24,10 @@ use sim_text::names::{self, Names};
 /// A compact log of a run's events.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct CompactEventLog {
-    /// The distinct event descriptions, to which `events` refers by index.
+    /// The unique event descriptions. Each entry in `events` refers to a description by its index in this list.
     labels: Vec<String>,
-    /// The events, a hundred per line. Each is encoded as the nanoseconds since the previous event and a label index:
-    /// `1500000:3`.
+    /// The encoded events, with 100 events per string. An event is written as the number of nanoseconds since the
+    /// previous event, a colon and an index into `labels`, for example `1500000:3`.
     events: Vec<String>,
 }
 
@@ -103,7 +103,7 @@ pub(crate) struct EventLogRecorder {
     tape: Option<Rc<RefCell<DecisionLog>>>,
 }
 
-/// The maximum number of events to record, which gives a file of about two megabytes.
+/// The maximum number of events to record. This limits the saved file to about two megabytes.
 const MAX_EVENTS: usize = 100_000;
 
 impl EventLogRecorder {
@@ -112,7 +112,7 @@ impl EventLogRecorder {
         Self { names: names.clone(), messages, events, seen: 0, label, tape: None }
     }
 
-    /// Attaches the run's decision log, so that both stop recording at the same event.
+    /// Attaches the run's decision log, so that it stops recording at the same point as this event log.
     pub(crate) fn with(self, tape: Rc<RefCell<DecisionLog>>) -> Self {
         Self { tape: Some(tape), ..self }
     }
@@ -171,7 +171,8 @@ impl EventLogRecorder {
         }
     }
 
-    /// Describes an effect for a label. Coverage points are omitted, because a newer build may add more.
+    /// Formats an effect for use in an event's label. Returns `None` for coverage points, so that adding a coverage
+    /// point does not invalidate existing recordings.
     fn describe_effect(&self, effect: &Effect<'_>) -> Option<String> {
         Some(match effect {
             Effect::Send { to, message } => {
@@ -193,7 +194,7 @@ impl EventLogRecorder {
             Effect::Reply { request, .. } => format!("=> {} reply", request.client),
             Effect::Redirect { request, .. } => format!("=> {} redirect", request.client),
             Effect::Halt => "halt".into(),
-            // Ignore effect types that older recordings could not contain.
+            // Ignore newer effect types, so that labels still match recordings made before those types existed.
             _ => return None,
         })
     }

@@ -16,8 +16,9 @@ impl RunTrace {
         past
     }
 
-    /// Returns all events that may have caused the violation. This is the combined causal history of the events
-    /// [directly involved](Self::suspects) in it, and of those that kept an offending operation from getting a reply.
+    /// Returns all events that may have caused the violation. This includes the causal history of every event that is
+    /// [directly involved](Self::suspects) in it. If the violation involves an unanswered operation, it also includes
+    /// the causal history of the events that prevented the reply.
     #[must_use]
     pub fn past_of_violation(&self) -> BTreeSet<EventId> {
         let blamed = self.operations.iter().filter(|operation| operation.is_blamed);

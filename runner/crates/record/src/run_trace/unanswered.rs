@@ -1,4 +1,5 @@
-//! Explains why an operation timed out. A timeout has no causal predecessor, so this looks for undelivered messages.
+//! Explains why an operation timed out. A timeout is not caused by any earlier event, so this module looks for messages
+//! that were never delivered instead.
 
 use sim_core::world::Endpoint;
 
@@ -8,8 +9,8 @@ use super::{DeliveryStatus, Effect, EventId, EventKind, Operation, RunTrace};
 const MAX_DELIVERIES: usize = 3;
 
 impl RunTrace {
-    /// Returns the events that explain a timeout: the last deliveries of the request, and the step whose messages were
-    /// then lost. Empty if the operation was answered or refused.
+    /// Returns the events that explain why `operation` timed out. These are the last few deliveries of its request, and
+    /// a step whose outgoing messages were lost. Returns an empty list if the operation was answered or refused.
     pub(super) fn unanswered(&self, operation: &Operation) -> Vec<EventId> {
         let Some(end) = operation.completed else { return Vec::new() };
         if operation.is_ok || !matches!(self.event(end).what, EventKind::Waited) {
@@ -48,7 +49,8 @@ impl RunTrace {
         !self.undelivered(id).is_empty()
     }
 
-    /// Describes an event's undelivered messages and their receivers: `-> B, C RequestVote(term 2) (cut)`.
+    /// Describes the messages that were sent during an event but never delivered, for example
+    /// `-> B, C RequestVote(term 2) (cut)`.
     #[doc(hidden)]
     pub fn undelivered(&self, id: EventId) -> Vec<String> {
         let mut found: Vec<(String, Vec<String>)> = Vec::new();

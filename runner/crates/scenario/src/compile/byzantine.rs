@@ -1,4 +1,5 @@
-//! Compiles Byzantine behaviours, and checks that the protocol tolerates the number of Byzantine nodes.
+//! Compiles a scenario's Byzantine faults, and checks that there are no more Byzantine nodes than the protocol
+//! tolerates.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -116,7 +117,7 @@ pub(super) fn random_byzantine_nodes(
     };
     let (at_most, at_least) = match field.value.as_deref()? {
         "f" => (beyond(0), 1),
-        // Always use the full f+1 nodes, since fewer could not cause a violation.
+        // Always corrupt exactly f+1 nodes, because the protocol tolerates any smaller number.
         "f+1" => (beyond(1), u32::MAX),
         "one" => (tolerated.iter().map(|&(nodes, _)| (nodes, 1)).collect(), 1),
         other => {
@@ -137,8 +138,8 @@ fn known(forgeries: &[&'static str]) -> String {
     suggest::list(all, "or")
 }
 
-/// Checks that a scenario with more Byzantine nodes than the protocol tolerates lists the properties that it expects to
-/// be violated.
+/// Reports an error if the scenario has more Byzantine nodes than the protocol tolerates but does not list any property
+/// under `expect.violated`.
 pub(super) fn check_tolerance(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
@@ -197,7 +198,8 @@ pub(super) fn check_tolerance(
     }
 }
 
-/// Suggests listing an invariant under `expect.violated`. The fix is only automatic if there is exactly one invariant.
+/// Suggests listing an invariant under `expect.violated`. The fix can only be applied automatically if the scenario
+/// checks exactly one invariant.
 fn suggest_expected_violation(expect: &ExpectedProperties) -> SuggestedFix {
     let [invariant] = expect.always[..] else {
         return "list the properties that you expect to be violated: `expect: { violated: […] }`"

@@ -1,8 +1,8 @@
 //! Checks that a quorum is up and connected whenever the scenario expects a reply.
 //!
-//! The check is conservative and only rejects impossible expectations. Indirect connections and degraded links both
-//! count as working. It is skipped if the membership can change, or if random or triggered faults decide which nodes
-//! are down.
+//! The check is conservative, so it only rejects expectations that cannot possibly be met. Nodes count as connected
+//! even if their link is degraded or they can only communicate through other nodes. The check is skipped if the
+//! membership can change, or if random or triggered faults determine which nodes are down.
 
 use std::ops::Range;
 
@@ -22,7 +22,8 @@ use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 
-/// Checks that `needed` nodes are available for the `reply` property and for the script's expected results.
+/// Checks that at least `needed` nodes are available whenever a reply is required, either by the `reply` property or by
+/// an expected result in the script.
 pub(super) fn quorum(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
@@ -84,7 +85,8 @@ pub(super) fn remains(world: &World, needed: usize) -> bool {
     QuorumCheck { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
-/// Whether the membership can change, because nodes join or leave or the scenario uses an administrative operation.
+/// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the
+/// scenario uses an administrative operation.
 fn may_change_members(
     vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
@@ -101,14 +103,15 @@ fn may_change_members(
     !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
-/// The source position of the `reply` property.
+/// Returns the byte range at which the scenario lists the `reply` property, if it does.
 fn reply(document: &ScenarioDocument) -> Option<Range<usize>> {
     let entries = section(&section(&document.expect)?.eventually)?;
     let mut names = entries.0.iter().map(|(name, _)| name);
     names.find(|name| name.value.as_deref() == Some(builtin::REPLY)).map(|name| name.span.clone())
 }
 
-/// If a script line expects a successful reply, returns the position of that expectation and the time of the request.
+/// If a script line expects a successful reply, returns the byte range of its `expect` value and the time of the
+/// request.
 fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
     let spec = line.value.as_ref()?;
     let expect = spec.expect.as_ref()?;
@@ -124,10 +127,10 @@ struct QuorumCheck<'a> {
 }
 
 impl QuorumCheck<'_> {
-    /// Returns `None` if a quorum exists at some time between `from` and `until`.
+    /// Checks whether a quorum is available at any time between `from` and `until`, and returns `None` if so.
     ///
-    /// Otherwise returns the largest connected group, for the error message. A group that contains the node `of` is
-    /// preferred, because a client at that node cannot reach the others.
+    /// If there is never a quorum, returns the largest group of connected nodes for use in the error message. A group
+    /// that contains the node `of` is preferred, because a client on that node cannot reach any other group.
     fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
         let changes = self.world.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
         let changes = changes.flatten().filter(|&change| from < change && change < until);
@@ -143,7 +146,8 @@ impl QuorumCheck<'_> {
         own.or_else(|| largest(&mut groups.iter())).or_else(|| Some(Vec::new()))
     }
 
-    /// The groups of connected live nodes, after applying all faults up to and including `time`.
+    /// Returns the groups of nodes that are up and connected at `time`, including the effects of any faults at exactly
+    /// that time.
     fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
         let mut state =
             Connectivity { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
@@ -183,7 +187,7 @@ impl<'a> Connectivity<'a> {
         }
     }
 
-    /// The groups of nodes that are up and reach one another, directly or through others.
+    /// Splits the running nodes into groups that can communicate, either directly or through other nodes.
     fn groups(&self) -> Vec<Vec<NodeId>> {
         let mut left: Vec<MachineId> = (0..).map(MachineId).take(self.up.len()).collect();
         left.retain(|seat| self.up[seat.index()]);
@@ -201,7 +205,7 @@ impl<'a> Connectivity<'a> {
         groups
     }
 
-    /// The nodes that can be reached from `first`, directly or through others.
+    /// Returns the nodes that are reachable from `first`, either directly or through other nodes.
     fn reached(
         &self,
         first: MachineId,

@@ -1,11 +1,13 @@
-//! Resolves `buggify` sites, where a protocol can take a legal but unlikely path.
+//! Resolves the names of `buggify` sites. These are places where a protocol can be made to take a legal but unlikely
+//! code path.
 
 use super::diagnostics::Diagnostics;
 use crate::de::{OneOrMore, Spanned};
 use crate::schema::{OptionalField, RandomFaultsSpec};
 use crate::suggestion::{SuggestedFix, did_you_mean, remove, write};
 
-/// Compiles `swarm.faults.buggify`, the sites that a run may enable at random. It is a list of names, or `all`.
+/// Compiles `swarm.faults.buggify`, which specifies the `buggify` sites that may be enabled at random. Its value is
+/// either a list of site names or `all`.
 pub(super) fn random_sites(
     diagnostics: &mut Diagnostics<'_>,
     sites: &[&'static str],

@@ -120,7 +120,8 @@ pub(super) fn random_traps(
     let names = section(moments).map_or(&[][..], |names| &names.0);
     let moments: Vec<Vec<Trigger>> =
         names.iter().map(|name| triggers_for(diagnostics, vocabulary, name)).collect();
-    // Make each name equally likely, regardless of how many triggers it expands to.
+    // Repeat the shorter trigger lists until all have the same length. Each name is then equally likely to be chosen,
+    // regardless of how many triggers it expands to.
     let most = moments.iter().map(Vec::len).max().unwrap_or_default();
     let at: Vec<Trigger> =
         moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
@@ -129,7 +130,8 @@ pub(super) fn random_traps(
     (!at.is_empty()).then_some(TriggeredFaultSettings { at, count, after, lasting })
 }
 
-/// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
+/// Returns the triggers that `name` refers to. A role or coverage point gives a single trigger, and `messages` gives
+/// one trigger for each message type.
 fn triggers_for(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
@@ -159,8 +161,8 @@ const MESSAGES: &str = "messages";
 
 /// Builds a triggered fault for an entry that targets a role, such as `crash: leader`.
 ///
-/// It affects the node that holds the role at time `at`. If there is none, it affects the next node to take the role
-/// before `until`, or within a second if the fault has no end.
+/// The fault is applied to the node that has the role at time `at`. If no node has the role then, it is applied to the
+/// next node that takes the role. That must happen before `until`, or within one second if the fault has no end time.
 pub(super) fn for_role(
     role: &'static str,
     kind: FaultKind,
@@ -175,7 +177,7 @@ pub(super) fn for_role(
     Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
 }
 
-/// Suggests an example of a message trigger.
+/// Builds a suggested fix that shows how to trigger a fault on a message.
 pub(super) fn suggest_message_trigger(vocabulary: &ProtocolVocabulary) -> SuggestedFix {
     let message = vocabulary.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
@@ -339,7 +341,7 @@ fn window(
     Some((from, until))
 }
 
-/// Warns if a triggered fault can never last as long as `lasting` specifies, because `when.until` always ends it first.
+/// Warns if a triggered fault will always be cut short by `when.until` before its `lasting` duration has elapsed.
 fn warn_if_cut_short(
     diagnostics: &mut Diagnostics<'_>,
     when: &TriggerSpec,

@@ -1,7 +1,8 @@
-//! The first pass, which removes as much as it can in few runs.
+//! The first shrinking pass, which removes as much of the scenario as possible using only a few runs.
 //!
-//! A run of a real program can take a second, so the whole search may have time for only a hundred runs. This pass
-//! therefore tries the largest removals first, and only on the failing seed.
+//! A single run of a real program can take a second, so the shrinker may only have time for about a hundred runs in
+//! total. This pass therefore tries the largest removals first, and tests them only with the seed that originally
+//! failed.
 
 use std::collections::BTreeSet;
 
@@ -11,16 +12,19 @@ use super::draft::{CandidateScenario, length};
 use super::search::Shrinker;
 use super::{lists, nodes, requests, times};
 
-/// A function that assigns a scripted request to a group, such as its key or client. It returns `None` for no group.
+/// A function that assigns a scripted request to a group, for example by its key or client. It returns `None` if the
+/// request does not belong to any group.
 type RequestGroupingFn = fn(&Node) -> Option<&str>;
 
-/// Removes faults, then requests by key, operation, client and time range, and then nodes.
+/// Removes large parts of the scenario. It first removes faults, then groups of requests (by key, operation, client and
+/// time range), and finally nodes.
 ///
-/// Returns whether the result is worth refining. If many requests are left, the failure depends on their exact timing,
-/// and it is better to start again from a shorter run with another seed.
+/// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
+/// timing, and it is better to start again with a different seed that fails sooner.
 pub(super) fn remove_most(search: &mut Shrinker<'_>) -> bool {
     const FEW_REQUESTS: u64 = 6;
-    /// The limit for this pass. When large removals succeed at all, they need fewer runs than this.
+    /// The maximum number of runs to spend on this pass. If large removals are possible, they take fewer runs than this
+    /// to find.
     const MAX_RUNS: u64 = 100;
     search.budget.limit_pass(Some(MAX_RUNS));
     cut(search);
@@ -47,8 +51,8 @@ fn cut(search: &mut Shrinker<'_>) {
     }
 }
 
-/// Converts the random workload into a script, then tries to remove all requests for one key, operation or client at a
-/// time.
+/// Converts the random workload into a script, and then tries to remove whole groups of requests. A group consists of
+/// all requests with the same key, operation or client.
 pub(super) fn drop_request_groups(search: &mut Shrinker<'_>) {
     if requests::convert_to_script(search) {
         let mut script = search.best.list("script").to_vec();
@@ -77,7 +81,8 @@ fn client(line: &Node) -> Option<&str> {
 
 /// Tries to keep just one group of requests. If no single group reproduces the failure, removes groups one at a time.
 fn drop_groups(search: &mut Shrinker<'_>, grouping: RequestGroupingFn) {
-    /// The maximum number of groups to try. Beyond this, repeatedly halving the script takes fewer runs.
+    /// The maximum number of groups for which this approach is used. With more groups, it takes fewer runs to halve the
+    /// script repeatedly.
     const MAX_GROUPS: usize = 8;
     let script = search.best.list("script").to_vec();
     let groups: BTreeSet<&str> = script.iter().filter_map(grouping).collect();

@@ -1,5 +1,5 @@
-//! Pins random choices as scheduled decisions, so that they stay the same while other parts of the scenario change.
-//! Most of these decisions can be removed afterwards.
+//! Writes a run's random choices into the scenario's `schedule`, so that they stay the same while the shrinker changes
+//! other parts of the scenario. Most of these schedule entries can be removed again later.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,12 @@ use super::oracle::SeedPolicy;
 use super::search::Shrinker;
 use super::settings::{usable_lengths, without_randomness};
 
-/// Requires a failure on each of 32 seeds, which is taken to show that it does not depend on random choices.
+/// Requires a scenario to fail with each of 32 seeds. If it does, the failure is assumed not to depend on random
+/// choices.
 pub(super) const EVERY: SeedPolicy = SeedPolicy::Every(32);
 
-/// Replaces event-triggered faults with the timed faults and decisions that they produced in this run.
+/// Replaces event-triggered faults with fixed-time faults and schedule entries that reproduce what they did in the
+/// failing run.
 pub(super) fn resolve_traps(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let waits = |fault: &Node| fault.get("when").is_some();
@@ -59,8 +61,8 @@ pub(super) fn pin_crashes(search: &mut Shrinker<'_>) -> bool {
     search.first_of(SeedPolicy::Own, &[pinned]).is_some()
 }
 
-/// Tries to make the scenario fail on every seed, if necessary by writing all its random choices into the schedule. If
-/// that succeeds, all later candidates must fail on every seed too.
+/// Tries to make the scenario fail regardless of the seed, if necessary by writing all of its random choices into the
+/// schedule. If this succeeds, the shrinker only accepts further changes that still fail on every seed.
 pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let mut candidates = vec![best.clone()];
@@ -72,16 +74,16 @@ pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
     is_pinned
 }
 
-/// Returns candidates that reproduce the run without randomness. Each range becomes a constant, and scheduled decisions
-/// restore the original values.
+/// Returns candidate scenarios that reproduce the run without randomness. Each random range is replaced with a
+/// constant, and schedule entries are added to restore the values from the original run.
 fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScenario> {
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
     let fixed_to = |which: usize| {
         let fixed = without_randomness(draft, which, &search.oracle.preconditions);
         let scenario = search.oracle.load(&fixed)?;
-        // Replay with other seeds to find out which choices are still random. One seed is not enough, because it could
-        // make the same choice by chance.
+        // Replay with several other seeds to find out which choices still depend on the seed. A single seed is not
+        // enough, because it could produce the same choice by coincidence.
         let mut drawn: BTreeMap<(&str, String), Vec<(&str, String)>> = BTreeMap::new();
         for other in (0..COMPARED_SEEDS).filter(|other| *other != draft.seed) {
             if search.is_over() {
@@ -98,10 +100,11 @@ fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScen
     (0..usable_lengths(&search.oracle.preconditions)).filter_map(fixed_to).collect()
 }
 
-/// The number of seeds used to detect random choices. It is unlikely that all of them make the same choice by chance.
+/// The number of seeds to compare when testing whether a choice depends on the seed. With this many, they are unlikely
+/// to all produce the same choice by coincidence.
 const COMPARED_SEEDS: u64 = 8;
 
-/// Whether a fault caused this crash.
+/// Returns whether the scenario entry `fault` is responsible for the mid-step crash `cut`.
 fn is_cause(fault: &Node, cut: &InterruptedStep) -> bool {
     let names = fault.get("crash").and_then(Node::text).unwrap_or_default();
     let begins = time(fault.get("at")).unwrap_or(Time::MAX);

@@ -209,7 +209,7 @@ fn status_line(session: &DebuggerSession<'_>, theme: Theme) -> Line<'static> {
         PromptKind::Entry(_) => String::from("fault (for example `cut: A -> B`): "),
         PromptKind::FileName => String::from("save the scenario as: "),
     };
-    // Show any error from the previous input in front of the prompt.
+    // If the previous input was rejected, show the error message in front of the prompt.
     let error = match session.status.as_str() {
         "" => String::new(),
         status => format!("{status}  "),

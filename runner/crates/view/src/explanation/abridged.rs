@@ -1,22 +1,22 @@
-//! Shortens a long message by dropping whole fields, least important first, so that no version or timestamp is
-//! truncated or separated from its label.
+//! Shortens a long message for display by dropping its least important fields. Fields are dropped whole, so that a
+//! version or timestamp is never truncated or separated from its label.
 
 #![expect(clippy::float_arithmetic, reason = "the weights choose the words of a report")]
 
 use sim_text::words::{clipped, wrapped};
 
-/// The name of a message or record is only searched for up to this word index.
+/// The highest word index at which the name of a message or record is recognised.
 const NAME_WITHIN: usize = 6;
-/// The maximum number of words in a field, not counting a set inside it.
+/// The maximum number of words in a field. Words inside a set such as `{A, B}` do not count towards this limit.
 const LONGEST_FIELD: usize = 4;
-/// The maximum number of words in a set or list that is kept together, such as `{A, B, C}`.
+/// A set or list such as `{A, B, C}` is kept within a single field if it has at most this many words.
 const LONGEST_SET: usize = 5;
 /// The maximum number of words in a trailing delivery status, such as `(receiver down)`.
 const MAX_STATUS_WORDS: usize = 5;
 /// The maximum number of fields that can be marked as too relevant to omit.
 const MAX_DECISIVE: usize = 2;
 
-/// A value with its label: `term 3,` or `y = 17 (28/A)`.
+/// One field of a formatted message, consisting of a label and a value. Examples are `term 3,` and `y = 17 (28/A)`.
 struct MessageField {
     text: String,
     importance: f64,
@@ -31,8 +31,8 @@ impl MessageFields {
     /// Splits `text` into fields. `weights` gives each word's relevance to the violation.
     pub(super) fn of(text: &str, weights: &[f64]) -> Self {
         let words: Vec<&str> = text.split(' ').collect();
-        // The first field covers the arrow, the peer, the message name and its first value, which is usually a term or
-        // version.
+        // Treat everything up to and including the message's first value as one field. That covers the direction arrow,
+        // the peer, the message name and the value itself, which is usually a term or version.
         let name = words.iter().position(|word| is_name(word));
         let name = name.filter(|name| *name <= NAME_WITHIN).unwrap_or_default();
         let body = status_start(&words).unwrap_or(words.len());
@@ -65,7 +65,7 @@ impl MessageFields {
         Self(fields)
     }
 
-    /// Fits the most important fields on one line.
+    /// Formats the message on one line of at most `width` columns, keeping the most important fields.
     pub(super) fn abridged(&self, width: usize) -> String {
         clipped(&self.text(&self.kept_within(width)), width)
     }
@@ -78,8 +78,8 @@ impl MessageFields {
             && self.0.iter().zip(kept).all(|(it, is_kept)| is_kept || !needed(it))
     }
 
-    /// Fits the most important fields on two lines of the given widths. No field is split, except a first field that is
-    /// too wide.
+    /// Formats the message on two lines of the given widths, keeping the most important fields. The line break goes
+    /// between fields, unless the first field alone is too wide.
     pub(super) fn folded(&self, first: usize, second: usize) -> [String; 2] {
         let fold = |kept: &[bool]| {
             let lines = (1..=kept.len()).map(|fields| self.text(&kept[..fields]));
@@ -98,7 +98,8 @@ impl MessageFields {
         self.kept(|kept| fits(&self.text(kept), width))
     }
 
-    /// Decides which fields to keep: the first one, the delivery status, and as many others as fit.
+    /// Decides which fields to show. The first field and the delivery status are always kept, and other fields are
+    /// added as long as they fit.
     fn kept(&self, fit: impl Fn(&[bool]) -> bool) -> Vec<bool> {
         let all = vec![true; self.0.len()];
         if fit(&all) {
@@ -138,17 +139,17 @@ fn fits(text: &str, width: usize) -> bool {
     text.chars().count() <= width
 }
 
-/// Returns whether a word starts with the name of a message or record, as `Vote(term` does.
+/// Returns whether a word starts with the name of a message or record, such as `Vote` in `Vote(term`.
 fn is_name(word: &str) -> bool {
     word.contains('(') && !word.starts_with('(')
 }
 
-/// A field without the punctuation at its end.
+/// Strips trailing punctuation from a field.
 fn bare(field: &str) -> &str {
     field.trim_end_matches([',', ';', ')', ']'])
 }
 
-/// The index of the first word of a trailing delivery status, such as `(receiver down)`.
+/// If `words` ends with a delivery status such as `(receiver down)`, returns the index at which the status starts.
 fn status_start(words: &[&str]) -> Option<usize> {
     let first = words.iter().rposition(|word| word.starts_with('('))?;
     let status = words[first..].join(" ");
@@ -157,7 +158,8 @@ fn status_start(words: &[&str]) -> Option<usize> {
     (is_status && first > 0 && words.len() - first <= MAX_STATUS_WORDS).then_some(first)
 }
 
-/// The number of words in the first field, which ends at a comma or after a value and its timestamp.
+/// Returns the number of words in the field at the start of `words`. A field ends at a comma, or after a value and its
+/// timestamp.
 fn length(words: &[&str]) -> usize {
     let mut length = 0;
     while let Some(word) = words.get(length) {

@@ -1,5 +1,5 @@
-//! The terminal report for several scenarios: one line as each finishes, then the failures, the slowest scenarios and
-//! an overall verdict.
+//! The terminal report for a suite of scenarios. It prints one line as each scenario finishes, and ends with the
+//! failures, the slowest scenarios and an overall verdict.
 
 use std::cmp::Reverse;
 
@@ -12,13 +12,13 @@ use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many, wrapped};
 
-/// The results of all the scenarios that one `sim run` command runs.
+/// The results of all scenarios in one invocation of `sim run`.
 pub struct SuiteReport<'a> {
     /// The results so far.
     pub reports: &'a [ScenarioReport],
     /// The total number of scenarios, including those that have not run yet.
     pub scenarios: usize,
-    /// Whether to leave out progress, and scenarios that passed.
+    /// Whether to hide progress output and the results of passing scenarios.
     pub is_quiet: bool,
     /// The elapsed wall-clock time.
     pub elapsed: Duration,
@@ -27,7 +27,7 @@ pub struct SuiteReport<'a> {
 }
 
 impl SuiteReport<'_> {
-    /// The verdict on all scenarios together.
+    /// Returns the overall verdict for the suite.
     pub fn ending(&self) -> FinalVerdict {
         match self.reports {
             [alone] if self.scenarios == 1 => alone.ending.clone(),
@@ -51,7 +51,7 @@ impl SuiteReport<'_> {
         format!("{scenarios}, {} in {}", many(seeds, "seed"), spent(self.elapsed))
     }
 
-    /// The scenarios that took the longest, with their times.
+    /// Returns a description of each of the slowest scenarios, including how long it took.
     pub(crate) fn slowest(&self) -> Vec<String> {
         const NAMED: usize = 3;
         let mut reports: Vec<&ScenarioReport> = self.reports.iter().collect();
@@ -63,7 +63,8 @@ impl SuiteReport<'_> {
     }
 }
 
-/// Formats a full report if the scenario runs alone, or a status line if it is one of several.
+/// Formats the result of one scenario. This is a full report if it is the only scenario in the suite, and a status line
+/// otherwise.
 pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String {
     match among {
         SuiteReport { scenarios: 1, is_quiet: true, .. } if report.details.is_some() => {

@@ -90,7 +90,7 @@ pub(super) struct TraceEvent<'a> {
     pub(super) line: u64,
     pub(super) node: String,
     pub(super) kind: String,
-    /// The highest term that the node has been in, if the protocol has terms.
+    /// The highest term that the node had reached when it logged this event, if the protocol uses terms.
     pub(super) term: u64,
     pub(super) text: std::borrow::Cow<'a, str>,
 }
@@ -102,7 +102,7 @@ fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, HistoryErro
     })
 }
 
-/// Builds an error that points at a line.
+/// Builds a parse error that highlights the line `text`, from offset `from` to the end.
 fn line_error(text: &str, number: u64, what: String, from: usize) -> HistoryError {
     let help = r#"an event looks like {"node": "n1", "event": "leader", "term": 3} (see sim check --help)"#;
     let span = from.min(text.len())..text.len();
@@ -144,8 +144,9 @@ struct EventHeader {
 
 /// Merges the events from all files.
 ///
-/// Each node's events keep their log order. Events from different nodes are ordered by term, since an event cannot
-/// cause one in an earlier term. The verdict therefore does not depend on the order of the files.
+/// Events from the same node stay in the order in which they were logged. Events from different nodes are ordered by
+/// term, since an event cannot cause an event in an earlier term. The verdict therefore does not depend on the order of
+/// the files.
 fn events(texts: &[String]) -> Result<Vec<TraceEvent<'_>>, TraceParseError> {
     let mut etcd = EtcdTrace::default();
     let mut events: Vec<TraceEvent<'_>> = Vec::new();

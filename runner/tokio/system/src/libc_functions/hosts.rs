@@ -9,17 +9,18 @@ use libc::{addrinfo, sockaddr_in};
 use super::original::original;
 use crate::with_system;
 
-/// The canonical name in every simulated result. `freeaddrinfo` recognises simulated lists by this pointer.
+/// The value of `ai_canonname` in every simulated `addrinfo`. `freeaddrinfo` compares against this pointer to tell
+/// simulated lists from real lists.
 static CANONICAL_NAME: &CStr = c"simulated";
 
-/// An `addrinfo` list entry, allocated together with its address.
+/// An `addrinfo` list entry and the socket address that it points to, in a single allocation.
 #[repr(C)]
 struct Entry {
     info: addrinfo,
     address: sockaddr_in,
 }
 
-/// getaddrinfo(3)
+/// Replaces getaddrinfo(3) so that simulated code resolves simulated host names. Other callers get the real function.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn getaddrinfo(
     host: *const c_char,
@@ -69,13 +70,13 @@ fn entry(address: Ipv4Addr, port: u16, kind: c_int, next: *mut addrinfo) -> *mut
     entry.info.ai_canonname = CANONICAL_NAME.as_ptr().cast_mut();
     entry.info.ai_next = next;
     let entry = Box::into_raw(entry);
-    // SAFETY: the entry was allocated above, and has no other reference.
+    // SAFETY: the entry was allocated above, and there are no other references to it.
     let entry = unsafe { &mut *entry };
     entry.info.ai_addr = (&raw mut entry.address).cast();
     ptr::from_mut(entry).cast()
 }
 
-/// freeaddrinfo(3)
+/// Replaces freeaddrinfo(3) so that it can also free the lists returned by the simulated `getaddrinfo`.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn freeaddrinfo(list: *mut addrinfo) {
     let mut list = list;
@@ -86,7 +87,7 @@ pub(super) unsafe extern "C" fn freeaddrinfo(list: *mut addrinfo) {
         return original!(freeaddrinfo(list: *mut addrinfo) -> ());
     }
     while !list.is_null() {
-        // SAFETY: `entry` created this pointer from a box, and the caller frees it only once.
+        // SAFETY: this pointer came from `Box::into_raw` in `entry`, and the caller frees the list only once.
         let first = unsafe { Box::from_raw(list.cast::<Entry>()) };
         list = first.info.ai_next;
     }

@@ -1,5 +1,5 @@
-//! The part of a run that is closest to a violation: the operations that the violation names, the violating step, and
-//! their direct causes.
+//! Identifies the events that are most closely related to a violation. These are the client operations involved in it,
+//! the step that violated the property, and their direct causes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -9,27 +9,28 @@ use sim_record::run_trace::{
     Effect, EffectSourceLocations, EventId, EventKind, Operation, RunTrace,
 };
 
-/// The maximum number of operations whose final events are always shown.
+/// The explanation always shows the final event of the operations involved in a violation, up to this many operations.
 const MAX_OPERATIONS: usize = 3;
-/// The maximum length of a chain of direct causes.
+/// The maximum number of steps to follow backwards when tracing the direct causes of an event.
 const MAX_CAUSES: usize = 8;
-/// The number of steps away from the violation's events at which the closeness score falls to one half.
+/// An event's closeness score is 0.5 when it is this many steps away from the events involved in the violation.
 const HALF_DISTANCE: f64 = 40.0;
 
-/// The events that are directly involved in a violation, from which the relevance of other steps is measured.
+/// The events that are directly involved in a violation. Other steps are scored by how close they are to these events.
 pub(super) struct ViolationContext {
     /// The events that may have caused the violation, in order.
     events: Vec<EventId>,
     /// The event in which the violation was detected, if it was detected at a node.
     pub(super) seen: Option<EventId>,
-    /// The final event of each operation that the violation names: its reply, or its invocation if it got no reply.
+    /// The final event of each operation involved in the violation. This is the operation's reply, or its invocation if
+    /// there was no reply.
     pub(super) ends: BTreeSet<EventId>,
     /// Whether the violation is a lack of progress: a liveness violation or a missing reply.
     pub(super) lacks_progress: bool,
     /// Whether this is a liveness violation, which cannot be attributed to any particular step or operation.
     pub(super) is_liveness: bool,
-    /// The steps that led directly to the violation or to an offending reply, each with its distance along the causal
-    /// chain.
+    /// The steps that led directly to the violation or to an incorrect reply. Each step is mapped to how far back it is
+    /// in the chain of causes.
     causes: BTreeMap<EventId, i32>,
     spans: Vec<RangeInclusive<EventId>>,
 }
@@ -39,7 +40,8 @@ impl ViolationContext {
         let seen = seen_at(run, violation);
         let blamed: Vec<&Operation> =
             run.operations.iter().filter(|operation| operation.is_blamed).collect();
-        // A lack of progress has no causal history, so in that case treat every step as a possible cause.
+        // If the violation is a lack of progress, there is no event to trace back from, so treat every step as a
+        // possible cause.
         let lacks_progress = seen.is_none()
             && (blamed.is_empty() || blamed.iter().any(|operation| !operation.is_ok));
         let all = (0..violation.0).map(EventId);
@@ -51,14 +53,15 @@ impl ViolationContext {
                 .and_then(|end| run.event(end).cause);
             replied.or_else(|| seen.is_none().then_some(operation.invoked))
         };
-        // Prefer the latest operations, because they are the ones that complete an anomaly.
+        // Prefer the most recent operations, because an anomaly only becomes visible with its last operations.
         let ends: BTreeSet<EventId> =
             blamed.iter().rev().take(MAX_OPERATIONS).filter_map(end).collect();
         let mut causes = BTreeMap::new();
         for last in ends.iter().copied().chain(seen) {
             let cause = |id: &EventId| match run.event(*id).what {
                 EventKind::Invoked(_) | EventKind::Start { .. } | EventKind::Waited => None,
-                // The chain stops at a timer, which fires regardless of what happened since it was set.
+                // Stop following causes at a timer, because a timer fires regardless of what has happened since it was
+                // set.
                 EventKind::Timer(_) if *id != step_start(run, last) => None,
                 _ => earlier(run, *id).map(|cause| step_start(run, cause)),
             };
@@ -71,7 +74,8 @@ impl ViolationContext {
         let mut spans: Vec<_> = spans.chain(seen.map(|seen| seen..=seen)).collect();
         let is_liveness = spans.is_empty();
         if is_liveness {
-            // The cluster got stuck long before the deadline, so focus on its last disk write.
+            // In a liveness violation, the cluster got stuck long before the deadline. Focus on the last disk write
+            // rather than the end of the run.
             let writes = |id: &&EventId| {
                 run.event(**id).effects.iter().any(|effect| matches!(effect, Effect::Write { .. }))
             };
@@ -86,25 +90,26 @@ impl ViolationContext {
         self.events.binary_search(&event).is_ok()
     }
 
-    /// Whether an event comes after all operations that the violation names, and so had no influence on their results.
+    /// Returns whether `event` happened after all operations involved in the violation had ended, so that it cannot
+    /// have affected their results.
     pub(super) fn is_too_late(&self, event: EventId) -> bool {
         !self.lacks_progress && self.spans.iter().all(|span| event > *span.end())
     }
 
-    /// The step that violated the property, if a step did.
+    /// Returns the step that violated the property, or `None` if the violation was not detected in a particular step.
     pub(super) fn violating_step(&self, run: &RunTrace) -> Option<EventId> {
         self.seen.map(|seen| step_start(run, seen))
     }
 
-    /// Makes these events the ones from which closeness is measured. Does nothing if `events` is empty.
+    /// Sets `events` as the reference points for `closeness`. Does nothing if `events` is empty.
     pub(super) fn move_to(&mut self, events: &[EventId]) {
         if !events.is_empty() {
             self.spans = events.iter().map(|event| *event..=*event).collect();
         }
     }
 
-    /// Scores how close an event is to those involved in the violation, from 1 for an event among them towards 0 for a
-    /// distant one.
+    /// Scores how close `event` is to the events involved in the violation. The score is 1 for an event in their range,
+    /// and approaches 0 as the distance grows.
     pub(super) fn closeness(&self, event: EventId) -> f64 {
         let place = |id: EventId| self.events.partition_point(|other| *other < id);
         let distance = |span: &RangeInclusive<EventId>| {
@@ -114,8 +119,8 @@ impl ViolationContext {
         HALF_DISTANCE / (HALF_DISTANCE + f64::from(u32::try_from(distance).unwrap_or(u32::MAX)))
     }
 
-    /// Scores how directly a step caused the violation: 1 at the end of a causal chain, less for each link further
-    /// back, and 0 outside the chains.
+    /// Scores how directly a step caused the violation. The last step in a chain of causes scores 1, and earlier steps
+    /// score progressively less. A step that is not in any chain scores 0.
     pub(super) fn directness(&self, step: EventId) -> f64 {
         self.causes.get(&step).map_or(0.0, |distance| 0.8_f64.powi(*distance))
     }
@@ -127,7 +132,8 @@ fn seen_at(run: &RunTrace, violation: EventId) -> Option<EventId> {
     earlier(run, violation)
 }
 
-/// Returns the source line that sent the message or set the timer that triggered `event`.
+/// Returns the source line responsible for `event`. This is the line where the incoming message was sent or the expired
+/// timer was set.
 pub(super) fn triggering_line(
     run: &RunTrace,
     lines: &EffectSourceLocations,
@@ -148,7 +154,7 @@ pub(super) fn triggering_line(
     lines.of(cause, place)
 }
 
-/// The event that led to this one, or the one before it at the same node.
+/// Returns the direct cause of `event`. If it has no recorded cause, returns the previous event on the same node.
 fn earlier(run: &RunTrace, event: EventId) -> Option<EventId> {
     let event = run.event(event);
     event.cause.or(event.before)

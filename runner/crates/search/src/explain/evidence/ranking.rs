@@ -7,17 +7,18 @@ use sim_record::run_trace::{Effect, EventId};
 
 /// The maximum number of inputs and effects that an explanation shows.
 const MAX_ROWS: usize = 24;
-/// The number of highest-scoring steps from which rows are selected.
+/// Only this many of the highest-scoring steps are considered for an explanation.
 const MAX_STEPS: usize = 200;
-/// The penalty to a step's score for each of its rows that is already selected. It spreads the selection over more
-/// steps.
+/// How much a step's score is reduced each time one of its rows is selected. This stops a single step from dominating
+/// the explanation.
 const PER_ROW_SHOWN: f64 = 3.0;
-/// The penalty to a step's score for each selected step that has the same kinds of input and effects.
+/// How much a step's score is reduced for each similar step that is already selected. Steps are similar if they have
+/// the same kinds of input and effects.
 const PER_SIMILAR_STEP: f64 = 0.5;
 
 impl EvidenceSelector<'_> {
-    /// Returns the rows to show, most important first: the rows that every explanation needs, then rows of the steps
-    /// with the highest [scores](super::signals).
+    /// Returns the rows to show, most important first. Rows that are always included come first, followed by rows from
+    /// the steps with the highest [scores](super::signals).
     pub(super) fn ranked(
         &self,
         passing: &PassingRuns,
@@ -39,7 +40,7 @@ impl EvidenceSelector<'_> {
         let mut chosen: Vec<&EvidenceRow> = Vec::new();
         for row in required {
             match chosen.iter_mut().find(|other| other.is_same(row)) {
-                // Keep the later duplicate, which may carry an annotation that the plain row lacks.
+                // If the row is already selected, replace it with this copy, which may have an extra annotation.
                 Some(other) => *other = row,
                 None => chosen.push(row),
             }
@@ -66,9 +67,9 @@ impl EvidenceSelector<'_> {
         chosen
     }
 
-    /// Whether a row shows the violation itself. Such a row is one of:
+    /// Returns whether a row shows the violation itself. This is the case for:
     /// - the input of the violating step,
-    /// - that step's change to a role that the violation message mentions, or
+    /// - a role change in that step, if the violation message mentions the new role, or
     /// - the reply to an offending request, or the request itself if it got no reply.
     fn shows_violation(&self, row: &EvidenceRow) -> bool {
         let run = self.run;

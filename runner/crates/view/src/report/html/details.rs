@@ -58,7 +58,7 @@ struct ViolatedProperty {
 struct FailureGroupData {
     name: String,
     runs: u64,
-    /// The violation in the shortest of these runs.
+    /// The violation message from the shortest run in this group.
     example: String,
     replay: String,
 }
@@ -128,7 +128,8 @@ impl SweepStatistics {
     }
 }
 
-/// Groups the violations of a property by their consistency anomaly or, if they have none, by their failure signature.
+/// Groups the runs that violated a property. Runs are grouped by the kind of consistency anomaly if there is one, and
+/// by failure signature otherwise.
 fn causes(
     report: &SweepReport<'_>,
     session: &ExecutionDetails<'_>,
@@ -178,7 +179,8 @@ fn occurring(counts: &[(&'static str, u64)]) -> Vec<(&'static str, u64)> {
     counts
 }
 
-/// Lists the items that no run exercised, under headings. Roles and timers require `--coverage`.
+/// Lists everything that never occurred in any run, grouped under headings. Roles and timers are only included if the
+/// sweep ran with `--coverage`.
 fn never(
     summary: &Summary,
     messages: &[(&'static str, u64)],

@@ -1,12 +1,12 @@
-//! An axum service under partitions, crashes and slow links.
+//! Tests an axum service under network partitions, crashes and slow links.
 //!
 //! ```text
 //! cargo run --release --bin axum -- run examples/scenarios/payments.yaml
 //! cargo run --release --bin axum -- run examples/scenarios/payments.yaml --set config.flaw=drops_half
 //! ```
 //!
-//! The service is in `service.rs`. Teller nodes forward each client's payment to it over HTTP, and retry until it
-//! succeeds.
+//! The service, a bank, is defined in `service.rs`. The other nodes are *tellers*, which forward each client's payment
+//! to the bank over HTTP and retry until the request succeeds.
 
 mod service;
 
@@ -59,7 +59,8 @@ impl Program for SimulatedPaymentService {
     type Request = PaymentRequest;
     type Reply = Paid;
     type Record = Call;
-    /// The payments that the bank has credited, or that a teller has confirmed.
+    /// On the bank, the payments that have been credited. On a teller, the payments that have been confirmed to
+    /// clients.
     type State = Ledger;
     const DISK: StorageFormat<Call> = StorageFormat::FILES;
 
@@ -77,7 +78,8 @@ impl Program for SimulatedPaymentService {
 
 async fn run_bank(node: &Node<SimulatedPaymentService>) {
     let bank = Bank::open(node.config().flaw).await.expect("disk operations succeed");
-    // Share the service's state with the invariants. The service itself does not depend on them.
+    // Publish the ledger so that the invariant checkers can inspect it. The service's own code does not need to know
+    // about the checkers.
     node.publish(bank.ledger.clone());
     let clients = node.clone();
     tokio::task::spawn_local(async move {

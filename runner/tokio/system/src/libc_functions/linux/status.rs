@@ -15,7 +15,8 @@ thread_local! {
 
 replace! {
     fn statx(base: c_int, path: CStrArg, flags: c_int, mask: c_uint, into: *mut libc::statx) -> c_int {
-        // The standard library may pass null to find out whether the call exists.
+        // Do not consume the result if `into` is null. The standard library passes null to test whether `statx` is
+        // supported.
         let next = if into.is_null() { None } else { NEXT.take() };
         next.map(|status| {
             // SAFETY: statx(2) requires `into` to be writable.
@@ -28,9 +29,11 @@ replace! {
 /// Creates metadata for a simulated file, or for a directory if `length` is `None`. `modified` is the time since 1970.
 ///
 /// # Errors
-/// If the thread is not running simulated code, or a sandbox has made the standard library give up on `statx`.
+///
+/// Returns an error if the current thread is not running simulated code, or if the standard library has stopped using
+/// `statx` because a sandbox blocks it.
 pub fn metadata(inode: u64, length: Option<u64>, modified: Duration) -> io::Result<fs::Metadata> {
-    // SAFETY: the structure consists of integers.
+    // SAFETY: `statx` contains only integers, so all zeros is a valid value.
     let mut status: libc::statx = unsafe { std::mem::zeroed() };
     status.stx_mask = libc::STATX_BASIC_STATS | libc::STATX_BTIME;
     status.stx_mode =
