@@ -1,4 +1,4 @@
-//! Lists the scenarios of this folder for `lib.rs`.
+//! Generates the list of scenario files in this folder, which `lib.rs` then includes.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,8 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// The scenario name for a file, such as `raft/swarm` for `raft/swarm.yaml`. It uses `/` on every platform.
+/// Returns the scenario name for a file, such as `raft/swarm` for `raft/swarm.yaml`. The name uses `/` as its separator
+/// on every platform.
 fn name(folder: &Path, file: &Path) -> String {
     let below = file.strip_prefix(folder).expect("the file is in the folder").with_extension("");
     let parts: Vec<String> = below.iter().map(|part| part.to_string_lossy().into_owned()).collect();

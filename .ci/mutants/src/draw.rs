@@ -6,8 +6,9 @@ use crate::rewrite::Mutant;
 
 /// Picks `count` mutants at random, taking one from each protocol in turn so that all protocols are represented.
 ///
-/// A mutant's position in the random order depends only on `salt` and on its name. A larger sample therefore contains
-/// any smaller one, and editing the source does not reorder the other mutants.
+/// Each mutant's rank in the random order depends only on `salt` and the mutant's name. As a result, increasing `count`
+/// only adds mutants to the sample, and editing the source code does not reorder the mutants that the edit leaves
+/// unchanged.
 pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
     let mut ranked: Vec<(u64, &Mutant)> =
         mutants.iter().map(|mutant| (hash(&format!("{salt} {}", mutant.name())), mutant)).collect();
@@ -23,8 +24,8 @@ pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
     in_turn.into_iter().take(count).map(|(_, mutant)| mutant.clone()).collect()
 }
 
-/// Hashes text with FNV-1a, followed by the SplitMix64 finaliser to mix in the last bytes. The standard library's
-/// hasher is not used, because its output may change between Rust versions.
+/// Hashes `text` with FNV-1a, and then applies the SplitMix64 finaliser so that the last bytes affect all bits of the
+/// result. The standard library's hasher is not used, because its output may change between Rust versions.
 fn hash(text: &str) -> u64 {
     let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);

@@ -1,5 +1,5 @@
-//! Code shared by the replicated log adapters: a key-value store on top of the log, and the Raft invariants that check
-//! the log.
+//! Code that is shared by the adapters for replicated log libraries. It provides a key-value store built on the log,
+//! and the Raft invariants that are used to check the log.
 
 use std::collections::BTreeSet;
 
@@ -35,17 +35,18 @@ impl KvStore {
         true
     }
 
-    /// Records that this process is proposing the request, and must reply to it.
+    /// Marks a request as pending. This process is about to propose it, and must reply to the client once it is
+    /// applied.
     pub(crate) fn expect(&mut self, id: RequestId) {
         self.pending.insert(id);
     }
 
-    /// Forgets a request that the library refused to propose.
+    /// Removes a request from the pending set, after the library has refused to propose it.
     pub(crate) fn forget(&mut self, id: RequestId) {
         self.pending.remove(&id);
     }
 
-    /// Applies a committed command, and answers its client if this process has proposed it.
+    /// Applies a committed command. If this process proposed the command, also replies to the client.
     pub(crate) fn apply<P: Protocol<Reply = Output>>(
         &mut self,
         cx: &mut Context<P>,

@@ -18,7 +18,7 @@ use crate::numbers;
 /// A request to the set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// `add 7`: inserts an element. No two random requests add the same element.
+    /// `add 7`: inserts an element. Randomly generated requests never add the same element twice.
     Add(u64),
     /// `read`: returns all elements.
     Read,
@@ -27,7 +27,7 @@ pub enum Request {
 /// A reply from the set.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Reply {
-    /// `added 7`: the reply to an addition, which repeats its element.
+    /// `added 7`: confirms that the given element has been added.
     Added(u64),
     /// `[3 7]`: the reply to a read.
     Elements(BTreeSet<u64>),
@@ -101,7 +101,8 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
     Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
-/// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
+/// Checks that each read returns only elements that a client asked to add. If reads must be fresh, also checks that
+/// each read includes every element whose addition had already been acknowledged.
 struct BoundsChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for BoundsChecker {

@@ -19,7 +19,8 @@ pub(crate) trait TestValue: Clone + PartialEq + Hash + Debug + 'static {}
 
 impl<T: Clone + PartialEq + Hash + Debug + 'static> TestValue for T {}
 
-/// A replica with requests `Q`, replies `R` and a value `V`.
+/// A stub replica for tests. `Q` is its request type, `R` is its reply type, and `V` is the type of its replicated
+/// value.
 #[derive(Debug)]
 pub(crate) struct StubReplica<Q, R, V = ()>(V, PhantomData<(Q, R)>);
 
@@ -90,8 +91,9 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     }
 }
 
-/// Asserts whether a property holds for histories such as `write 1 => done; read => 1`. Each
-/// operation has a client of its own, and `?` is an unknown outcome.
+/// Checks `property` against each test case, which consists of a history and whether the property should hold for it. A
+/// history is written like `write 1 => done; read => 1`, with `?` for an unknown outcome. Each operation is issued by a
+/// different client.
 pub(crate) fn assert_verdicts<S: Subject>(
     operations: &OperationsOf<S>,
     property: &Property<S>,
@@ -117,8 +119,8 @@ pub(crate) fn assert_verdicts<S: Subject>(
     }
 }
 
-/// Simulates two nodes with the given values replying to the same request. Returns why the liveness property is not
-/// met, or `None` if it is.
+/// Checks a liveness property after two nodes, which hold the given `values`, have replied to the same request. Returns
+/// the reason why the property is not satisfied, or `None` if it is satisfied.
 pub(crate) fn unmet<Q: TestValue, R: TestValue, V: TestValue + Default>(
     property: &Property<StubReplica<Q, R, V>>,
     reply: R,

@@ -1,4 +1,4 @@
-//! The nodes of the workloads, as state machines.
+//! The nodes for each benchmark workload, implemented as state machines.
 
 use sim_core::chance::Delay;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
@@ -6,7 +6,7 @@ use sim_core::{Context, Duration, NodeId, Protocol};
 
 use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
 
-/// A node of W1: sends every message back.
+/// A node for benchmark workload W1. It sends every message that it receives back to the sender.
 #[derive(Debug)]
 pub(crate) struct PingPong {
     last: u64,
@@ -43,7 +43,7 @@ impl Protocol for PingPong {
     }
 }
 
-/// A node of W2: sends to ten random others every 10 ms.
+/// A node for benchmark workload W2. Every 10 ms, it sends a message to ten randomly chosen peers.
 #[derive(Debug)]
 pub(crate) struct Storm {
     seq: u64,
@@ -87,8 +87,8 @@ impl Protocol for Storm {
     }
 }
 
-/// A node of W3 and W4: the leader sends a heartbeat every 50 ms; the followers answer it, and reset their election
-/// timers.
+/// A node for benchmark workloads W3 and W4. The leader sends a heartbeat every 50 ms. Each follower replies to the
+/// heartbeat and resets its election timer.
 #[derive(Debug)]
 pub(crate) struct Heartbeat {
     seq: u64,

@@ -55,7 +55,8 @@ fn it_plays_pauses_and_steps_in_both_directions() {
     browser.key("ArrowDown");
     assert!(browser.text("document.getElementById('cards').innerText").contains("candidate"));
     let (event, election) = (browser.number("page.event"), browser.text(shown));
-    // Step forward, because the candidate only sends `RequestVote` once its vote for itself is on disk.
+    // Advance by one event to see the `RequestVote` messages. The candidate does not send them until it has written its
+    // own vote to disk.
     browser.key("ArrowRight");
     assert!(browser.text("document.getElementById('flying').innerText").contains("RequestVote"));
     assert!(browser.number("document.querySelectorAll('#network .message').length") >= 4.0);

@@ -63,7 +63,7 @@ impl HtmlPage {
         Self::by("explain", &[&scenario[..], &flaw, &ONE_AT_A_TIME].concat())
     }
 
-    /// Generates the timeline of a run of about thirty events that ends in a stale read.
+    /// Generates the timeline page for a short run (about thirty events) that ends in a stale read.
     fn stale_read() -> Self {
         Self::of(&["scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"])
     }
@@ -81,7 +81,8 @@ fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
     )
 }
 
-/// Returns the index of the first visible event that satisfies a JavaScript condition on its index `id`.
+/// Returns the index of the first visible event for which the JavaScript expression `is` is true. The expression can
+/// refer to the event's index as `id`.
 fn first(browser: &mut Chromium, is: &str) -> String {
     let found = browser.number(&format!(
         "[...page.run.what].findIndex((what, id) => page.view.isShown[id] && ({is}))"
@@ -359,7 +360,7 @@ fn on_a_phone_nothing_overflows_and_a_tap_selects() {
     for page in [
         HtmlPage::stale_read(),
         HtmlPage::explained(),
-        // Each client gets its own column in the diagram, so limit their number to what fits on a phone.
+        // Use only as many clients as will fit on a phone screen, since each client gets its own column in the diagram.
         HtmlPage::of(&[
             "scenarios/raft/seven_nodes_lossy.yaml",
             "--seed",
@@ -425,7 +426,7 @@ fn a_hundred_thousand_events_are_not_too_many() {
         .number(&timed("page.toggle(page.view.hiddenKinds, 'AppendEntries'); page.drawNow()"));
     let far = browser.number(&timed("page.view.fit(); page.drawNow()"));
     assert!(size < 12_000_000, "{size}");
-    // The limits are ten times the durations measured on two busy cores.
+    // Each time limit is ten times the duration that was measured on a busy two-core machine.
     let took = format!("ms: load {loaded}, window {near}, step {step}, filter {filter}, all {far}");
     assert!(loaded < 10_000.0 && near < 200.0 && step < 1_000.0, "{took}");
     assert!(filter < 2_000.0 && far < 2_000.0, "{took}");
@@ -443,7 +444,7 @@ fn a_printout_has_the_diagram_and_the_text() {
     let document = browser.print();
     browser.settle();
     assert_eq!(browser.number("page.view.top"), top, "the window is where it was");
-    // This many base64 characters correspond to about 20 kB.
+    // The document is base64-encoded, so 27,000 characters are about 20 kB of data.
     assert!(document.len() > 27_000, "{}", document.len());
     assert!(browser.text("window.seen.text").contains("2 operations conflict"));
     assert_eq!(browser.text("document.getElementById('print').textContent"), "");

@@ -1,4 +1,5 @@
-//! Tests the static site in a real browser. `SITE` names the folder that `runner/crates/web/build` wrote.
+//! Tests the static site in a real browser. Set the `SITE` environment variable to the output folder of
+//! `runner/crates/web/build`.
 
 use std::fs;
 use std::path::PathBuf;
@@ -73,7 +74,7 @@ impl Drop for SiteFixture {
     }
 }
 
-/// Returns the fingerprint of a seed when it is run natively.
+/// Runs a scenario with the given seed natively, rather than in the browser, and returns the run's fingerprint.
 fn native(source: &Source, seed: u64) -> u64 {
     let scenario =
         Catalogue::standard().prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
@@ -92,7 +93,8 @@ fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let of_protocols =
         catalogue.entries().filter_map(|entry| Some(entry.flaws().first()?.scenario));
     let mut site = SiteFixture::new();
-    // Also test `raft/connections`, which limits the bandwidth, so that its delays depend on message sizes.
+    // Also test `raft/connections`. That scenario limits the bandwidth, which makes its message delays depend on
+    // message sizes.
     for name in of_protocols.chain(["raft/connections"]) {
         let here = native(&built_in(name), 1);
         assert_eq!(site.open(&format!("?scenario={name}&seed=1")), Ok(here), "{name}");
@@ -141,7 +143,7 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
     let save = button(&mut site.browser, "save as a scenario");
     site.browser.click_on(save);
     assert!(body(&mut site.browser).contains("sim run lossy-3.yaml --seeds 10000"));
-    // The file only gets its final name once the download is complete.
+    // Wait for the file to appear. The browser only gives it this name once the download is complete.
     let file = folder.path().join("lossy-3.yaml");
     for _ in (0..1_000).take_while(|_| !file.exists()) {
         sleep(Duration::from_millis(10));

@@ -2,8 +2,8 @@
 
 use super::sandbox::{Sandbox, files};
 
-/// A scenario with two miners, in which propagating a block takes as long as mining one. A quarter of the blocks
-/// therefore become stale.
+/// A scenario with two miners, in which it takes as long to propagate a block as to mine a block. As a result, a
+/// quarter of the blocks end up on abandoned forks.
 const FORKS: &str = "\
 protocol: nakamoto
 nodes: [A, B]
@@ -14,7 +14,7 @@ run: { for: 50h, seeds: 0..100 }
 expect: { always: [most_work] }
 ";
 
-/// A three-node Raft scenario with a fixed latency, which measures the cost of each request.
+/// A three-node Raft scenario that measures the cost of each request. The network latency is fixed.
 const ANSWERS: &str = "\
 protocol: raft
 nodes: [A, B, C]
@@ -54,8 +54,8 @@ fn a_request_waits_for_two_round_trips() {
     sandbox.write("answers.yaml", ANSWERS);
     sandbox.sim(&["run", "answers.yaml"]).assert_code(0);
     let measured = &sandbox.json("results/answers/summary.json")["measured"];
-    // One round trip is between client and leader, and one between leader and followers. A request sent to a follower
-    // takes longer.
+    // A request takes two round trips: one between the client and the leader, and another between the leader and its
+    // followers. The mean can be slightly higher, because a request that is first sent to a follower takes longer.
     let [latency, trips] = [0, 1].map(|which| number(&measured[which]["value"]));
     assert!((2.0..2.2).contains(&trips), "{measured}");
     assert!((latency / 0.010 - trips).abs() < 0.1, "nothing else takes time: {measured}");

@@ -1,5 +1,5 @@
-//! `sim check` must give an exported history the same verdict as the original run. If it cannot, the export must either
-//! be refused or carry a warning.
+//! Tests that `sim check` gives an exported history the same verdict as the original run. Where that is not possible,
+//! the export must either be refused or produce a warning.
 
 use serde_json::Value;
 
@@ -94,8 +94,8 @@ const FLAWED: &[ExportCase] = &[
     ("maelstrom/flaws/reads_an_old_state", ALL),
     ("maelstrom/flaws/reads_its_own_copy", NOT_ELLE),
     ("maelstrom/flaws/tells_once", NOT_ELLE),
-    // The Jepsen export is refused here. The violation only shows in a failed compare-and-set, and Jepsen's checkers
-    // ignore failed operations.
+    // The Jepsen export is refused for this scenario. The only evidence of the violation is a failed compare-and-set,
+    // and Jepsen's checkers ignore failed operations.
     ("multi_paxos/flaws/retry_applied_again", [Refused, Same, Refused]),
     ("percolator/flaws/reads_past_locks", ALL),
     ("raft/flaws/no_read_index", ALL),
@@ -108,7 +108,7 @@ fn unwrapped(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Exports seed 0 of a scenario in every format, and checks each file that is written.
+/// Runs a scenario with seed 0, exports its history in every format, and runs `sim check` on each exported file.
 fn round_trip((scenario, results): ExportCase, verdict: &str) {
     let sandbox = Sandbox::new();
     let path = format!("{}/../scenarios/{scenario}.yaml", env!("CARGO_MANIFEST_DIR"));
@@ -165,8 +165,8 @@ fn the_export_of_a_flawed_run_fails_or_gets_no_verdict() {
     FLAWED.iter().for_each(|case| round_trip(*case, "violated"));
 }
 
-/// Runs a scenario with the given scripted requests and exports it. Returns the export, and the notes printed on
-/// standard error.
+/// Runs a scenario with the given scripted requests and exports its history. Returns the contents of the exported file
+/// and the notes printed on standard error.
 fn scripted(sandbox: &Sandbox, header: &str, script: &[&str], format: &str) -> (String, String) {
     let line =
         |(second, step): (u32, &&str)| format!("  - {{ at: {second}s, through: A, do: {step} }}\n");
@@ -211,8 +211,8 @@ fn an_operation_that_is_not_a_read_or_a_write_is_left_out_with_a_note() {
         assert_eq!(text.contains("transfer"), is_kept, "{text}");
         assert_eq!(checked.contains("marked `sim_skip` (1 in total)"), is_kept, "{checked}");
     }
-    // An operation that is not a read or write has no `reading` field in the export. `sim check` must reject it unless
-    // it is marked with `sim_skip`.
+    // If an operation is neither a read nor a write, it is exported without a `reading` field. `sim check` must reject
+    // such an operation unless it is marked with `sim_skip`.
     let (text, _) = scripted(&sandbox, header, &["put x 1", "transfer B"], "history");
     sandbox.write("export", &text.replace(r#","sim_skip":true"#, ""));
     assert!(sandbox.sim(&["check", "export"]).assert_code(2).err.contains("has no `reading`"));

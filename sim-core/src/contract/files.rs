@@ -1,14 +1,15 @@
 //! A file system interface for protocols that act as storage engines: named files, writes at offsets and explicit
 //! syncs.
 //!
-//! A protocol whose [`DISK`](crate::Protocol::DISK) is [`FILES`](crate::protocol::StorageFormat::FILES) writes [`Call`]s as
-//! its records, and recovers [`Files`] when it restarts. It uses the same barriers as any other protocol: a
+//! To use this interface, set the protocol's [`DISK`](crate::Protocol::DISK) to
+//! [`FILES`](crate::protocol::StorageFormat::FILES). The protocol then writes [`Call`]s as its disk records, and
+//! recovers its [`Files`] when it restarts. It waits for durability in the same way as any other protocol: a
 //! [`Sync`](Call::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
 //! [`sync`](crate::Context::sync) has completed.
 //!
-//! Crashes are modelled on real file systems (Pillai et al. 2014, "All File Systems Are Not Created Equal"). Each
-//! [sector](SECTOR) keeps a prefix of its unsynced writes, possibly followed by a torn write. The directory keeps an
-//! arbitrary subset of its unsynced changes.
+//! The effects of a crash are modelled on real file systems (Pillai et al. 2014, "All File Systems Are Not Created
+//! Equal"). In each [sector](SECTOR), some prefix of the unsynced writes survives, and the next write may be partially
+//! applied (torn). In the directory, any subset of the unsynced changes may survive.
 
 mod contents;
 
@@ -26,7 +27,7 @@ pub const SECTOR: usize = 512;
 /// ```
 /// use sim_core::files::Call;
 ///
-/// // Replaces a file atomically by a new one that is already durable.
+/// // To replace a file atomically, write a new file, make it durable, and then rename it.
 /// let (new, old) = ("state.new".to_owned(), "state".to_owned());
 /// let replace = [
 ///     Call::Write { file: new.clone(), at: 0, bytes: vec![7; 100] },
@@ -67,17 +68,19 @@ pub enum Call {
         /// The name of the file.
         file: String,
     },
-    /// Makes a file's contents durable, but not its name, like `fsync` on the file.
+    /// Makes a file's contents durable, like calling `fsync` on the file. This does not make its directory entry
+    /// durable.
     Sync {
         /// The name of the file.
         file: String,
     },
-    /// Makes the names of all files durable, but not their contents, like `fsync` on the directory.
+    /// Makes all directory entries durable, like calling `fsync` on the directory. This does not make the files'
+    /// contents durable.
     SyncDirectory,
 }
 
-/// The files that a process finds after a restart, by name. Their holes are filled with zeros; to
-/// keep them sparse, apply the recovered calls to [`Contents`] instead.
+/// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros. To
+/// keep the files sparse, apply the recovered calls to [`Contents`] instead.
 ///
 /// ```
 /// use sim_core::files::{Call, Files};

@@ -1,7 +1,7 @@
 //! Deterministic hashing, for message contents and for the fingerprint that identifies a run.
 //!
-//! Integer widths and byte order are fixed, so hashes are the same on every platform, which the standard library's
-//! hashers do not guarantee. These hashes are not suitable for hash tables with untrusted keys.
+//! Unlike the standard library's hashers, this module uses fixed integer widths and a fixed byte order, so it produces
+//! the same hashes on every platform. It is not suitable for hash tables with untrusted keys.
 
 mod names;
 mod size;
@@ -65,9 +65,9 @@ impl Fingerprint {
 
 /// Hashes the content of a message, record or request, through its derived [`Hash`].
 ///
-/// Integers hash identically on every platform, and lengths are hashed as 64-bit values. Slices of integers are hashed
-/// by their memory layout, so their hashes agree on all little-endian platforms, except that slices of `usize` also
-/// depend on the pointer width.
+/// Integers hash identically on every platform, and lengths are hashed as 64-bit values. A slice of integers is hashed
+/// as raw bytes, so its hash is only the same across little-endian platforms. The hash of a slice of `usize` also
+/// depends on the pointer width.
 ///
 /// ```
 /// use std::hash::{Hash, Hasher};
@@ -139,7 +139,8 @@ impl Hasher for ContentHasher {
     fn write_u64(&mut self, value: u64) {
         self.0 = step(self.0, value);
     }
-    /// Hashes a tagged node ID as its plain number, and ignores the markers around unordered collections.
+    /// Hashes a `u128`, which may be a special value with a tag in its upper half. A value tagged as a node ID is
+    /// hashed without its tag. A value that marks the boundary of an unordered collection is ignored.
     #[inline]
     fn write_u128(&mut self, value: u128) {
         match (value >> 64) as u64 {
@@ -168,8 +169,8 @@ impl Hasher for ContentHasher {
     fn write_i64(&mut self, value: i64) {
         self.write_u64(value.cast_unsigned());
     }
-    /// Derived `Hash` implementations write enum discriminants as `isize`, so this must not depend on the pointer
-    /// width.
+    /// Hashes an `isize` as an `i64`, so that the result does not depend on the pointer width. This matters because
+    /// derived `Hash` implementations write enum discriminants as `isize`.
     #[inline]
     fn write_isize(&mut self, value: isize) {
         self.write_i64(value as i64);

@@ -2,8 +2,9 @@
 
 use super::*;
 
-/// Parses one operation per line, such as `1..4 c2 cas x 1 2 yes`. The interval is in milliseconds. The outcome is
-/// `ok`, a value, `nil`, `yes`, `no`, `refused` or `?` (unknown, for which the end time is optional).
+/// Parses a history with one operation per line, such as `1..4 c2 cas x 1 2 yes`. A line gives the start and end time
+/// in milliseconds, the client, the request and the outcome. The outcome is `ok`, a value, `nil`, `yes`, `no`,
+/// `refused` or `?`. A `?` means that the outcome is unknown, in which case the end time may be omitted.
 pub(crate) fn history(text: &str) -> History<Request, Reply> {
     let mut events = Vec::new();
     let lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());

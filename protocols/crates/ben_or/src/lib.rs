@@ -1,5 +1,5 @@
-//! Binary consensus in rounds (Ben-Or 1983), and three ways to make it terminate (Fischer, Lynch
-//! and Paterson 1985).
+//! Round-based binary consensus (Ben-Or 1983), with three ways to ensure termination despite the FLP impossibility
+//! result (Fischer, Lynch and Paterson 1985).
 //!
 //! # Guarantees
 //!
@@ -10,11 +10,14 @@
 //!
 //! # How it works
 //!
-//! A round has two phases. First, each node broadcasts its value. Then a node that has received the same value from a
-//! majority of all nodes votes for it, and the others abstain, so at most one value gets votes in a round. A node that
-//! receives f + 1 votes decides, because every other node must then receive at least one of them. A node that receives
-//! fewer adopts their value, and a node that receives none guesses; then the next round begins. A node never has to
-//! wait for more than n − f nodes, because the rest may have crashed.
+//! A round has two phases. In the first phase, each node broadcasts its value. In the second, a node votes for a value
+//! if it received that value from a majority of all nodes, and abstains otherwise. At most one value can therefore get
+//! votes in a round.
+//!
+//! A node that receives f + 1 votes decides on that value, because every other node must then receive at least one of
+//! those votes. A node that receives between 1 and f votes adopts the value for the next round. A node that receives no
+//! votes has to guess a value. Up to f nodes may have crashed, so a node is never required to wait for messages from
+//! more than n − f nodes.
 //!
 //! # Assumptions
 //!
@@ -23,10 +26,11 @@
 //!
 //! # Differences from the paper
 //!
-//! * f is always the maximum that n nodes can tolerate.
+//! * f is not configurable. It is always the largest number of crashes that n nodes can tolerate.
 //! * A node that decides broadcasts its decision and stops. In the paper, nodes run forever.
-//! * A node without a proposal adopts the first value that it receives.
-//! * In the paper, a node always guesses by tossing a coin. Here that is one of several options.
+//! * A node that has not received a proposal from a client adopts the first value that it receives from another node.
+//! * In the paper, a node that receives no votes always chooses its next value by tossing a coin. Here, the coin toss
+//!   is one of several termination strategies.
 //!
 //! # Read first
 //!
@@ -64,8 +68,8 @@ sim_protocol_parts::engine!(BinaryConsensus);
 pub struct Config {
     /// The mechanism that ensures termination.
     pub escape: TerminationStrategy,
-    /// How long a node initially waits before it assumes that a peer has crashed. Each time that the timeout grows, it
-    /// grows by this amount.
+    /// How long a node initially waits before it assumes that a peer has crashed. This is also the step by which the
+    /// timeout grows.
     pub timeout: Duration,
     /// The interval between heartbeats, if the failure detector is used.
     pub heartbeat: Duration,

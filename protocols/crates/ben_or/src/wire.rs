@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// The values to decide between: 0 and 1.
+/// One of the two values that the nodes can agree on, 0 or 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
 pub enum BinaryValue {
@@ -19,7 +19,7 @@ impl BinaryValue {
     pub const BOTH: [Self; 2] = [Self::Zero, Self::One];
 }
 
-/// A client's proposal to a node.
+/// A client request that proposes a value to a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("propose {_0}")]
 pub struct Request(pub BinaryValue);
@@ -43,7 +43,8 @@ pub enum Message {
         /// The sender's value in this round.
         value: BinaryValue,
     },
-    /// The sender votes for the value that a majority of all nodes reported to it, or abstains.
+    /// The sender's vote. It votes for a value if a majority of all nodes reported that value to it, and abstains
+    /// otherwise.
     Vote {
         /// The round number, starting at 1.
         round: u32,

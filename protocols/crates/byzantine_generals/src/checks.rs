@@ -1,5 +1,5 @@
-//! The invariants and the liveness property of Byzantine agreement. They observe only loyal generals; traitors need not
-//! decide.
+//! The invariants and the liveness property of Byzantine agreement. These checks apply only to loyal generals. Traitors
+//! are not required to reach a decision.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;

@@ -1,11 +1,12 @@
-//! Metrics that count *hidden* writes: those that lost a conflict to a concurrent write with a later timestamp.
+//! Metrics that count *hidden* writes. A write is hidden when it conflicts with a concurrent write that has a later
+//! timestamp, and therefore loses.
 
 use sim_causal_store::Dot;
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, CausalMemorySubject, ConflictResolution};
 
-/// Records when a node made its writes, and which of them lost a conflict to a concurrent write.
+/// Records the time of each write that a node made, and which of these writes lost a conflict with a concurrent write.
 #[derive(Clone, Default, Debug)]
 pub(super) struct WriteMetrics {
     /// The time of each local write, by sequence number.
@@ -57,7 +58,7 @@ fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
     })
 }
 
-/// Returns whether the node discards writes that lose a conflict, as last-writer-wins does.
+/// Returns whether the node resolves conflicts by last-writer-wins, and therefore discards the losing write.
 fn discards_losing_writes(node: &CausalMemory) -> bool {
     node.config.resolve == ConflictResolution::LastWriter
 }
@@ -91,8 +92,8 @@ mod tests {
     use super::super::testing::parsed;
     use super::*;
 
-    /// Measures `lost` and `lost_to_earlier` when two nodes write the same key 5 ms apart, and the first node's clock
-    /// is `ahead` milliseconds fast.
+    /// Simulates two nodes that write the same key 5 ms apart, with the first node's clock set forward by `ahead`
+    /// milliseconds. Returns the `lost` and `lost_to_earlier` metrics.
     fn lost(resolve: ConflictResolution, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut world = World::calm(2, at(200));

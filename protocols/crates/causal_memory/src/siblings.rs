@@ -5,11 +5,12 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, Write, rules};
 
-/// The latest writes to a key. Concurrent writes leave more than one. Deletions are included, so that a deletion can
-/// win a conflict.
+/// The writes to a key that have not been overwritten. There can be several if they were concurrent. Deletions are
+/// stored as writes too, so that a deletion can win a conflict.
 ///
-/// Each write lists the writes that it replaces, and is applied after them. Nodes that have applied the same writes
-/// therefore have the same siblings, without having to remember what was replaced.
+/// Each write lists the earlier writes that it replaces, and a node always applies those earlier writes first. As a
+/// result, nodes that have applied the same writes have the same siblings, and they do not need to keep a record of
+/// replaced writes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings(Rc<SortedMap<Dot, Rc<Write>>>);
 

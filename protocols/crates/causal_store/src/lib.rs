@@ -1,5 +1,5 @@
-//! An always available store that keeps concurrent writes as siblings (DeCandia et al. 2007;
-//! Preguiça et al. 2012).
+//! A key-value store that is always available. When writes are concurrent, it keeps all of their values as *siblings*
+//! (DeCandia et al. 2007; Preguiça et al. 2012).
 //!
 //! # Guarantees
 //!
@@ -11,21 +11,22 @@
 //!
 //! # How it works
 //!
-//! A write is identified by its *dot*: the node that executed it and a per-node sequence number. A *version vector*
-//! records how many of each node's writes to a key are known. Every reply contains the values and their version vector,
-//! which the client includes in its next request. A node can therefore tell which values a writer had seen: it replaces
-//! those and keeps the rest ([`Siblings`]).
+//! A write is identified by its *dot*, which consists of the node that executed it and a per-node sequence number. A
+//! *version vector* records how many of each node's writes to a key are known. Every reply contains the key's values
+//! and their version vector, and the client includes that vector in its next request. A node can therefore tell which
+//! values a client had seen before it wrote. The write replaces those values, and any other values are kept (see
+//! [`Siblings`]).
 //!
-//! When two copies are merged, a value is dropped if either copy's version vector includes it but that copy no longer
-//! holds it, because this means that it was overwritten. The result does not depend on the order of merges. A deleted
-//! key retains only its version vector.
+//! If a copy's version vector covers a value that the copy no longer holds, that value must have been overwritten. When
+//! two copies of a key are merged, any value that was overwritten in either copy is dropped. The result does not depend
+//! on the order of merges. A deleted key retains only its version vector.
 //!
 //! A node broadcasts each write once it is on disk. It also periodically compares its copies with a peer's using a
 //! [Merkle tree](MerkleBranch) (*anti-entropy*). Subtrees with equal hashes are skipped, so only the copies that differ
 //! are sent.
 //!
-//! A client that switches nodes may have seen writes that the new node has not. The client's writes are still safe
-//! because they carry its version vector, and its reads wait until the node has caught up.
+//! A client that switches nodes may have seen writes that the new node has not yet received. The client can still write
+//! safely, because each write carries the client's version vector. Its reads are delayed until the node has caught up.
 //!
 //! # Assumptions
 //!
@@ -35,13 +36,14 @@
 //!
 //! # Differences from the papers
 //!
-//! * Every node has every key, and a single node replies: there are no quorums, no hinted handoff
-//!   and no ring.
+//! * Every node stores every key, and each request is handled by a single node. There are no quorums, no hinted handoff
+//!   and no hash ring.
 //! * Dynamo's version vectors count writes per client or per node, and can lose one of two concurrent writes from the
 //!   same source. Here each value carries the dot of its write (Preguiça et al. 2012).
-//! * A write returns the current values, just like a read, so the client's next write replaces them too.
-//! * Only the leaves of the Merkle tree are stored, so a write updates a single hash. A branch's hash is the XOR of its
-//!   leaves, whereas Dynamo hashes the hashes of its children.
+//! * The reply to a write contains all of the key's current values, just like the reply to a read. The client has then
+//!   seen those values, so its next write replaces them.
+//! * Only the leaves of the Merkle tree are stored, so a write updates a single hash. The hash of a branch is the XOR
+//!   of its leaves. In Dynamo, it is computed by hashing the hashes of the branch's children.
 //!
 //! # Read first
 //!

@@ -1,4 +1,4 @@
-//! The guarantees of the clocks, checked against the true causal order.
+//! Checks the guarantees of each kind of clock against the true causal order of events.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
@@ -46,8 +46,9 @@ impl Invariant<ClockNode> for LamportOrder {
 /// `vector_order`: one vector time is less than another if and only if its event happened before
 /// the other.
 ///
-/// This holds if each entry equals the number of that node's events in the causal history, including the event itself
-/// (Mattern 1989, theorem 10). The checker counts those events independently.
+/// This holds if, for every node, the entry in an event's vector equals the number of that node's events in the event's
+/// causal history, counting the event itself (Mattern 1989, theorem 10). The checker computes these counts
+/// independently of the nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VectorOrder {
     causes: CausalGraph<()>,
@@ -60,7 +61,8 @@ impl Invariant<ClockNode> for VectorOrder {
         let node = step.node.index();
         let counts = &mut self.counts;
         self.causes.check(step, |event, causes| {
-            // The predecessors have already passed this check, so their vectors are the true counts.
+            // The event's predecessors have already passed this check, so their vector timestamps can be trusted when
+            // computing the expected vector.
             let vectors = || causes.iter().map(|cause| &cause.event.stamp.vector.0);
             counts.clear();
             counts.resize(vectors().map(Vec::len).fold(node + 1, usize::max), 0);
@@ -128,7 +130,8 @@ struct LatestWallTime {
 impl Invariant<ClockNode> for HybridClockAccuracy {
     fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         self.0.check(step, |event, causes| {
-            // All clocks start at zero, so an event at time zero already increments the counter.
+            // Every hybrid clock starts at time zero. An event whose wall-clock reading is also zero therefore
+            // increments the counter, so its chain starts at length 1.
             let wall = event.stamp.wall;
             let own = LatestWallTime { latest: wall, chain: u64::from(wall == Time::ZERO) };
             let after = |cause: LatestWallTime| LatestWallTime { chain: cause.chain + 1, ..cause };

@@ -23,13 +23,14 @@ pub(super) const LAWS: &[TheoreticalValue<LogicalClocks>] = &[TheoreticalValue {
     },
 }];
 
-/// Returns the fraction of messages that appear to be received before they were sent, if each clock is off by up to
-/// `skew` in either direction and delays are uniform between `from` and `to`.
+/// Returns the expected fraction of messages that appear to be received before they were sent. This assumes that each
+/// clock is off by up to `skew` in either direction, and that message delays are uniformly distributed between `from`
+/// and `to`.
 #[must_use]
 pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
-    // The sender's clock must be ahead of the receiver's by more than the delay d. The difference
-    // of the two clocks has a triangular distribution between −w and w = 2·skew, so the probability
-    // is (w − d)² / 2w².
+    // A message appears to arrive before it was sent if the sender's clock is ahead of the receiver's by more than the
+    // delay d. The difference between the clocks has a triangular distribution on [−w, w], where w = 2·skew, so this
+    // happens with probability (w − d)² / 2w².
     let w = 2.0 * skew;
     let beyond = |delay: f64| (w - delay).max(0.0);
     if skew == 0.0 {
@@ -60,7 +61,8 @@ fn assumptions_hold(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.disk.fsync.longest().is_zero()
         && world.faults.is_empty()
         && world.traps.is_empty()
-        // Clients must start late enough that no wall clock is still clamped to zero, which would distort the skew.
+        // A wall clock that is behind reads zero at the start of a run, which would distort the skew. Require the
+        // clients to start after every clock has moved past zero.
         && world.clients.from >= Time::ZERO + skew
         && (0..cluster.size()).all(accepts_all)
 }
@@ -76,8 +78,8 @@ mod tests {
         assert_eq!(percent(10.0, [10.0, 10.0]), 12.5);
         assert_eq!(percent(10.0, [20.0, 30.0]), 0.0);
         assert_eq!(percent(0.0, [1.0, 1.0]), 0.0);
-        // The result for a range is the mean over its delays, even if the range extends beyond the maximum clock
-        // difference.
+        // The result for a range of delays must equal the average of the results for the individual delays. This must
+        // hold even if some delays exceed the maximum clock difference.
         for (from, to) in [(0.0, 8.0), (5.0, 40.0)] {
             let delays = (0..10_000).map(|step| from + (to - from) * (f64::from(step) + 0.5) / 1e4);
             let sum: f64 = delays.map(|delay| effect_before_cause(10.0, [delay, delay])).sum();

@@ -54,8 +54,9 @@ impl<'a> NodeJournals<'a> {
         self.first(id.node, id.number).last().filter(|event| event.id == id).map(AsRef::as_ref)
     }
 
-    /// For each event and each other node, yields that node's events that happened before it. This relies on the vector
-    /// timestamps, which `vector_order` checks.
+    /// Yields pairs of an event and the events on one other node that happened before it. There is a pair for every
+    /// combination of event and other node. The pairs are computed from the vector timestamps, whose correctness is
+    /// checked by the `vector_order` property.
     fn causes(&self) -> impl Iterator<Item = (&'a Event, &'a [Rc<Event>])> {
         let others = |event: &Event| {
             let me = event.id.node;
@@ -83,8 +84,8 @@ fn effect_before_cause(run: &Run) -> (u64, u64) {
 
 fn wrong_order(run: &Run) -> (u64, u64) {
     let journals = NodeJournals::of(run);
-    // The running maximum of each node's wall-clock readings. It lets the backward search below stop early, even if a
-    // clock has jumped.
+    // For each event, compute the highest wall-clock reading on its node up to that event. This lets the backward
+    // search below stop early, even if the node's clock has jumped.
     let latest_so_far: Vec<Vec<Time>> = journals
         .0
         .iter()

@@ -4,11 +4,12 @@ use std::cmp::Ordering;
 
 use sim_protocol_parts::prelude::*;
 
-/// A vector timestamp. For each node, it counts that node's events in the causal history of an event, including the
-/// event itself.
+/// The vector timestamp of an event. It has one entry per node, which counts how many of that node's events are in this
+/// event's causal history. The count includes the event itself.
 ///
-/// Timestamps are compared element-wise, and are unordered if and only if the events are concurrent. A missing entry
-/// counts as zero, so vectors of different lengths are comparable and nodes can join later.
+/// Timestamps are compared element by element. Two timestamps are unordered if and only if their events are concurrent.
+/// A missing entry is treated as zero, so vectors of different lengths can be compared. This allows nodes to join the
+/// cluster later.
 ///
 /// ```
 /// use sim_clocks::VectorTimestamp;

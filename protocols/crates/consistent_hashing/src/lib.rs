@@ -1,5 +1,5 @@
-//! A standalone consistent hash ring with virtual nodes, weights and MD5. It computes where keys belong, but stores no
-//! data.
+//! A standalone consistent hash ring, based on MD5, with support for virtual nodes and weighted servers. It computes
+//! which servers a key belongs to, but stores no data.
 //!
 //! # Guarantees
 //!
@@ -23,8 +23,8 @@
 //!
 //! # Differences from the paper
 //!
-//! * The paper assigns a key to the nearest point in either direction, without replication. The clockwise search comes
-//!   from Dynamo.
+//! * The paper assigns a key to the nearest point on the ring in either direction, and does not replicate it. This
+//!   implementation follows Dynamo in searching clockwise instead.
 //!
 //! # Read first
 //!
@@ -92,7 +92,8 @@ impl Default for Config {
 pub struct RingManager {
     me: NodeId,
     ring: Rc<HashRing>,
-    /// The reply to each client's last change, so that a retried `add` does not fail with `exists`.
+    /// The reply to each client's most recent change request. A retry gets this saved reply, so that a retried `add`
+    /// does not fail with `exists`.
     sessions: Sessions<Reply>,
 }
 

@@ -7,10 +7,10 @@ use super::{Flaw, rules};
 /// The unique timestamp of a write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Timestamp {
-    /// The node's wall-clock time in milliseconds, raised if necessary to exceed every timestamp that the node had
-    /// seen.
+    /// The node's wall-clock time in milliseconds. If necessary, it is increased so that it is greater than every
+    /// timestamp that the node has seen.
     pub millis: u64,
-    /// The node that made the write, which breaks ties within a millisecond.
+    /// The node that made the write. This breaks ties between writes made in the same millisecond.
     pub by: NodeId,
 }
 

@@ -1,4 +1,4 @@
-//! The membership manager, which adds and removes ring members and detects unresponsive ones.
+//! The membership manager, which adds nodes to the ring, removes them, and detects members that stop responding.
 
 use sim_protocol_parts::prelude::*;
 
@@ -16,7 +16,7 @@ pub(super) struct MembershipManager {
     last_heartbeat: SortedMap<NodeId, Time>,
     /// The nodes that have received all of their keys for the next ring.
     settled: NodeSet,
-    /// The number of each administrator's latest request, and whether it was accepted.
+    /// For each administrator client, the sequence number of its latest request and whether that request was accepted.
     admin_requests: BTreeMap<ClientId, (u32, bool)>,
     /// The requests to reply to when the current membership change completes.
     waiting: BTreeSet<RequestId>,
@@ -41,8 +41,8 @@ impl MembershipManager {
 }
 
 impl Dynamo {
-    /// If this node manages the membership, starts failure detection and announces the initial ring if there is none
-    /// yet.
+    /// Starts failure detection, and announces the initial ring if no ring exists yet. Does nothing unless this node is
+    /// the membership manager.
     pub(super) fn start_manager(&mut self, cx: &mut Context<Self>) {
         let Some(manager) = &mut self.manager else { return };
         let now = cx.now();
@@ -55,7 +55,7 @@ impl Dynamo {
         }
     }
 
-    /// Starts a new epoch that changes the membership to `target`, and broadcasts it.
+    /// Starts changing the membership to `target`. This begins a new epoch and broadcasts the new ring.
     fn announce(
         &mut self,
         cx: &mut Context<Self>,
@@ -107,7 +107,8 @@ impl Dynamo {
             _ if id.number == latest => (accepted, None),
             ClientOperation::Add(node) => (target.insert(node), Some(node)),
             ClientOperation::Remove(node) if target.contains(node) && target.len() <= replicas => {
-                // Each key has `replicas` copies, so the ring needs at least that many members.
+                // Refuse to remove the node. Each key has `replicas` copies, so the ring needs at least that many
+                // members.
                 cx.reached("too_few_left");
                 (false, None)
             }
@@ -163,8 +164,8 @@ impl Dynamo {
             *node != self.me && cx.now().since(last_heartbeat) > patience
         };
         let unresponsive: Vec<NodeId> = target.iter().filter(is_silent).collect();
-        // Do not remove so many members that a key could not be fully replicated. Remove none if half or more are
-        // unresponsive, because this node is then probably the one that is cut off.
+        // Always keep enough members to replicate every key fully. Also, do not remove any members if half or more of
+        // them are unresponsive, because that probably means that this node itself is cut off.
         let spare = target.len().saturating_sub(self.config.replicas.get() as usize);
         if unresponsive.is_empty() || spare == 0 || unresponsive.len() * 2 >= target.len() {
             return;

@@ -1,5 +1,5 @@
-//! The coordinator, which encodes each write into one shard per disk and decodes each read from the shards of a read
-//! quorum.
+//! Coordinates reads and writes. For a write, the coordinator encodes the value as one shard per disk. For a read, it
+//! reconstructs the value from the shards returned by a read quorum.
 
 use std::cmp::Ordering;
 
@@ -22,7 +22,7 @@ pub(super) struct PendingOperation {
     sent: Option<(Version, u64)>,
     /// The disks that have acknowledged their shard.
     stored: NodeSet,
-    /// The reply, once there is one.
+    /// The reply to the client, or `None` while the operation is in progress.
     output: Option<Output>,
 }
 
@@ -32,7 +32,7 @@ impl PendingOperation {
         Self { task, key, write, responses, sent: None, stored, output: None }
     }
 
-    /// Recreates a write that was assigned its version before a crash.
+    /// Recreates a pending write during crash recovery, using the version that was assigned to it before the crash.
     pub(super) fn chosen(id: RequestId, key: Key, version: Version, value: u64) -> Self {
         let sent = Some((version, value));
         Self { sent, ..Self::new(OperationId::Request(id), key, Some(value)) }
@@ -121,8 +121,8 @@ impl StorageNode {
         }
     }
 
-    /// Finishes a read or a repair. If the write of the newest version has not finished, that version is first stored
-    /// on a write quorum.
+    /// Finishes a read or a repair once the object's newest version is known. If that version was only partially
+    /// written, it is first stored on a write quorum.
     fn on_newest(&mut self, cx: &mut Cx, task: OperationId, key: Key, newest: NewestVersion) {
         match newest {
             NewestVersion::Absent => self.end(cx, task, Output::Absent),
@@ -142,7 +142,8 @@ impl StorageNode {
         }
     }
 
-    /// Returns a version higher than any that the disks reported or that this node has assigned before.
+    /// Assigns a new version. It is higher than every version that the disks reported, and higher than every version
+    /// that this node has assigned before.
     fn choose(&mut self, responses: &SortedMap<NodeId, Object>) -> Version {
         let versions = responses.values().flat_map(|object| object.shards.keys());
         let highest = versions.map(|version| version.number).max().unwrap_or_default();
@@ -150,8 +151,8 @@ impl StorageNode {
         Version { number: self.last_version_number, by: self.me }
     }
 
-    /// Determines which version a read must return: one at least as new as any that a write quorum had stored when the
-    /// read began. Returns `None` if more responses are needed.
+    /// Determines which version a read must return, or returns `None` if more responses are needed. The result is at
+    /// least as new as every version that was stored on a write quorum when the read began.
     fn newest(&self, cx: &mut Cx, responses: &SortedMap<NodeId, Object>) -> Option<NewestVersion> {
         if responses.len() < self.quorums.read {
             return None;
@@ -243,7 +244,7 @@ impl StorageNode {
         self.complete(cx, key, version);
     }
 
-    /// Finishes an operation, and replies to the client if there is one.
+    /// Finishes an operation. If a client requested the operation, also sends the reply.
     fn end(&mut self, cx: &mut Cx, task: OperationId, output: Output) {
         match task {
             OperationId::Request(id) => {
@@ -271,7 +272,8 @@ mod tests {
 
     const TASK: OperationId = OperationId::Request(request(1));
 
-    /// Builds the state of an object on `disk`, given its complete version and a list of `(version, value)` pairs.
+    /// Builds an object as it would be stored on `disk`. `complete` is the number of the latest completely written
+    /// version, and `versions` lists the `(version, value)` pairs for which the disk has a shard.
     fn object(disk: u32, complete: u64, versions: &[(u64, u64)]) -> Object {
         let shard = |value| shard(&split(value, 2), number(NodeId(disk)));
         let shards = versions.iter().map(|&(number, value)| (version(number, 1), shard(value)));

@@ -6,15 +6,15 @@ use super::{Record, StorageNode};
 
 impl DurableProtocol for StorageNode {
     fn must_survive(&self, state: &mut DurableState) {
-        // An object without shards is equivalent to a missing object.
+        // Skip objects that have no shards, because they are equivalent to objects that do not exist.
         for object in self.objects.iter().filter(|(_, object)| !object.shards.is_empty()) {
             state.part("shards", &object);
         }
         state.part("version counter", &self.last_version_number);
     }
 
-    /// A `Complete` record need not be durable: if every disk loses it, the next read stores the version on a write
-    /// quorum again.
+    /// Returns `true` for `Complete` records, which can safely be lost in a crash. Even if every disk loses such a
+    /// record, the next read simply stores that version on a write quorum again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Complete(..))
     }

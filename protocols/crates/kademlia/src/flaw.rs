@@ -1,4 +1,4 @@
-//! Known bugs in implementations of Kademlia that a scenario can switch on.
+//! Known bugs in implementations of Kademlia. A scenario can switch on any one of them.
 
 use sim_protocol_parts::prelude::*;
 

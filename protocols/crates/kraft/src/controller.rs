@@ -1,4 +1,5 @@
-//! Controllers replicate the metadata with Raft. The active controller, which is the Raft leader, decides all changes.
+//! The controllers, which use Raft to replicate the cluster metadata. The Raft leader is called the active controller,
+//! and is the only node that makes changes to the metadata.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
@@ -21,9 +22,10 @@ pub struct Controller {
     pub(super) alive: NodeSet,
     /// The metadata version most recently announced to the brokers.
     announced: u64,
-    /// The metadata version at which the partition leader resigned after a restart.
+    /// If the partition leader has restarted and given up its leadership, the metadata version that was current when it
+    /// did so.
     resigned: Option<u64>,
-    /// The leader's latest `AlterIsr` request: its metadata version and the requested in-sync replicas.
+    /// The metadata version and the set of in-sync replicas from the partition leader's latest `AlterIsr` request.
     requested_isr: Option<(u64, NodeSet)>,
     /// Each client's latest reassignment request that still awaits a reply.
     pending_reassignments: SortedMap<ClientId, (RequestId, NodeSet)>,
@@ -72,7 +74,8 @@ impl Controller {
         self.raft.restore(embed::records_of::<Kraft, _>(0, &disk));
     }
 
-    /// Starts by assuming that all brokers are up, giving each a full session timeout to send its first heartbeat.
+    /// Starts the controller. It initially assumes that all brokers are up, and gives each broker a full session
+    /// timeout in which to send its first heartbeat.
     pub(super) fn start(&mut self, cx: &mut Context<Kraft>) {
         for broker in self.brokers.iter() {
             cx.set_timer(Timer::Silence(broker), self.config.session_timeout);
@@ -144,13 +147,15 @@ impl Controller {
         self.drive_metadata(cx);
     }
 
-    /// Returns whether `target` contains only brokers, and enough of them to commit a record.
+    /// Returns whether `target` is a valid set of replicas. Every node in it must be a broker, and there must be enough
+    /// of them to commit a record.
     pub(super) fn is_valid(&self, target: &NodeSet) -> bool {
         target.overlap(&self.brokers) == target.len()
             && target.len() >= self.config.min_insync_replicas.get()
     }
 
-    /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
+    /// Calls `run` on this controller's Raft instance, and then processes any log entries that were applied as a
+    /// result.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<Kraft>,
@@ -163,8 +168,9 @@ impl Controller {
 
 /// Decisions made by the active controller.
 impl Controller {
-    /// On the active controller, announces the committed metadata, replies to finished reassignments, and proposes the
-    /// next change.
+    /// Performs the active controller's duties, if this node is the active controller. It announces the committed
+    /// metadata to the brokers, replies to clients whose reassignments have finished, and proposes the next metadata
+    /// change.
     fn drive_metadata(&mut self, cx: &mut Context<Kraft>) {
         if !self.is_active() {
             return self.pending_reassignments.clear();
@@ -179,8 +185,9 @@ impl Controller {
             reply.into_iter().for_each(|reply| cx.reply(*id, *reply));
             reply.is_none()
         });
-        // Each change builds on the previous one, which must therefore be committed first. A new Raft leader starts
-        // with a no-op, so this also waits for changes proposed by earlier leaders.
+        // Only propose a change when the whole log is committed, because each change builds on the previous change. A
+        // new Raft leader begins by appending a no-op entry, so this condition also makes it wait for changes that
+        // earlier leaders proposed.
         if self.raft.log().last().index == self.raft.commit()
             && let Some(change) = self.next_change(cx)
         {
@@ -213,7 +220,8 @@ impl Controller {
         self.alter_isr().map(keeps_target)
     }
 
-    /// Places the partition on the first brokers. All logs are empty, so all replicas are in sync.
+    /// Returns the partition's initial state, or `None` if the partition already exists. The replicas are placed on the
+    /// lowest-numbered brokers. Their logs are all empty, so they all start in sync.
     fn create(&self) -> Option<PartitionState> {
         if self.metadata().partition.state.version > 0 {
             return None;
@@ -223,8 +231,9 @@ impl Controller {
         Some(PartitionState { replicas: replicas.clone(), ..self.led_by(leader, replicas) })
     }
 
-    /// Replaces a crashed or restarted leader with an in-sync replica. If none is up, falls back to an *eligible*
-    /// replica, which is out of sync but has every committed record.
+    /// Elects a new partition leader if the current leader has crashed or restarted. An in-sync replica is preferred.
+    /// If none is up, an *eligible* replica is chosen instead, meaning a replica that has left the in-sync set but
+    /// still has every committed record.
     fn elect(&self, cx: &mut Context<Kraft>) -> Option<PartitionState> {
         let PartitionState { state, eligible, .. } = &self.metadata().partition;
         if self.alive.contains(state.leader?) && self.resigned != Some(state.version) {
@@ -239,8 +248,8 @@ impl Controller {
         Some(self.led_by(leader, isr))
     }
 
-    /// Starts a reassignment by adding the new replicas. Replicas added by a superseded reassignment stay until this
-    /// one ends.
+    /// Starts a reassignment by adding the new replicas. If this supersedes an unfinished reassignment, the replicas
+    /// that were added for that reassignment are kept until the new reassignment ends.
     fn begin_reassignment(&self) -> Option<MetadataChange> {
         let metadata = self.metadata();
         let (id, target) =
@@ -251,8 +260,10 @@ impl Controller {
         Some(MetadataChange { partition, target: Some((*id, target.clone())), ends })
     }
 
-    /// Completes a reassignment by removing the old replicas. The epoch increases even if the leader stays, so that old
-    /// fetches from a removed replica do not count if it is later added back with an empty log.
+    /// Completes a reassignment by removing the old replicas.
+    ///
+    /// The epoch is incremented even if the leader does not change. A removed replica may later be added back with an
+    /// empty log, and the new epoch prevents its old fetch requests from counting as acknowledgements.
     fn finish_reassignment(&self, cx: &mut Context<Kraft>) -> Option<MetadataChange> {
         let Metadata { partition, target, .. } = self.metadata();
         let (id, target) = target.as_ref().filter(|(_, target)| self.may_finish(target))?;
@@ -276,7 +287,7 @@ impl Controller {
         brokers.iter().filter(|broker| self.alive.contains(*broker))
     }
 
-    /// Returns the next metadata version, with a new epoch led by `leader`.
+    /// Returns the next version of the partition's state, in which `leader` is the leader and the epoch is incremented.
     fn led_by(&self, leader: NodeId, isr: NodeSet) -> PartitionState {
         let mut next = self.with_isr(isr);
         next.state.epoch = Epoch(next.state.epoch.0 + 1);

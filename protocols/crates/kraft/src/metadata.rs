@@ -13,7 +13,7 @@ use super::wire::Reply;
 pub struct PartitionState {
     /// The leader and the in-sync replicas. The version increases with every metadata change.
     pub state: LeaderAndIsr,
-    /// The brokers that hold a replica. During a reassignment, this includes both the old and the new ones.
+    /// The brokers that hold a replica. During a reassignment, this includes both the old and the new set of brokers.
     pub replicas: NodeSet,
     /// The replicas that are out of sync but still have every committed record.
     pub eligible: NodeSet,
@@ -34,12 +34,12 @@ pub struct Metadata {
 pub struct MetadataChange {
     pub(super) partition: PartitionState,
     pub(super) target: Option<(RequestId, NodeSet)>,
-    /// The reassignment that ends with this change.
+    /// If this change ends a reassignment, the ID of the request for that reassignment and the reply to send.
     pub(super) ends: Option<(RequestId, Reply)>,
 }
 
 impl Metadata {
-    /// Returns whether this reassignment, or a later one from the same client, has started.
+    /// Returns whether the reassignment requested by `id`, or a later reassignment from the same client, has started.
     pub(super) fn has_begun(&self, id: RequestId) -> bool {
         let is_later = |other: &RequestId| other.client == id.client && other.number >= id.number;
         self.ended.is_past(id) || self.target.as_ref().is_some_and(|(other, _)| is_later(other))

@@ -41,7 +41,7 @@ impl Subject for LockManagerSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// Progress needs the manager, the store and one worker.
+    /// Returns the number of nodes needed to make progress: the lock manager, the store and one worker.
     fn quorum(_: &Cluster<Config>) -> usize {
         3
     }

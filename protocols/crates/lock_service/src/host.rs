@@ -1,4 +1,4 @@
-//! Embeds Raft in the lock managers.
+//! The glue code that runs a Raft instance inside each lock manager.
 
 use sim_protocol_parts::embed::{self, GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
@@ -31,7 +31,8 @@ impl Host<Raft<LockTable>> for LockService {
         Record::Raft(record)
     }
 
-    /// Lets a Raft checkpoint replace the whole disk, because a manager stores nothing else there.
+    /// Converts a Raft checkpoint into an effect that replaces the entire contents of the disk. This is safe because a
+    /// lock manager stores only Raft's records on its disk.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<LockTable>>) -> Effect<Self> {
         embed::whole_disk(guest, records)
     }

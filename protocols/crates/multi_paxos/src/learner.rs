@@ -1,4 +1,5 @@
-//! The learner: applies the chosen entries slot by slot, and fetches those that it lacks.
+//! The learner role, which applies chosen entries in slot order. If the node is missing a chosen entry, it fetches the
+//! entry from another node.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -9,7 +10,8 @@ use super::wire::{Entry, Message, Proposal, Record, Slot};
 use super::{MultiPaxos, Role};
 
 impl<M: Machine> MultiPaxos<M> {
-    /// Applies the entries up to `chosen`, which the leader reports as chosen, and fetches any that are missing.
+    /// Handles the leader's report that all slots up to `chosen` have been decided. Applies the entries that this node
+    /// has, and fetches any that are missing.
     pub(super) fn learn_upto(
         &mut self,
         cx: &mut Context<Self>,
@@ -42,9 +44,9 @@ impl<M: Machine> MultiPaxos<M> {
 
     /// Stores and applies chosen proposals that were fetched from another node.
     ///
-    /// It is safe to store them as if this node had accepted them. Each comes with a ballot in which it was accepted,
-    /// and no higher ballot has a different entry for its slot, so reporting it in a promise cannot mislead a
-    /// candidate.
+    /// It is safe to store the fetched proposals as if this node had accepted them. Each proposal carries a ballot in
+    /// which it really was accepted, and no higher ballot has a different entry for the same slot. A candidate
+    /// therefore cannot be misled if this node later reports the proposal in a promise.
     pub(super) fn on_chosen(
         &mut self,
         cx: &mut Context<Self>,
@@ -61,7 +63,7 @@ impl<M: Machine> MultiPaxos<M> {
                 self.learn_next(cx);
             }
         }
-        // A full batch means that the sender may have more, so fetch the next one.
+        // If the batch was full, the sender may have more chosen proposals, so fetch the next batch.
         if self.chosen > before && proposals.len() == self.config.max_batch.get() {
             cx.send(from, Message::Fetch { from: self.chosen.next() });
         }
@@ -105,7 +107,7 @@ mod tests {
         Message::Accept { ballot, from, entries, chosen: Slot(1) }
     }
 
-    /// Returns a node that accepted an entry in the first slot, in round 1.
+    /// Returns a node that has accepted an entry for slot 1 from the leader of round 1.
     fn with_one(flaw: Option<Flaw>) -> Node {
         let mut node = node(flaw);
         let (ballot, entries) = (ballot(1, 1), [entry(1)].into());

@@ -10,7 +10,8 @@ use sim_protocol_parts::words::parse_word;
 use super::wire::{Reply, Request, Timestamp, Value};
 use super::{Mvcc, PRIMARY};
 
-/// A client operation. A transaction is started implicitly if the operation needs one.
+/// A client operation. If the operation must run in a transaction and none is open, the client starts a transaction
+/// automatically.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
@@ -41,7 +42,7 @@ pub enum Operation {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum OperationResult {
-    /// The transaction reads the snapshot at this timestamp.
+    /// The transaction has begun, and will read from the snapshot at the given timestamp.
     #[debug("as of {}", _0.0)]
     Began(Timestamp),
     /// The value of the key.
@@ -252,7 +253,7 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The results that scenario files write as a single word.
+/// The results that are written as a single word in scenario files.
 const WORDS: &[OperationResult] = &[
     OperationResult::Value(None),
     OperationResult::Done,

@@ -1,12 +1,12 @@
-//! The learner: a value is chosen when a majority has accepted it in one ballot (Paxos Made Simple
-//! §2.3).
+//! The learner role, which detects when a value has been chosen. A value is chosen once a majority of the acceptors has
+//! accepted it in the same ballot (Paxos Made Simple §2.3).
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Message, Paxos, Proposal, Timer, Value};
 
-/// The latest proposal known to be accepted, and its acceptors. Dropping earlier ones is safe: if
-/// an earlier one was chosen, every later proposal has the same value.
+/// The latest proposal that is known to have been accepted, and the acceptors that accepted it. Earlier proposals do
+/// not need to be tracked, because if an earlier proposal was chosen, every later proposal has the same value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct AcceptanceTally {
     pub(super) latest: Proposal,
@@ -53,7 +53,7 @@ impl Paxos {
         }
     }
 
-    /// Asks for the chosen value. The query goes to every proposer, because many of them may be down.
+    /// Asks the proposers for the chosen value. The query is sent to all of them, because many may be down.
     pub(super) fn ask(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Ask, self.config.ask);
         self.multicast(cx, self.roles.proposers.clone(), Message::Ask);

@@ -56,7 +56,7 @@ impl<M: Machine> Pbft<M> {
         })
     }
 
-    /// Whether these messages prove that a checkpoint is stable.
+    /// Returns whether the signed votes in `proof` show that the checkpoint `mark` is stable.
     pub(super) fn is_stable(
         &self,
         mark: CheckpointVote,
@@ -79,9 +79,9 @@ impl<M: Machine> Pbft<M> {
             })
     }
 
-    /// Returns the batches that a new view must propose again, given the view changes of a quorum. These include every
-    /// batch that may have been executed: such a batch was prepared by a quorum, so at least one honest replica reports
-    /// it (§4.5.1).
+    /// Returns the batches that the primary of a new view must propose again, given view-change messages from a quorum.
+    /// The result includes every batch that may have been executed. This is because such a batch was prepared by a
+    /// quorum, so at least one honest replica reports it in its view-change message (§4.5.1).
     pub(super) fn carried_over(
         &self,
         changes: &[Rc<SignedStatement<ViewChange<M::Command>>>],
@@ -98,7 +98,8 @@ impl<M: Machine> Pbft<M> {
             .collect()
     }
 
-    /// Returns whether a quorum requested the new view, and its primary proposes exactly the required batches.
+    /// Validates a new-view message. A quorum must have requested the view, and the new primary must propose exactly
+    /// the batches that have to be carried over from earlier views.
     pub(super) fn is_valid_new_view(
         &self,
         new_view: &SignedStatement<NewView<M::Command>>,
@@ -119,7 +120,8 @@ impl<M: Machine> Pbft<M> {
         {
             return false;
         }
-        // The view changes must be validated first, or a Byzantine node could make this list arbitrarily long.
+        // Only compute this list after the view-change messages have been validated. Otherwise a Byzantine node could
+        // make it arbitrarily long.
         let carried = self.carried_over(&new_view.changes);
         let is_expected =
             |proposal: &Proposal<M::Command>, (sequence, batch): &(SequenceNumber, Batch<_>)| {

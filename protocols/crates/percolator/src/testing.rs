@@ -1,4 +1,4 @@
-//! Nodes and requests for the tests.
+//! Helpers that create nodes and requests for the unit tests.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
@@ -21,8 +21,8 @@ pub(super) fn fire_lock_timer(node: &mut Node, start: u64) -> Vec<String> {
     node.fire_timer(Timer::Doubt(Timestamp(start)))
 }
 
-/// Builds a prewrite of `key` with primary key `x`. The new list holds the first client's requests with the given
-/// `numbers`.
+/// Builds a `Prewrite` request for `key`, in a transaction whose primary key is `x`. The value to write is a list of
+/// request IDs, which all belong to the first client and have the given request `numbers`.
 pub(super) fn prewrite(start: u64, key: Key, numbers: &[u32]) -> Request {
     let list = List(numbers.iter().map(|number| request(*number)).collect());
     let lock = Lock { primary: Key(0), values: ReadResults(vec![(key, list)]) };

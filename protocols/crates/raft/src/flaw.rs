@@ -26,7 +26,8 @@ pub enum Flaw {
     /// A follower commits entries beyond the last one that the leader sent, although they may be
     /// left over from an earlier leader.
     ///
-    /// The follower limits the leader's commit index only by the length of its own log.
+    /// The follower caps the leader's commit index at the end of its own log, instead of at the last entry that the
+    /// leader sent.
     #[breaks(state_machine_safety)]
     #[flaw(
         trigger = "commit_beyond_message",
@@ -96,7 +97,8 @@ pub enum Flaw {
     /// A node that was added and then removed never starts an election, although it may still be a
     /// voter.
     ///
-    /// The node considers only the latest and the last committed configuration, and ignores those in between.
+    /// When deciding whether it may be a voter, the node checks only the latest configuration and the last committed
+    /// configuration. It ignores any uncommitted configurations between the two.
     #[breaks(stable_leader, same_log)]
     #[flaw(trigger = "voter_in_between", scenario = "raft/leader_removes_itself", no_swarm)]
     IgnoresMembersBetween,

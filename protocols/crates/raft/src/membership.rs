@@ -1,19 +1,20 @@
-//! Membership changes while the cluster serves clients (Raft §6, dissertation chapter 4).
+//! Changes the cluster's membership without interrupting service to clients (Raft §6, dissertation chapter 4).
 //!
 //! An administrator specifies the target membership, and the leader gets there in steps. Each step is a log entry, and
 //! must be committed before the next one starts:
 //!
 //! 1. A new node first becomes a *learner*. It receives entries but does not count towards majorities, so the cluster
 //!    does not stall while it catches up (§4.2.1).
-//! 2. Once the learners have caught up, the voters change. A single voter is added or removed directly, because the old
-//!    and new majorities always overlap (§4.1). Larger changes go through a *joint* configuration, which needs a
-//!    majority of both sets (Raft §6).
-//! 3. The leader leaves the joint configuration, even if an earlier leader entered it.
+//! 2. Once the learners have caught up, the leader changes the set of voters. A single voter can be added or removed
+//!    directly, because the old and new majorities always overlap (§4.1). Larger changes go through a *joint*
+//!    configuration, in which every decision needs a majority of both the old and the new voters (Raft §6).
+//! 3. If the cluster is in a joint configuration, the leader moves it to the final configuration. It does this even if
+//!    the change was started by an earlier leader.
 //!
-//! A leader may not start a change before it has committed an entry of its own term. Otherwise two
-//! leaders that do not know of each other's uncommitted changes could each change one voter, and
-//! the resulting majorities may be disjoint (Ongaro, *bug in single-server membership changes*,
-//! raft-dev, 10 July 2015; published after the dissertation).
+//! A leader must commit an entry from its own term before it starts a change. Otherwise, two leaders could each add or
+//! remove one voter without knowing about the other's uncommitted change, and the resulting majorities might not
+//! overlap. This rule was published after the dissertation (Ongaro, *bug in single-server membership changes*,
+//! raft-dev, 10 July 2015).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -34,8 +35,8 @@ pub(super) struct MembershipChange {
     catching_up: Option<CatchUpRound>,
 }
 
-/// One round of replication to new members that are catching up. It ends when they have every entry that existed when
-/// it began (Raft dissertation §4.2.1).
+/// One round of replication to new members that are catching up. A round ends once the new members have every entry
+/// that was in the leader's log at the start of the round (Raft dissertation §4.2.1).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct CatchUpRound {
     number: u32,
@@ -59,7 +60,8 @@ fn target(order: &AdminCommand, now: &Members) -> Option<Members> {
 
 /// Driving a membership change on the leader.
 impl<M: Machine> Raft<M> {
-    /// Starts a membership change. While one is in progress, only retries of that same change are accepted.
+    /// Starts a membership change. If a change is already in progress, the request is only accepted if it is a retry of
+    /// that change.
     pub(super) fn change_members(
         &mut self,
         cx: &mut Context<Self>,
@@ -78,7 +80,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Advances any pending change. This also runs on every heartbeat, so that an unresponsive learner times out.
+    /// Advances the pending membership change, if any. This is also called on every heartbeat, so that the leader can
+    /// give up on a learner that never responds.
     pub(super) fn retry_change(&mut self, cx: &mut Context<Self>) {
         if self.change.is_some() {
             self.advance_change(cx);
@@ -128,7 +131,7 @@ impl<M: Machine> Raft<M> {
         may_change
     }
 
-    /// Appends a configuration to the log, which puts it in force.
+    /// Appends a configuration to the log. It takes effect immediately, before it is committed.
     fn append_members(&mut self, cx: &mut Context<Self>, members: Members) {
         let action = EntryPayload::Members(Rc::new(members));
         self.append(cx, Entry::new(self.term, action));
@@ -137,8 +140,8 @@ impl<M: Machine> Raft<M> {
         self.advance_commit(cx);
     }
 
-    /// Returns whether the future voters in `new` have caught up. They must either have the whole log, or have
-    /// completed the latest round of replication within an election timeout (Raft dissertation §4.2.1).
+    /// Returns whether the learners in `new` have caught up enough to become voters. They must either have the whole
+    /// log, or have completed the latest round of replication within an election timeout (Raft dissertation §4.2.1).
     fn has_caught_up(&mut self, cx: &mut Context<Self>, new: &NodeSet) -> bool {
         let (now, last) = (cx.now(), self.log.last().index);
         let Role::Leader(leadership) = &self.role else { return false };
@@ -163,7 +166,8 @@ impl<M: Machine> Raft<M> {
         caught_up
     }
 
-    /// Steps down when the configuration that removes this leader's vote is committed (§4.2.2).
+    /// Steps down if this node is the leader but is no longer a voter. It waits until the configuration that removed it
+    /// has been committed (§4.2.2).
     pub(super) fn resign_if_removed(&mut self, cx: &mut Context<Self>) {
         let settled = self.configurations.latest().0 <= self.commit;
         if !self.is_leader() || self.members.has_voter(self.me) || !settled {
@@ -182,21 +186,23 @@ impl<M: Machine> Raft<M> {
         self.reads = ReadState::default();
         self.change = None;
         cx.cancel_timer(Timer::Heartbeat);
-        // A leader has no election timer; a follower needs one.
+        // Start the election timer, which was not running while this node was the leader.
         cx.set_timer(Timer::Election, self.config.election_timeout);
     }
 }
 
 /// Configuration tracking, which applies to every role.
 impl<M: Machine> Raft<M> {
-    /// Puts a configuration in force when its entry is appended.
+    /// Called when an entry is appended to the log. If the entry contains a configuration, switches to that
+    /// configuration.
     pub(super) fn note_appended(&mut self, index: Index, action: &EntryPayload<M::Command>) {
         let EntryPayload::Members(members) = action else { return };
         self.configurations.append(index, Rc::clone(members));
         self.apply_latest_configuration();
     }
 
-    /// Reverts to an earlier configuration if truncation removed the latest one. Returns whether it did.
+    /// Called when the log is truncated. If the latest configuration entry was removed, reverts to an earlier
+    /// configuration and returns `true`.
     pub(super) fn note_truncated(&mut self, from: Index) -> bool {
         let undone = self.configurations.truncate(from);
         if undone {
@@ -211,7 +217,8 @@ impl<M: Machine> Raft<M> {
         let last = self.log.last().index;
         if let Role::Leader(leadership) = &mut self.role {
             leadership.admit(&self.members, last);
-            // Reset the progress of new members. Checking the learners is enough, because every member joins as one.
+            // Reset the replication progress of any newly added members. Only the learners need to be checked, because
+            // every new member starts as a learner.
             let is_new =
                 |node: &NodeId| !before.has_voter(*node) && !before.learners().contains(*node);
             for node in self.members.learners().iter().filter(is_new) {
@@ -220,8 +227,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Returns whether this node may start an election. A removed voter still may until its removal is known to be
-    /// committed, because the cluster might not be able to elect anyone else (§4.2.2).
+    /// Returns whether this node may start an election. A voter that has been removed may still start elections until
+    /// it knows that its removal is committed. Until then, it might be the only node that can win an election (§4.2.2).
     pub(super) fn may_campaign(&self, cx: &mut Context<Self>) -> bool {
         let committed = self.configurations.at(self.commit);
         if self.members.has_voter(self.me) || committed.has_voter(self.me) {
@@ -262,7 +269,7 @@ mod tests {
         effects_of(|cx| node.on_message(cx, NodeId(follower), message))
     }
 
-    /// The effects of a handler, except for messages and flushes.
+    /// Runs a handler and returns its effects, leaving out sent messages and disk flushes.
     fn effects_of(run: impl FnOnce(&mut Context<Raft<Kv>>)) -> Vec<String> {
         let mut cx = cx();
         run(&mut cx);

@@ -1,9 +1,9 @@
 //! The leader's record of each follower's replication progress.
 //!
-//! With pipelining (dissertation §10.2.2) a follower is in one of three states, as in etcd's
-//! `tracker.Progress`. The leader *probes* it with one message at a time until it knows where their
-//! logs agree, *streams* to it as long as it accepts the entries, and waits while it *installs* a
-//! snapshot.
+//! With pipelining (dissertation §10.2.2), each follower is in one of three states, as in etcd's `tracker.Progress`. In
+//! the *probing* state, the leader sends one message at a time until it finds the point up to which their logs agree.
+//! In the *streaming* state, it sends entries without waiting for replies, for as long as the follower accepts them. In
+//! the *installing* state, it waits for the follower to install a snapshot.
 
 use std::num::NonZeroUsize;
 
@@ -37,7 +37,7 @@ pub(super) struct FollowerProgress {
 /// How the leader sends entries to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum ReplicationMode {
-    /// Send one message at a time until one is accepted.
+    /// Send one message at a time, until the follower accepts a message.
     Probing {
         /// Whether a probe is in flight.
         probe_in_flight: bool,
@@ -49,8 +49,9 @@ enum ReplicationMode {
 }
 
 impl LeaderState {
-    /// Creates a new leader's state, which optimistically assumes that every log matches its own up to `last`. All
-    /// match indexes start at zero.
+    /// Creates the state of a newly elected leader. The leader optimistically assumes that every follower already has
+    /// its log up to `last`, and starts sending from there. All match indexes start at zero, because no follower has
+    /// confirmed any entries yet.
     pub(super) fn new(members: &Members, last: Index) -> Self {
         Self {
             nodes: vec![FollowerProgress::new(last); members.rows()],
@@ -73,7 +74,7 @@ impl LeaderState {
         }
     }
 
-    /// The last entry that a member is known to have.
+    /// Returns the index of the last entry that `member` is known to have stored.
     pub(super) fn matched(&self, member: NodeId) -> Index {
         self.nodes.get(member.index()).map_or(Index(0), |progress| progress.matched)
     }
@@ -99,7 +100,8 @@ impl FollowerProgress {
         }
     }
 
-    /// Returns whether new batches are sent without waiting for earlier ones to be acknowledged.
+    /// Returns whether the leader sends new batches to this follower without waiting for earlier batches to be
+    /// acknowledged.
     pub(super) const fn is_streaming(&self) -> bool {
         matches!(self.mode, ReplicationMode::Streaming)
     }
@@ -145,7 +147,8 @@ impl FollowerProgress {
         }
     }
 
-    /// Moves `next` back after a rejection, and resumes probing for the point where the logs agree.
+    /// Moves `next` back after the follower has rejected a message. The leader then returns to probing, to find the
+    /// last entry on which their logs agree.
     pub(super) fn rewind_to(&mut self, next: Index) {
         self.next = next;
         self.mode = ReplicationMode::Probing { probe_in_flight: false };

@@ -5,10 +5,11 @@ use sim_protocol_parts::prelude::*;
 /// A client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
-    /// Returns the current list.
+    /// Requests the current list of registered services.
     #[debug("list")]
     List,
-    /// Returns the list as soon as it differs from the one that the client last received.
+    /// Waits until the list of services differs from the list that the client last received, and then returns the new
+    /// list.
     #[debug("watch")]
     Watch,
 }
@@ -42,12 +43,12 @@ pub enum RegistryChange {
     Removed(NodeId),
 }
 
-/// The key of a service: `x` for the second node, `y` for the third one.
+/// Returns the key under which a service node is registered: `x` for node 1, `y` for node 2, and so on.
 pub(super) const fn key(service: NodeId) -> Key {
     Key(service.0.saturating_sub(1))
 }
 
-/// Uses the script syntax for expected replies, such as `x,y`.
+/// Formats the list the way that an expected reply is written in a scenario's script, such as `x,y`.
 impl fmt::Debug for ServiceList {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0.is_empty() {

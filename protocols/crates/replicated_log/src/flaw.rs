@@ -43,13 +43,14 @@ pub enum Flaw {
     /// A leader stops waiting for a slow follower before the controller has removed that follower
     /// from the in-sync replicas.
     ///
-    /// A record is committed without a follower that the controller still counts as in sync (KIP-497).
+    /// As a result, a record can be committed even though it is missing from a follower that the controller still
+    /// considers in sync (KIP-497).
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "AlterIsr", scenario = "replicated_log/isolated_leader")]
     RemovesUnregistered,
     /// The high watermark advances before all in-sync replicas have the record.
     ///
-    /// A record is committed when one follower has it.
+    /// The leader commits a record as soon as any one follower has it.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/last_one_left")]
     OneFollowerSuffices,
@@ -61,7 +62,7 @@ pub enum Flaw {
     FetchesUnflushed,
     /// After a crash, the controller assigns the same epoch to a second leader.
     ///
-    /// The controller announces a leader before it has stored the epoch.
+    /// The controller announces a new leader before it has written the new epoch to disk.
     #[breaks(
         one_leader_per_epoch,
         acknowledged_is_kept,

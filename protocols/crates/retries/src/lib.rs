@@ -9,12 +9,12 @@
 //!
 //! # How it works
 //!
-//! The first node is the service. All others are callers, which call it on behalf of clients. A call that times out has
-//! failed. Before retrying, the caller waits for `base`, doubled with each failure, plus a random delay of up to
-//! `jitter`.
+//! The first node is the service. All other nodes are callers, which call the service on behalf of clients. A call
+//! counts as failed if it times out. The caller then waits before it retries. The wait starts at `base` and doubles
+//! after each further failure, and a random delay of up to `jitter` is added to it.
 //!
-//! Without jitter, callers that failed together keep retrying together. The service then receives all retries at once,
-//! and may fail again.
+//! Without jitter, callers whose calls failed at the same time also retry at the same time. The service then receives
+//! all of the retries at once, and may fail again.
 //!
 //! # Assumptions
 //!
@@ -22,8 +22,8 @@
 //!
 //! # Differences from the article
 //!
-//! * In the article, the whole delay is random ("full jitter"). Here jitter is added to a fixed delay, as in most
-//!   exercises.
+//! * In the article, the whole delay is random ("full jitter"). Here, the jitter is added to a fixed delay, as it is in
+//!   most programming exercises on this topic.
 //!
 //! # Read first
 //!
@@ -52,7 +52,7 @@ pub use self::wire::{Attempt, CallOutcome, Message, Request, Timer};
 
 sim_protocol_parts::engine!(RetriesSubject);
 
-/// The service: the first node. All others are callers.
+/// The ID of the node that runs the service. All other nodes are callers.
 pub const SERVICE: NodeId = NodeId(0);
 
 /// The settings of a caller.
@@ -85,12 +85,12 @@ impl Default for Config {
     }
 }
 
-/// A node: the service or a caller.
+/// A node that acts as either the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RetryNode {
     /// The service, which replies to every call that reaches it.
     Service,
-    /// Calls the service for clients.
+    /// A node that calls the service on behalf of clients.
     Caller(Caller),
 }
 

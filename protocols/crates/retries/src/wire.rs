@@ -13,7 +13,7 @@ pub enum CallOutcome {
     /// The service answered.
     #[debug("answered")]
     Answered,
-    /// No call was answered in time.
+    /// The caller gave up, because every attempt to call the service timed out.
     #[debug("gave up")]
     GaveUp,
 }
@@ -31,7 +31,7 @@ pub struct Attempt {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A caller calls the service.
+    /// A request from a caller to the service.
     Call(Attempt),
     /// The service replies to the given attempt.
     Answer(Attempt),

@@ -1,29 +1,31 @@
-//! Sagas: long-running transactions that hold no locks, and compensate their completed steps if a later one fails
-//! (Garcia-Molina and Salem 1987).
+//! Sagas (Garcia-Molina and Salem 1987). A saga is a long-running transaction that holds no locks. If one of its steps
+//! fails, it undoes (*compensates*) the steps that have already completed.
 //!
 //! # Guarantees
 //!
-//! A trip is booked at one service after another. Eventually it is booked at all of them or at none, even if nodes
-//! crash and messages are lost. Each service performs its step at most once, and steps are compensated in reverse
-//! order.
+//! In this example, a client books a trip, which requires a booking with each of several services in turn. Eventually,
+//! the trip is booked either with all of the services or with none, even if nodes crash and messages are lost. Each
+//! service performs its step at most once, and steps are compensated in reverse order.
 //!
-//! Sagas do **not** provide isolation. A trip in progress occupies its seats, so another client may find a day sold out
-//! because of a trip that is later compensated. That is the price of holding no locks.
+//! Because sagas hold no locks, they do **not** provide isolation. Seats are taken as soon as they are booked, before
+//! the whole trip is confirmed. Another client may therefore be told that a day is sold out because of a trip that is
+//! later cancelled.
 //!
 //! # How it works
 //!
-//! The coordinator calls the services in order. If one is sold out or times out, the coordinator compensates the trip:
-//! each service undoes its step, from the failed one back to the first. A service that timed out may have performed its
-//! step anyway, or may do so when a delayed request arrives. It is therefore compensated too, and services remember
-//! every cancellation, even for a booking that they have not yet received.
+//! The coordinator calls the services in order. If a service is sold out or times out, the coordinator asks each
+//! service to undo its step, starting with the service that failed and working backwards. A service that timed out must
+//! be included, because it may have performed its step anyway, or may do so when a delayed request arrives. For the
+//! same reason, a service remembers every cancellation, even if it has not yet received the booking.
 //!
 //! The coordinator logs the start of a trip, the start of compensation and the outcome, but not the individual steps.
-//! After a crash it starts again at the first service, and services that have already performed their step confirm it
-//! again. Interrupted compensation restarts at the last service.
+//! After a crash, it starts the trip again from the first service, and any service that has already performed its step
+//! simply confirms it again. If the crash happened during compensation, the coordinator starts compensating again from
+//! the last service.
 //!
-//! A *definition* is a named, ordered list of services. The coordinator logs each definition, and logs a trip's steps
-//! before starting it, so redefining a saga does not affect trips in progress. A booking without a definition visits
-//! all services.
+//! A saga *definition* is a named, ordered list of services. The coordinator logs each definition. It also logs a
+//! trip's list of steps before it starts the trip, so changing a definition does not affect trips in progress. A
+//! booking that does not name a definition uses all of the services.
 //!
 //! # Assumptions
 //!
@@ -32,9 +34,9 @@
 //!
 //! # Differences from the paper
 //!
-//! * In the paper, a saga belongs to one client of a single database, which keeps its log. Here services are separate
-//!   nodes, and each records the steps that it has performed.
-//! * There are no save points: compensation goes back to the beginning.
+//! * In the paper, a saga runs against a single database on behalf of one client, and the database keeps the saga's
+//!   log. Here, the services are separate nodes, and each service records the steps that it has performed.
+//! * There are no save points, so compensation always undoes every step of the trip.
 //!
 //! # Read first
 //!
@@ -73,8 +75,7 @@ pub use self::wire::{BookingRequest, Message, Outcome, Record, Timer};
 
 sim_protocol_parts::engine!(NamedSagaSubject);
 
-/// The coordinator: the first node. All others are services, in the order in which trips visit
-/// them.
+/// The ID of the coordinator node. All other nodes are services, and a trip is booked with them in order of node ID.
 pub const COORDINATOR: NodeId = NodeId(0);
 
 /// The settings of a node.
@@ -97,7 +98,7 @@ impl Default for Config {
     }
 }
 
-/// A node: the coordinator or a service.
+/// A node that acts as either the coordinator or a service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Saga {
     /// Executes and compensates the steps of each trip.

@@ -16,7 +16,8 @@ impl DurableProtocol for Node {
         }
     }
 
-    /// Losing a removal is safe: the next cleanup removes the file again.
+    /// Returns `true` for `Removed` records, which can safely be lost in a crash because the next cleanup removes the
+    /// file again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Removed(_))
     }

@@ -1,4 +1,5 @@
-//! The object store, which holds the data files and removes orphans.
+//! The object store, which holds the table's data files. It also removes orphans, which are files that the table does
+//! not reference.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
@@ -13,7 +14,8 @@ pub struct ObjectStore {
     pub(super) config: Config,
     pub(super) flaw: Option<Flaw>,
     pub(super) files: SortedMap<FileId, List>,
-    /// The files that the current snapshot does not reference, each with the time when this was first noticed.
+    /// The files that the current snapshot does not reference, each with the time at which the store first found it to
+    /// be unused.
     unused: SortedMap<FileId, Time>,
 }
 
@@ -53,7 +55,8 @@ impl ObjectStore {
         }
     }
 
-    /// Handles a list of the files in use. If other files appear to be orphans, loads the snapshot to confirm this.
+    /// Handles the catalogue's list of the files that are in use. If any stored files appear to be orphans, requests
+    /// the current snapshot to confirm that they are.
     fn on_used(&mut self, cx: &mut Cx, used: &Files) {
         self.mark(used, cx.now());
         if self.trusts_undated_lists() {
@@ -63,7 +66,7 @@ impl ObjectStore {
         }
     }
 
-    /// Marks the files that are not in `used` as unused, and unmarks the others.
+    /// Marks every file that is not in `used` as unused, and clears that mark from the files that are in `used`.
     fn mark(&mut self, used: &Files, now: Time) {
         if unmarks_used_files(self.flaw) {
             for file in used.values() {
@@ -71,7 +74,8 @@ impl ObjectStore {
             }
         }
         let used: SortedSet<FileId> = used.values().copied().collect();
-        // `unused` is a subset of `files` in the same order, so a single pass finds the unmarked files.
+        // The keys of `unused` are a subset of the keys of `files`, and both are sorted. A single pass over the two
+        // maps therefore finds the files that are not marked yet.
         let mut marked = self.unused.keys().peekable();
         let unmarked = self.files.keys().filter(move |file| marked.next_if_eq(file).is_none());
         for file in unmarked.filter(|file| !used.contains(file)).copied().collect_vec() {
@@ -123,14 +127,15 @@ mod tests {
         Rc::new([(Key(0), file(1))].into())
     }
 
-    /// Builds the reply to a scan that started `seconds` into the run.
+    /// Builds the catalogue's reply to a scan for orphaned files. `seconds` is the simulated time at which the scan
+    /// started.
     fn loaded(seconds: u64) -> Message {
         let snapshot = Snapshot { files: used(), ..Snapshot::default() };
         Message::Loaded(AttemptId::scan(at(seconds)), snapshot, None)
     }
 
-    /// Delivers `message`, `seconds` into the run, to a store whose second file has always been unused. Returns the
-    /// effects.
+    /// Creates a store with two files, the second of which has never been in use. Delivers `message` to the store at
+    /// the simulated time given by `seconds`, and returns the resulting effects.
     fn effects(flaw: Option<Flaw>, seconds: u64, message: Message) -> Vec<String> {
         let mut store = node(1, flaw);
         let files = [1, 2].map(|number| (file(number), List::default())).to_vec();

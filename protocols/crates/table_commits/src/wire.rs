@@ -11,7 +11,7 @@ use super::STORE;
 pub struct FileId {
     /// The query engine that wrote the file.
     pub by: NodeId,
-    /// A number that is unique within that engine.
+    /// A number that is unique among the files written by the query engine `by`.
     pub number: u64,
 }
 
@@ -36,12 +36,13 @@ pub struct AttemptId {
     pub id: RequestId,
     /// The query engine making the attempt.
     pub by: NodeId,
-    /// A number that is unique within that engine.
+    /// A number that is unique among the attempts made by the query engine `by`.
     pub number: u64,
 }
 
 impl AttemptId {
-    /// Identifies an orphan scan that starts at `now`. It uses request number 0, which no client request has.
+    /// Creates the ID for a scan for orphaned files that starts at `now`. The ID has request number 0, which is never
+    /// used by a client request.
     pub(super) const fn scan(now: Time) -> Self {
         Self { id: RequestId { client: ClientId(0), number: 0 }, by: STORE, number: now.as_nanos() }
     }
@@ -61,15 +62,16 @@ impl fmt::Debug for AttemptId {
 pub enum Message {
     /// An engine or the store asks the catalogue for the current snapshot.
     Load(AttemptId),
-    /// The current snapshot, and the attempt that has already committed this request, if any.
+    /// The reply to `Load`. It contains the current snapshot and, if the client's request has already been committed,
+    /// the ID of the attempt that committed it.
     Loaded(AttemptId, Snapshot, Option<AttemptId>),
-    /// An engine reads files.
+    /// A query engine asks the store for the contents of the given files.
     Read(AttemptId, Vec<FileId>),
     /// The contents of the requested files, with `None` for any that have been removed.
     Contents(AttemptId, Vec<Option<List>>),
-    /// An engine writes files.
+    /// A query engine asks the store to write the given files.
     Write(AttemptId, Vec<(FileId, List)>),
-    /// The files are durable.
+    /// The store confirms that the files sent in `Write` are durable.
     Written(AttemptId),
     /// Asks the catalogue to install this snapshot if its parent is still current.
     Commit(AttemptId, Snapshot),

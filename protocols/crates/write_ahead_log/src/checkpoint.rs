@@ -7,7 +7,8 @@ use super::WriteAheadLog;
 use super::format::encode_state;
 use super::log::segment;
 
-/// The file that holds the current snapshot. Renaming a file to this name commits a checkpoint.
+/// The name of the file that holds the current snapshot. A checkpoint is committed by renaming the new snapshot file to
+/// this name.
 pub(super) const SNAPSHOT: &str = "snapshot";
 
 /// The temporary file that holds a new snapshot until it is synced.
@@ -45,7 +46,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// Returns the oldest segment if it is not empty and contains no entries after `covered`.
+    /// Returns the oldest log segment if a snapshot up to entry number `covered` makes it redundant. The segment must
+    /// be non-empty and contain no later entries.
     pub(super) fn covered(&self, covered: u64) -> Option<u64> {
         let &first = self.segments.first()?;
         let next = self.segments.get(1).copied().unwrap_or_else(|| self.last() + 1);

@@ -1,4 +1,5 @@
-//! The invariants of the log, checked against writes, replies and recovered states. Each node has a log of its own.
+//! The invariants of the write-ahead log. They examine disk writes, client replies and the state recovered after a
+//! crash. Each node has its own independent log.
 
 use sim_core::files::Call;
 use sim_protocol_parts::prelude::*;
@@ -46,7 +47,8 @@ impl Invariant<WriteAheadLog> for NoLostWrites {
 #[derive(Clone, Default, Hash, Debug)]
 struct AcknowledgedWrites {
     incarnation: RestartDetector,
-    /// For each client, the numbers of its latest logged request and its latest acknowledged one.
+    /// Two request numbers for each client: the latest request that was written to the log, and the latest request that
+    /// was acknowledged.
     requests: SortedMap<ClientId, (u32, u32)>,
 }
 
@@ -87,7 +89,7 @@ impl Invariant<WriteAheadLog> for PrefixConsistentRecovery {
     }
 }
 
-/// Tracks the states that one node may validly recover.
+/// Tracks the states that a node is allowed to be in after it recovers from a crash.
 #[derive(Clone, Default, Hash, Debug)]
 struct LogDigests {
     incarnation: RestartDetector,
@@ -118,8 +120,8 @@ impl LogDigests {
                 format!("{} appended entry {lsn}, but the previous entry was missing", step.node)
             })?;
             let digest = operation.digest(before);
-            // Keep the later digests if this entry is unchanged. An entry that is rewritten after a failed sync leaves
-            // the later entries in place, and they may survive a crash.
+            // Only discard the digests of later entries if this entry has changed. When an entry is written again after
+            // a failed sync, the entries after it stay in the file and may survive a crash.
             if self.digest(lsn) != Some(digest) {
                 self.log.truncate(usize::try_from(lsn - 1).expect("the length fits in usize"));
                 self.log.push(digest);
@@ -170,8 +172,8 @@ impl Invariant<WriteAheadLog> for NoObsoleteSegments {
                 _ => files.insert(first),
             };
         }
-        // A segment ends where the next one begins. If two segments start at or before the first entry after the
-        // snapshot, the snapshot therefore covers all of the earlier one.
+        // Each segment ends where the next segment begins. So if two segments both start at or before entry
+        // `snapshot + 1`, the earlier segment is completely covered by the snapshot.
         let mut begun = files.range(..=state.snapshot + 1);
         match (begun.next(), begun.next()) {
             (Some(first), Some(_)) => Err(format!(

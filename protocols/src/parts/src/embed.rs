@@ -1,8 +1,8 @@
 //! Running one protocol inside another.
 //!
-//! The outer protocol is the *host*, and each instance of the inner one is a *guest*. A host implements [`Host`], calls
-//! a guest's handlers through [`run`], and restores a guest from the records that [`records_of`] returns. Scenarios can
-//! still refer to the following parts of a guest by name:
+//! The outer protocol is called the *host*, and each instance of the inner protocol is a *guest*. A host implements
+//! [`Host`] and calls a guest's handlers through [`run`]. After a restart, it restores each guest from the records that
+//! [`records_of`] returns. Scenarios can still refer to the following parts of a guest by name:
 //!
 //! * its invariants, through [`GuestInvariant`];
 //! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];
@@ -27,7 +27,8 @@ pub trait Host<G: Protocol>: Protocol {
     /// Wraps a guest's message.
     fn wrap_message(guest: usize, message: G::Message) -> Self::Message;
 
-    /// Returns the guest number and the inner message, or `None` for the host's own messages.
+    /// Extracts the guest's index and its original message from a wrapped message. Returns `None` if the message
+    /// belongs to the host itself.
     fn unwrap_message(message: &Self::Message) -> Option<(usize, &G::Message)>;
 
     /// Wraps a guest's timer.
@@ -43,7 +44,8 @@ pub trait Host<G: Protocol>: Protocol {
     /// [`GuestRecords::Checkpoint`].
     fn wrap_checkpoint(guest: usize, records: Vec<G::Record>) -> Effect<Self>;
 
-    /// Returns the guest number and the inner records, or `None` for the host's own records.
+    /// Extracts the guest's index and its original records from a wrapped disk record. Returns `None` if the record
+    /// belongs to the host itself.
     fn unwrap_record(record: &Self::Record) -> Option<(usize, GuestRecords<'_, G::Record>)>;
 }
 
@@ -53,16 +55,18 @@ pub trait Host<G: Protocol>: Protocol {
 pub enum GuestRecords<'a, R> {
     /// A single appended record.
     Record(&'a R),
-    /// The records that replace all earlier ones.
+    /// A checkpoint, whose records replace all of the guest's earlier records.
     Checkpoint(&'a [R]),
 }
 
 /// Calls a guest's handlers and translates their effects into effects of the host.
 ///
-/// A guest has no clients: the host reads results from its state. It must wait for its disk with `flush` or `persist`.
+/// A guest cannot reply to clients, so the host must read any results from the guest's state. To wait for a write to
+/// become durable, the guest must use `flush` or `persist`.
 ///
 /// # Panics
-/// If the guest replies to a client, or calls [`Context::sync`].
+///
+/// Panics if the guest replies to a client or calls [`Context::sync`].
 pub fn run<H: Host<G>, G: Protocol, T>(
     cx: &mut Context<H>,
     guest: usize,
@@ -71,7 +75,8 @@ pub fn run<H: Host<G>, G: Protocol, T>(
     cx.within(&mut GuestAdapter(guest, PhantomData), handlers)
 }
 
-/// Converts the effects of the embedded protocol instance with this index into effects of the host `H`.
+/// Converts the effects of an embedded protocol instance (a guest) into effects of the host `H`. The first field is the
+/// guest's index.
 struct GuestAdapter<H>(usize, PhantomData<H>);
 
 impl<H: Host<G>, G: Protocol> EffectAdapter<G> for GuestAdapter<H> {
@@ -108,8 +113,8 @@ pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>
     Effect::Checkpoint { records: records.collect() }
 }
 
-/// Extracts a guest's records from the host's disk. A torn or corrupt record could belong to any guest, so all of them
-/// see it.
+/// Extracts a guest's records from the host's disk. Torn or corrupt records are included for every guest, because there
+/// is no way to tell which guest wrote them.
 pub fn records_of<H: Host<G>, G: Protocol>(
     guest: usize,
     disk: &[RecoveredEntry<H::Record>],
@@ -148,7 +153,8 @@ pub fn cluster<C, D>(me: NodeId, hosts: &Cluster<C>, config: impl Fn(NodeId) -> 
 /// index in [`Protocol::EMBEDDED_MESSAGES`], and `own` lists the host's own message names.
 ///
 /// # Panics
-/// If there are more than 256 kinds in total.
+///
+/// Panics if the host and its guests have more than 256 kinds of messages in total.
 #[inline]
 #[must_use]
 pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: MessageKindId) -> MessageKindId {
@@ -157,10 +163,11 @@ pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: MessageKindId) 
     MessageKindId(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
 }
 
-/// Checks the guest protocol's invariant `I` on a host, under the same name and separately for each guest number.
+/// Adapts an invariant `I` of the guest protocol so that it can be checked on the host protocol. The invariant keeps
+/// its name, and a separate instance of it is used for each guest index.
 ///
-/// The invariant sees the guests' states and outgoing messages. Copying the messages is expensive, so set `MESSAGES` to
-/// `false` if `I` reads them only in steps that a crash interrupted.
+/// The invariant is given each guest's state and outgoing messages. Copying the messages is expensive, so set
+/// `MESSAGES` to `false` if `I` only needs them for steps that were interrupted by a crash.
 #[derive(Debug)]
 pub struct GuestInvariant<G: Protocol, I, const MESSAGES: bool = true> {
     invariants: Vec<I>,
@@ -174,7 +181,7 @@ impl<G: Protocol, I: Described, const MESSAGES: bool> Described for GuestInvaria
 }
 
 impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvariant<G, I, MESSAGES> {
-    /// Checks each guest on its state and a copy of the messages it sent.
+    /// Runs the invariant for each guest, passing it the guest's state and a copy of the messages that the guest sent.
     #[inline(never)]
     fn observe_fully<H: Host<G>>(&mut self, step: &Step<'_, H>) -> Result<(), String> {
         if let Some(host) = step.state {
@@ -182,7 +189,7 @@ impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvarian
             return guests
                 .try_for_each(|(guest, state)| self.observe_guest(step, guest, Some(state)));
         }
-        // If a crash interrupted the step, only its messages are known.
+        // A crash interrupted this step, so no state is available. Check only the messages that the guests sent.
         let senders = step.messages().filter_map(H::unwrap_message).map(|(guest, _)| guest);
         let senders: BTreeSet<usize> = senders.collect();
         senders.into_iter().try_for_each(|guest| self.observe_guest(step, guest, None))

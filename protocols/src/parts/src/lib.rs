@@ -1,5 +1,5 @@
-//! Parts that several protocols share: stores and their clients, sessions, transactions, and
-//! checks.
+//! Building blocks that are shared by several protocols, including stores, clients, sessions, transactions and
+//! checkers.
 
 pub mod client;
 pub mod copies;

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::hash::Hash;
 
-/// A deterministic state machine: applying the same commands in the same order gives the same state and outputs on
-/// every replica. It is unaware of clients and replication.
+/// A deterministic state machine. Applying the same commands in the same order must produce the same state and outputs
+/// on every replica. An implementation does not need to handle clients or replication.
 ///
 /// Snapshots are taken by cloning.
 pub trait Machine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
@@ -13,9 +13,10 @@ pub trait Machine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
     /// The result of a command.
     type Output: Clone + Eq + Hash + fmt::Debug;
 
-    /// Applies a command. This must work in any state, and report an invalid command through its output.
+    /// Applies a command and returns its output. This method must accept any command in any state. If the command is
+    /// invalid, it must report that in the output.
     fn apply(&mut self, command: &Self::Command) -> Self::Output;
 
-    /// The output of a read-only command; `None` for a command that may change the state.
+    /// Evaluates a read-only command and returns its output. Returns `None` if the command may change the state.
     fn read(&self, command: &Self::Command) -> Option<Self::Output>;
 }

@@ -5,8 +5,9 @@ pub use std::fmt;
 pub use std::hash::{Hash, Hasher};
 pub use std::rc::Rc;
 
-// `CustomDebug` derives `Debug` with the format in `#[debug("…")]`. Traces use it to print messages and records, and to
-// print requests and replies in script syntax. The generated code needs `derive_more` in scope.
+// `CustomDebug` derives `Debug` using the format string in a `#[debug("…")]` attribute. This controls how messages and
+// records appear in traces, and lets requests and replies be printed in the syntax of scenario scripts. `derive_more`
+// is re-exported too, because the generated code refers to it.
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;

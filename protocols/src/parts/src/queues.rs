@@ -1,4 +1,4 @@
-//! Support for checking that waiting requests are served first come, first served.
+//! Support for checking that waiting requests are served in the order in which they arrived.
 
 use crate::prelude::*;
 
@@ -20,7 +20,8 @@ impl<K: Copy + Ord, W: Copy + Ord> ArrivalOrderTracker<K, W> {
         self.waiting.iter().copied()
     }
 
-    /// Returns a request for `key` that arrived before `served` and is `still` waiting, if there is one.
+    /// Checks whether `served` jumped the queue. Returns a request for `key` that arrived before `served` and is in
+    /// `still`, the set of requests that are still waiting. Returns `None` if there is no such request.
     pub fn passed_over(&self, key: K, served: W, still: &BTreeSet<(K, W)>) -> Option<W> {
         let place = self.waiting.iter().position(|request| *request == (key, served));
         let earlier = &self.waiting[..place.unwrap_or(self.waiting.len())];
@@ -29,8 +30,8 @@ impl<K: Copy + Ord, W: Copy + Ord> ArrivalOrderTracker<K, W> {
         others.find(|waits| still.contains(waits)).map(|(_, other)| *other)
     }
 
-    /// Replaces the set of waiting requests. Known requests keep their positions, and new ones are appended in the
-    /// given order.
+    /// Replaces the set of waiting requests with `now`. Requests that were already waiting keep their order, and new
+    /// requests are appended in the order given.
     pub fn update(&mut self, now: impl IntoIterator<Item = (K, W)>) {
         let now: Vec<(K, W)> = now.into_iter().collect();
         if now == self.waiting {

@@ -5,8 +5,9 @@ mod random;
 
 use super::*;
 
-/// Checks sequential operations, written as `PROCESS FUNCTION ARGUMENT > RESULT`. The result `!` is a failure, and `?`
-/// is an unknown outcome.
+/// Builds a history of sequential operations and checks it. Each operation is written as
+/// `PROCESS FUNCTION ARGUMENT > RESULT`. A result of `!` means that the operation failed, and `?` means that its
+/// outcome is unknown.
 fn checked(operations: &str, model: Option<Model>) -> Verdict {
     checked_against(operations, model, None)
 }
@@ -50,7 +51,7 @@ fn each_model_accepts_and_rejects_the_right_histories() {
         (false, "0 write 1, 1 write 2 > !, 0 read nil > 2"),
         (true, "0 read nil > 7, 0 write 1, 0 read nil > 1"),
         (false, "0 read nil > 7, 0 read nil > 8, 0 write 1"),
-        // Values are `jepsen.independent` tuples.
+        // In these histories, each value is a `[key value]` tuple, as used by `jepsen.independent`.
         (true, "0 write [:x 1], 0 write [:y 2], 1 read [:x nil] > [:x 1]"),
         (false, "0 write [:x 1], 0 write [:y 2], 1 read [:x nil] > [:x 2]"),
         (true, "0 add 1, 0 add 2, 1 read nil > #{1 2}"),
@@ -83,7 +84,7 @@ fn a_violation_is_shown_by_the_operations_that_prove_it() {
     assert_eq!(found.because, ["`read #{1}` (line 8) is missing 2, which line 3 had added"]);
 }
 
-/// Checks only the lines that an explanation cites.
+/// Checks the history in `text` again, keeping only the lines that the explanation `found` refers to.
 fn alone(text: &str, found: &Explanation) -> Verdict {
     let is_shown = |number: u64| {
         found.operations.iter().any(|it| it.line == number || it.returned == Some(number))
@@ -217,7 +218,7 @@ fn all_anomalies_are_listed_on_request() {
     let names: Vec<&str> = all.iter().map(|found| &*found.anomaly).collect();
     let skew = "write skew (G2-item)";
     assert_eq!(names, ["non-repeatable read", "garbage read", skew, skew]);
-    // A violation on one register does not hide those on others.
+    // A violation on one register must not prevent violations on other registers from being reported.
     let text: String = (0..3)
         .map(|key| {
             let [wrote, found] = [format!("[{key} 1]"), format!("[{key} {}]", 1 + key % 2 * 8)];
@@ -253,7 +254,8 @@ fn registers_support_weaker_consistency_models() {
         (back, Sequential, false),
         (back, Causal, false),
         (back, MonotonicWrites, false),
-        // Monotonic reads allows this history, because the second write may have taken effect before the first.
+        // This history satisfies the monotonic reads guarantee, because the second write may have taken effect before
+        // the first.
         (back, MonotonicReads, true),
         (forgotten, ReadYourWrites, true),
         (forgotten, Sequential, false),

@@ -1,4 +1,4 @@
-//! A verdict on a history, and the operations that prove it.
+//! Checks a history and reports a verdict. For a violation, the verdict includes the operations that demonstrate it.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 
@@ -93,7 +93,7 @@ impl Consistency {
         all.filter(|one| one.is_about(model)).map(|one| one.name()).collect()
     }
 
-    /// Returns the commonly used weaker models, strongest first.
+    /// Returns the commonly used consistency models that are weaker than `self`, strongest first.
     #[must_use]
     pub const fn weaker(self) -> &'static [Self] {
         match self {
@@ -166,8 +166,8 @@ pub struct CheckRequest {
     pub consistency: Consistency,
     /// The initial value of every register, in EDN. By default it is inferred from the history.
     pub initial: Option<String>,
-    /// The search limit: a number of search states for linearizability, or of steps (a few nanoseconds each) for
-    /// transactions.
+    /// The maximum amount of work that the search may do. The linearizability checker counts search states. The
+    /// transaction checker counts steps, which take a few nanoseconds each.
     pub budget: u64,
 }
 
@@ -176,12 +176,13 @@ impl CheckRequest {
     ///
     /// # Errors
     ///
-    /// If the operations do not belong to any known model.
+    /// Returns an error if the operations do not match any known model.
     pub fn about(history: &RecordedHistory) -> Result<Self, HistoryError> {
         Ok(Self::of(history, Model::of(history)?))
     }
 
-    /// Selects the strongest consistency model for `model` that the history has enough information to check.
+    /// Creates a request to check `history` against `model`. It uses the strongest consistency model that can be
+    /// checked with the information in the history.
     #[must_use]
     pub const fn of(history: &RecordedHistory, model: Model) -> Self {
         let consistency = match Consistency::strongest(model) {
@@ -209,7 +210,7 @@ pub enum Verdict {
     Holds,
     /// The history violates the guarantee.
     Violated(Explanation),
-    /// The search reached its budget, or was cancelled, before it could decide.
+    /// No verdict was reached, because the search used up its budget or was cancelled.
     Exhausted,
     /// The history does not contain enough information to decide, for the given reason.
     Unknown(String),
@@ -226,7 +227,7 @@ pub struct Explanation {
     pub operations: Vec<FormattedOperation>,
     /// The reasoning that shows why the operations are a violation, with one sentence per step.
     pub because: Vec<String>,
-    /// The index of the operation that cannot be ordered with the others.
+    /// The index into `operations` of the operation that does not fit into any valid order.
     pub stuck: Option<usize>,
     /// The dependency cycle, if there is one. `because` describes its edges in the same order.
     pub cycle: Vec<DependencyEdge>,
@@ -248,12 +249,12 @@ pub struct DependencyEdge {
 pub struct FormattedOperation {
     /// The name of the calling process.
     pub process: String,
-    /// The line of the invocation.
+    /// The line of the history file on which the operation was invoked.
     pub line: u64,
     /// The line number of the completion, if the file records it separately from the invocation.
     pub returned: Option<u64>,
-    /// The positions of the invocation and the return in the order of all events. Only a successful operation has an
-    /// end.
+    /// The positions of the operation's invocation and return in the sequence of all events. The return position is
+    /// `None` unless the operation succeeded.
     pub open: (u64, Option<u64>),
     /// The function and its result, such as `read 3`.
     pub words: String,
@@ -265,7 +266,8 @@ impl RecordedHistory {
     ///
     /// # Errors
     ///
-    /// If the operations do not belong to the model, or the consistency model does not apply to it.
+    /// Returns an error if the history contains operations that the data type does not support, or if the consistency
+    /// model does not apply to that data type.
     pub fn judge(&mut self, request: &CheckRequest) -> Result<Verdict, HistoryError> {
         self.judge_while(request, &|| true)
     }
@@ -275,7 +277,8 @@ impl RecordedHistory {
     ///
     /// # Errors
     ///
-    /// If the operations do not belong to the model, or the consistency model does not apply to it.
+    /// Returns an error if the history contains operations that the data type does not support, or if the consistency
+    /// model does not apply to that data type.
     pub fn judge_while(
         &mut self,
         request: &CheckRequest,
@@ -296,8 +299,8 @@ impl RecordedHistory {
         }
     }
 
-    /// Checks that the consistency model is defined for the data type, and that the history has any timing that it
-    /// needs.
+    /// Checks that the consistency model is defined for the data type. If the consistency model depends on real-time
+    /// order, also checks that the history includes timing information.
     pub(crate) fn supports(
         &self,
         model: Model,
@@ -326,7 +329,7 @@ impl RecordedHistory {
     ///
     /// # Errors
     ///
-    /// If the operations do not belong to the model.
+    /// Returns an error if the history contains operations that the model does not support.
     pub fn notes(&self, request: &CheckRequest) -> Result<Vec<Explanation>, HistoryError> {
         let found = request
             .model
@@ -367,7 +370,8 @@ impl RecordedHistory {
     ///
     /// # Errors
     ///
-    /// If the operations do not belong to the model, or the consistency model does not apply to it.
+    /// Returns an error if the history contains operations that the data type does not support, or if the consistency
+    /// model does not apply to that data type.
     pub fn anomalies(
         &mut self,
         request: &CheckRequest,
@@ -398,7 +402,8 @@ impl RecordedHistory {
         Ok(if all.is_empty() { vec![first] } else { all })
     }
 
-    /// If the history is too empty for a pass to mean anything, returns the reason.
+    /// Checks whether the history contains enough operations for a passing verdict to be meaningful. If it does not,
+    /// returns a description of what is missing.
     fn untested(&self, model: Model) -> Option<&'static str> {
         let answered = || self.calls.iter().filter(|call| call.is_ok());
         let is_read = |call: &Call| match call.body {
@@ -432,14 +437,15 @@ impl RecordedHistory {
         format!("{} {number}", self.counted_by())
     }
 
-    /// Returns how locations in the file are given: by `line`, or by `index` if the whole history is on one line.
+    /// Returns the word used to refer to positions in the history file. This is normally `line`, but is `index` if the
+    /// whole history is on one line.
     #[must_use]
     pub const fn counted_by(&self) -> &'static str {
         if self.has_lines { "line" } else { "index" }
     }
 
-    /// Formats an operation, as in `write 3` or `cas [1 2] (failed)`. A long list is shortened to the elements that
-    /// `others` wrote.
+    /// Formats an operation, such as `write 3` or `cas [1 2] (failed)`. If a value is a long list, it is abbreviated to
+    /// the elements written by the calls whose indexes are in `others`.
     pub(crate) fn describe(&self, call: &Call, others: &[usize]) -> String {
         let show = |value| {
             self.symbols.abridged(value, &|element| {

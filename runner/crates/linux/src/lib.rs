@@ -3,15 +3,15 @@
 //! A [`Guest`] is a simulated machine whose processes run natively under `ptrace`. Three rules ensure that its
 //! behaviour depends only on its files and the seed:
 //!
-//! 1. **Every system call is intercepted** (`PTRACE_SYSEMU`) and emulated here, so an unknown call cannot reach the
-//!    host. Such a call terminates the guest with [`Termination::Unsupported`]. The real kernel is only used to fork
-//!    processes, and to map memory at addresses that we choose.
-//! 2. **Only one real thread runs at a time.** The guest's threads are sets of registers, and the seed
-//!    decides at each system call which of them continues.
-//! 3. **Instructions that reveal the host are trapped**: `rdtsc` and, where the processor allows it,
-//!    `cpuid`. The vDSO is replaced by our own.
+//! 1. **Every system call is intercepted** (`PTRACE_SYSEMU`) and emulated by this crate. An unsupported call never
+//!    reaches the host, and instead terminates the guest with [`Termination::Unsupported`]. The real kernel is only
+//!    used to fork processes, and to map memory at addresses that the simulator chooses.
+//! 2. **Only one real thread runs at a time.** Each guest thread is represented by a saved set of registers. At every
+//!    system call, a seeded random choice determines which thread runs next.
+//! 3. **Instructions whose results depend on the host are trapped.** These are `rdtsc` and, if the processor supports
+//!    trapping it, `cpuid`. The host's vDSO is replaced with a simulated version.
 //!
-//! This is not a security boundary.
+//! This isolation is not a security boundary.
 //!
 //! | module | job |
 //! |---|---|

@@ -32,8 +32,9 @@ pub struct Config {
     pub topology: Option<Topology>,
 }
 
-/// The config as written in a scenario. Adding fields to the public [`Config`] would break backward compatibility, so
-/// the newer settings are stored in its [`Program`] instead.
+/// The config in the form in which it is written in a scenario. It has more fields than the public [`Config`], which
+/// cannot gain fields without breaking backward compatibility. During conversion, the extra settings are stored inside
+/// the config's [`Program`].
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default, rename = "Config", expecting = "struct Config")]
 struct RawConfig {
@@ -87,15 +88,16 @@ pub(crate) struct ProgramOptions {
 }
 
 impl ProgramOptions {
-    /// Returns the environment as `NAME=value` strings. `SIM=1` is added so that a program can tell that it may send
-    /// messages to the special node `sim`, which does not exist under Maelstrom.
+    /// Returns the environment variables as `NAME=value` strings. `SIM=1` is added so that a program can detect that it
+    /// is running in this simulator. It can then send messages to the special node `sim`, which does not exist under
+    /// Maelstrom.
     pub(crate) fn environment(&self) -> impl Iterator<Item = String> {
         let own = self.env.iter().map(|(name, value)| format!("{name}={value}"));
         (!self.env.contains_key("SIM")).then(|| "SIM=1".into()).into_iter().chain(own)
     }
 }
 
-/// What syncing a file makes durable.
+/// Specifies which data becomes durable when a program syncs a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum FsyncSemantics {

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use sim_core::subject::Flaws;
 
-/// A flaw: `config: { flaw: counts_in_memory }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: counts_in_memory }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]

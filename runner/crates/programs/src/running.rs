@@ -1,4 +1,4 @@
-//! A node's interface to a running WASI or Linux program.
+//! The interface through which a simulated node controls a running WASI or Linux program.
 
 use std::fmt;
 
@@ -19,16 +19,17 @@ pub(crate) trait RunningProgram: fmt::Debug {
     /// Tells the program whether the disk sync that it requested with [`Effect::Barrier`] succeeded.
     fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool);
 
-    /// Runs the program until it blocks, or returns how it terminated. Must not be called after termination.
+    /// Runs the program until it blocks or terminates. Returns `None` if it blocked, and otherwise how it terminated.
+    /// This method must not be called again after the program has terminated.
     fn run(&mut self) -> Option<Termination>;
 
-    /// Returns the program's effects since the last call.
+    /// Removes and returns the effects that the program has produced since this method was last called.
     fn take_effects(&mut self) -> Vec<Effect>;
 
     /// Returns the time at which the program resumes if it gets no input.
     fn deadline(&self) -> Option<Time>;
 
-    /// Returns the log excerpt to quote in a failure.
+    /// Returns an excerpt of the program's log to include in a failure message.
     fn log(&mut self) -> LogExcerpt;
 }
 
@@ -37,7 +38,7 @@ pub(crate) trait RunningProgram: fmt::Debug {
 pub(crate) enum Termination {
     Exited(u32),
     Failed(String),
-    /// The simulation cannot continue, which says nothing about whether the program is correct.
+    /// The program did something that the simulator does not support. This does not mean that the program has a bug.
     #[cfg_attr(
         not(all(target_os = "linux", target_arch = "x86_64")),
         expect(dead_code, reason = "only Linux programs end in this way")

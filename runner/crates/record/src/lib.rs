@@ -1,7 +1,7 @@
-//! Runs and records individual seeds, and aggregates the results of many runs.
+//! Runs a scenario with individual seeds, records what happens in each run, and aggregates the results of many runs.
 //!
-//! Each `…Recorder` observes a run and captures one aspect of it as plain data, independent of both the protocol's
-//! types and the presentation.
+//! Each type whose name ends in `Recorder` observes a run and captures one aspect of it as plain data. That data does
+//! not depend on the protocol's types or on how it will be displayed.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 

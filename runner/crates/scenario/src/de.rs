@@ -1,7 +1,8 @@
 //! A serde deserializer for YAML trees that tracks source positions.
 //!
-//! Most deserializers stop at the first error. This one records any error inside a [`Spanned`] and continues with the
-//! next value. It also records and skips unknown keys, so a single pass finds every error in a file.
+//! Unlike most deserializers, this deserializer does not stop at the first error. If an error occurs inside a
+//! [`Spanned`] value, it records the error and continues with the next value. It also records and skips unknown keys,
+//! so a single pass finds every error in a file.
 
 mod read_error;
 mod wrappers;
@@ -31,7 +32,8 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
     read_as(node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
 }
 
-/// Deserializes the value of `key` with a type-erased function, for types that only the protocol knows.
+/// Deserializes the value of `key` by calling a type-erased function. This is used for protocol-specific types, which
+/// are not known to this crate.
 pub(super) fn read_part<T>(
     node: &Node,
     key: &str,
@@ -60,8 +62,8 @@ fn read_as<'de, T>(
 /// The errors found so far.
 struct ErrorSink {
     problems: RefCell<Vec<ScenarioDiagnostic>>,
-    /// The most recent error with a position. `erased_serde` reduces errors to strings, so this is used to recover the
-    /// position.
+    /// The most recent error that had a source position. An error that passes through `erased_serde` is reduced to a
+    /// string, so this copy is kept in order to restore its position afterwards.
     last: Cell<Option<Box<ScenarioDiagnostic>>>,
 }
 
@@ -71,12 +73,12 @@ struct NodeDeserializer<'de, 's> {
     node: &'de Node,
     owner: ParentMap<'de>,
     sink: &'s ErrorSink,
-    /// Whether an unquoted comma cut the value short, as in `{ crash: A,B }`. If so, an error has already been
-    /// recorded.
+    /// Whether YAML ended this value early at an unquoted comma, as in `{ crash: A,B }`. If so, an error has already
+    /// been recorded.
     is_cut: bool,
 }
 
-/// The map that contains the keys being read, as named in error messages.
+/// Describes the map whose keys are being read, so that error messages can refer to it.
 #[derive(Clone, Copy)]
 enum ParentMap<'de> {
     Scenario,
@@ -95,7 +97,7 @@ impl fmt::Display for ParentMap<'_> {
 }
 
 impl<'de> NodeDeserializer<'de, '_> {
-    /// Attaches this node's position to an error, unless it already has a more precise one.
+    /// Attaches this node's source position to `error`, unless the error already has a more precise position.
     fn located(self, mut error: ReadError) -> ReadError {
         if error.0.span.is_none() {
             match self.sink.last.take().filter(|last| last.text() == error.0.text()) {
@@ -144,8 +146,8 @@ impl<'de> NodeDeserializer<'de, '_> {
         visitor.visit_seq(items).map_err(|error| self.located(error))
     }
 
-    // `items` and `entries` are factored out to reduce code size, because `list` and `map` are instantiated for every
-    // schema type.
+    // `items` and `entries` hold the non-generic parts of `list` and `map`. This reduces code size, because `list` and
+    // `map` are instantiated for every type in the schema.
     fn items(self, wanted: &dyn Expected) -> Result<&'de [Node], ReadError> {
         match &self.node.value {
             Value::List(items) => Ok(items),
@@ -377,7 +379,7 @@ impl<'de, 's> FieldAccess<'de, 's> {
     }
 
     /// Detects an unquoted value that contains a comma, as in `{ crash: A,B }`. YAML parses the text after the comma as
-    /// further keys, so this reports an error and skips them.
+    /// additional keys. If that has happened, this method records an error, skips those keys and returns `true`.
     fn is_cut_by_a_comma(&mut self, key: &str, value: &Node) -> bool {
         let Value::Scalar { text, quoted: false } = &value.value else { return false };
         if matches!(self.parent.owner, ParentMap::Scenario) {
@@ -387,13 +389,15 @@ impl<'de, 's> FieldAccess<'de, 's> {
         let begins_with_digit = text.starts_with(|c: char| c.is_ascii_digit());
         let goes_on = |part: &str| match self.known {
             Some(known) => !known.contains(&part),
-            // This map accepts any key. A name that follows a number is more likely a key without a value than part of
-            // that number.
+            // This map accepts any key, so guess whether the text after the comma continues the value. If the value is
+            // a number, only more digits can continue it. Any other text is more likely to be a key whose value is
+            // missing.
             None => !begins_with_digit || is_digits(part),
         };
         let (mut whole, mut end) = (text.clone(), value.span.end);
         while let [(next, nothing), ..] = self.entries.as_slice() {
-            // Only join parts that are separated by just a comma and an optional space. A longer gap means a new line.
+            // Only join two parts if nothing but a comma and an optional space separates them. A longer gap is taken to
+            // mean that the next part is on a new line.
             let gap = match next.span.start.checked_sub(end) {
                 Some(1) => ",",
                 Some(2) => ", ",
@@ -517,7 +521,7 @@ impl<'de> SeqAccess<'de> for SpannedAccess<'de, '_> {
     }
 }
 
-/// The accepted spellings of true and false, which are case-insensitive.
+/// The accepted spellings of boolean values. They are matched case-insensitively.
 const TRUE: [&str; 3] = ["true", "yes", "on"];
 const FALSE: [&str; 3] = ["false", "no", "off"];
 

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::de::{Deserialize, Deserializer, Error};
 
-/// A range of seeds, never empty.
+/// A non-empty range of seeds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SeedRange(pub Range<u64>);
 
@@ -39,7 +39,8 @@ pub fn number(text: &str) -> Result<u64, ParseNumberError> {
     }
 }
 
-/// Parses a count or range of seeds. Error messages end with a semicolon and a suggested fix.
+/// Parses either a number of seeds or a range of seeds. An error message consists of a description of the problem and a
+/// suggested fix, separated by a semicolon.
 pub fn parse(text: &str) -> Result<SeedSpec, String> {
     let number = |text: &str| {
         number(text).map_err(|wrong| match wrong {

@@ -18,7 +18,8 @@ use sim_text::{paths, suggest};
 pub struct Source {
     /// The path of the scenario file.
     pub path: PathBuf,
-    /// The path relative to the enclosing `scenarios` folder, without the extension: `raft/swarm`.
+    /// The scenario's name, such as `raft/swarm`. This is its path relative to the enclosing `scenarios` folder,
+    /// without the extension.
     pub name: String,
     /// The contents of the file, with the overrides applied.
     pub text: String,
@@ -34,8 +35,9 @@ impl Source {
         Self { name: name(&path), path, text: text.into(), overrides: Vec::new() }
     }
 
-    /// Reads a scenario file. If the path does not exist, looks in the `scenarios` folder (`mine` finds
-    /// `scenarios/mine.yaml`), and then among the built-in scenarios (`raft/swarm` or `scenarios/raft/swarm.yaml`).
+    /// Reads a scenario file. If `path` does not exist, it is looked up in the `scenarios` folder, so that `mine`
+    /// resolves to `scenarios/mine.yaml`. Failing that, it is treated as the name of a built-in scenario, which can be
+    /// written as either `raft/swarm` or `scenarios/raft/swarm.yaml`.
     ///
     /// # Errors
     /// Fails if the file cannot be read. The error suggests a fix.
@@ -63,7 +65,8 @@ impl Source {
         Self::from_bytes(path, bytes)
     }
 
-    /// Names the scenario by its path relative to `folder`, unless it is inside a `scenarios` folder.
+    /// Sets the scenario's name to its path relative to `folder`. A scenario that is inside a `scenarios` folder keeps
+    /// its existing name.
     #[doc(hidden)]
     pub fn named_below(self, folder: &Path) -> Self {
         let is_named = paths::absolute(&self.path).iter().any(|part| part == "scenarios");
@@ -119,7 +122,7 @@ impl Source {
         });
         match overrides::apply(&self.text, "clients.queue=true") {
             Ok(text) if has_load => Self { text, ..self },
-            // Any errors are reported later, when the scenario is compiled.
+            // Leave the source unchanged. If it has errors, they are reported later, when the scenario is compiled.
             _ => self,
         }
     }
@@ -127,12 +130,13 @@ impl Source {
     /// Renames an operation in `clients.mix` and in the script, if the scenario uses `protocol`.
     #[doc(hidden)]
     pub fn with_operation_renamed(self, protocol: &str, from: &str, to: &str) -> Self {
-        // Any errors are reported later, when the scenario is compiled.
+        // Ignore parse errors here. They are reported later, when the scenario is compiled.
         let Some(tree) = self.tree_for(protocol) else { return self };
         let mix = follow(&tree, &["clients", "mix"]).into_iter().flat_map(Node::entries);
         let script = tree.get("script").into_iter().flat_map(Node::items);
         let operations = mix.map(|(name, _)| name).chain(script.filter_map(|line| line.get("do")));
-        // Deduplicate the positions, because an alias has the same position as its anchor.
+        // Collect the positions into a set to remove duplicates. A YAML alias has the same source position as the
+        // anchor that it refers to.
         let starts: BTreeSet<usize> = operations
             .filter(|node| {
                 node.text().and_then(|text| text.split_whitespace().next()) == Some(from)
@@ -168,7 +172,8 @@ impl Source {
         (tree.get("protocol")?.text()? == protocol).then_some(tree)
     }
 
-    /// Deserializes another kind of YAML file with scenario-style errors. `what` names the file in those errors.
+    /// Deserializes a YAML file that is not a scenario, reporting errors in the same style as for scenarios. `what` is
+    /// how the error messages refer to the file.
     #[doc(hidden)]
     pub fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
         let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
@@ -232,7 +237,8 @@ fn bytes(path: &Path, built_in: BuiltInScenarios) -> Result<Vec<u8>, ScenarioDia
             Err(ScenarioDiagnostic::new("this file is too large").help(help))
         }
         Ok(_) => Ok(bytes),
-        // A browser has no file system and reports `Unsupported`, so treat that as a missing file too.
+        // When this code runs in a browser, there is no file system and opening a file fails with `Unsupported`. Treat
+        // that as a missing file too.
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Unsupported) => {
             Err(missing(path, built_in))
         }
@@ -247,8 +253,8 @@ fn bytes(path: &Path, built_in: BuiltInScenarios) -> Result<Vec<u8>, ScenarioDia
     }
 }
 
-/// Whether the path is a named pipe. The pipe that a shell creates for `<(…)` does not count: it has no file system
-/// entry and always has a writer, so it is safe to read.
+/// Returns whether `path` is a named pipe. Returns `false` for the pipe that a shell creates for `<(…)`, which has no
+/// file system entry. Such a pipe always has a writer, so it is safe to read.
 #[cfg(unix)]
 fn is_named_pipe(path: &Path) -> bool {
     use std::os::unix::fs::FileTypeExt as _;
@@ -273,7 +279,8 @@ fn decode(bytes: Vec<u8>) -> Result<String, ScenarioDiagnostic> {
         })?,
     };
     let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
-    // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as whitespace.
+    // Replace non-breaking spaces with ordinary spaces. They can appear in text copied from a web page, and YAML does
+    // not treat them as whitespace.
     let text = with_plain_lines(text.replace('\u{a0}', " "));
     if text.trim().is_empty() {
         return Err(ScenarioDiagnostic::new("this file is empty")
@@ -360,7 +367,8 @@ fn stem(name: &str) -> String {
     name.trim_end_matches(".yaml").trim_end_matches(".yml").to_owned()
 }
 
-/// Suggests the built-in scenario closest to a misspelt name, or lists those in the same folder.
+/// Builds a hint for a misspelt scenario name. The hint either suggests the built-in scenario with the most similar
+/// name, or lists the built-in scenarios in the folder that the user named.
 fn built_in_beside(typed: &str, built_in: BuiltInScenarios) -> Option<String> {
     let folder = |name: &str| name.rsplit_once('/').map(|(folder, _)| folder.to_owned());
     let wanted = folder(typed);
@@ -377,7 +385,8 @@ fn built_in_beside(typed: &str, built_in: BuiltInScenarios) -> Option<String> {
             "did you mean `{meant}`? `sim list {meant}` shows its built-in scenarios"
         ));
     }
-    // Try the same name in other folders: suggest `partition` for `raft/partition`, and `dynamo/cap` for `cap`.
+    // Look for a scenario with the same name in a different folder. For example, suggest `partition` if the user typed
+    // `raft/partition`, or `dynamo/cap` if they typed `cap`.
     let last = |name: &str| name.rsplit('/').next().map(str::to_owned);
     let same = names().filter(|name| last(name) == last(typed));
     if let Some(meant) = same.min_by_key(|name| name.matches('/').count()) {
@@ -409,7 +418,7 @@ pub fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The sorted names of the folder entries that match `wanted`.
+/// Returns the sorted names of the entries in `folder` for which `wanted` returns `true`.
 fn entries(folder: &Path, wanted: impl Fn(&Path) -> bool) -> Vec<String> {
     let Ok(entries) = std::fs::read_dir(folder) else { return Vec::new() };
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| wanted(path));

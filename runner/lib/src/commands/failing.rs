@@ -37,7 +37,7 @@ pub(super) struct FailingRun {
     pub(super) flaw: Option<&'static Flaw>,
 }
 
-/// Reproduces a seed or saved failure. Returns `None` if it does not fail.
+/// Reproduces the run identified by a seed or a saved failure. Returns `None` if the run does not fail.
 pub(super) fn find_run(
     catalogue: &Catalogue,
     scenario: &args::ScenarioArgs,
@@ -60,14 +60,14 @@ pub(super) fn find_run(
         let text = prepared.as_scenario(&changed.text, seed, None);
         return FailingRun::of(catalogue, changed, seed, text);
     }
-    // Look for the `swarm` section in the original scenario. The standalone scenario lists its faults explicitly, so it
-    // does not show whether they were random.
+    // Check the original scenario for a `swarm` section. The standalone scenario that was saved for this run lists its
+    // faults explicitly, so it does not show whether they were generated at random.
     let has_drawn_faults = kept.source.has_swarm();
     Ok(reproduce_saved(catalogue, &kept)?.map(|run| FailingRun { has_drawn_faults, ..run }))
 }
 
-/// Reproduces a saved failure from its seed, falling back to the recorded decisions if it no longer fails in the same
-/// way.
+/// Reproduces a saved failure by running its seed again. If that no longer produces the same failure, replays the
+/// recorded decisions instead.
 fn reproduce_saved(
     catalogue: &Catalogue,
     kept: &SavedFailure,
@@ -86,7 +86,7 @@ fn reproduce_saved(
     Ok(FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_same_failure))
 }
 
-/// Reports that a run does not fail; returns the exit code.
+/// Tells the user that the run did not fail, and returns the exit code for the command.
 pub(super) fn report_none(
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
@@ -114,10 +114,12 @@ pub(super) fn report_none(
 }
 
 impl FailingRun {
-    /// The correct implementation to compare against, as selected on the command line.
+    /// Returns the correct implementation (the control) that this run should be compared against, as selected on the
+    /// command line.
     ///
     /// # Errors
-    /// Fails if the scenario is invalid with the control that the user named.
+    ///
+    /// Returns an error if switching to the implementation that the user selected makes the scenario invalid.
     pub(super) fn control(
         &self,
         catalogue: &Catalogue,
@@ -168,7 +170,7 @@ impl FailingRun {
         }
     }
 
-    /// Runs a seed of the scenario in `text`. Returns `None` if it does not fail.
+    /// Runs the scenario in `text` with the given seed. Returns `None` if the run does not fail.
     pub(super) fn of(
         catalogue: &Catalogue,
         source: Source,

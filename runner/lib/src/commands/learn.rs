@@ -1,8 +1,9 @@
-//! `sim learn`: programming exercises whose solutions are tested by scenarios.
+//! Implements `sim learn`, which offers programming exercises and tests the learner's solutions by running scenarios.
 //!
-//! The `course` module loads the exercises. A solution is a single file, which `builder` compiles together with its
-//! language's support library, and which `grader` tests. The modules `lesson`, `progress` and `hints` implement the
-//! learner's workflow. For teachers, `marks` grades solutions and `verify` tests the exercises themselves.
+//! The `course` module loads the exercises. A solution is a single source file. The `builder` module compiles it
+//! together with the support library for its language, and the `grader` module tests the result. The modules `lesson`,
+//! `progress` and `hints` implement the learner's workflow. For teachers, `marks` grades solutions and `verify` tests
+//! the exercises themselves.
 
 mod builder;
 mod course;
@@ -74,7 +75,7 @@ pub(crate) struct LearnArgs {
     #[arg(long, value_name = "DURATION", value_parser = args::duration)]
     budget: Option<Duration>,
 
-    /// Test this built solution, and print the result. --mark runs this for each folder
+    /// Test an already compiled solution and print the result. Used by --mark for each folder
     #[arg(long, hide = true, value_name = "FILE", requires = "exercise")]
     program: Option<PathBuf>,
 
@@ -129,7 +130,8 @@ pub(super) fn learn(
     if !args.marked.is_empty() {
         return marks::mark(&course, named, &grader, args, color);
     }
-    // The working directory may be an exercise folder or the parent of those folders.
+    // The command may be run either inside an exercise's folder, or in the directory that contains the exercise
+    // folders.
     let within = LearnerProgress::read(Path::new("."))?.map(|progress| progress.exercise);
     let folder = |name: &str| match &within {
         Some(here) if here == name => PathBuf::new(),
@@ -191,7 +193,7 @@ impl LearnArgs {
         })
     }
 
-    /// The command that starts or resumes an exercise in this course.
+    /// Returns the command line that a learner can run to start or resume `exercise`.
     fn command(&self, exercise: &str) -> String {
         let line = SimCommandLine::of_this_process().learn(exercise, self.course.as_deref());
         if self.python == Some(PythonRuntime::Wasi) { line + " --python wasi" } else { line }

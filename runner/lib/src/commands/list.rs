@@ -1,4 +1,5 @@
-//! `sim list`: protocols, scenarios and the names that a scenario can use.
+//! Implements `sim list`, which lists the available protocols and scenarios, and the names that can be used in a
+//! scenario file.
 
 mod overview;
 
@@ -56,7 +57,7 @@ impl ListFormatter<'_> {
         self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
     }
 
-    /// Rejects a filter that matches no protocol or scenario folder.
+    /// Returns an error if the name that the user asked to filter by is neither a protocol nor a scenario folder.
     fn check_name(&self) -> anyhow::Result<()> {
         let Some(of) = self.of else { return Ok(()) };
         if self.entries().next().is_some() || self.scenarios().iter().any(|files| !files.is_empty())
@@ -96,7 +97,7 @@ impl ListFormatter<'_> {
                 Some(_) => wrapped(about, rest),
                 None => wrapped(&first_sentence(about), rest),
             };
-            // A name without a description still has a row.
+            // If there is no description, use a single empty line so that the name still gets a row.
             let about = if about.is_empty() { vec![String::new()] } else { about };
             let names = [name].into_iter().chain(std::iter::repeat(""));
             cells.extend(names.zip(about).map(|(name, about)| [name.into(), about.into()]));
@@ -194,7 +195,7 @@ impl ListFormatter<'_> {
         [own, self.common_table(SAFETY, &ALWAYS), self.common_table(LIVENESS, &EVENTUALLY)].concat()
     }
 
-    /// Formats the tables that `blocks` returns for each protocol, skipping empty ones.
+    /// Calls `blocks` to get the tables for each protocol, and formats every table that is not empty.
     fn protocol_tables(
         &self,
         blocks: impl Fn(&dyn CatalogueEntry) -> Vec<TitledTable>,
@@ -209,8 +210,8 @@ impl ListFormatter<'_> {
         lines
     }
 
-    /// The local scenario files, and the built-in scenarios that they do not shadow. Built-in scenarios are omitted if
-    /// their protocol is not in this build.
+    /// Returns two lists: the local scenario files and the built-in scenarios. A built-in scenario is left out if a
+    /// local file has the same name, or if its protocol is not included in this build.
     fn scenarios(&self) -> [Vec<PathBuf>; 2] {
         let known: Vec<&str> = self.catalogue.entries().map(CatalogueEntry::name).collect();
         let files = files_below(Path::new(FOLDER)).unwrap_or_default();
@@ -232,7 +233,7 @@ impl ListFormatter<'_> {
         [files, built_in].map(|files| files.into_iter().filter(|file| folder(file)).collect())
     }
 
-    /// The scenarios, each with its description.
+    /// Formats the list of scenarios with their descriptions.
     fn scenario_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if let Err(error) = files_below(Path::new(FOLDER))
@@ -283,7 +284,7 @@ const fn heading(topic: ListTopic) -> &'static str {
     }
 }
 
-/// Properties that are checked in every run, whether the scenario expects them or not.
+/// Properties that are checked in every run, even if the scenario does not list them under `expect`.
 const ALWAYS: [[&str; 2]; 4] = [
     [builtin::NO_PANIC, "no handler panics (always checked)"],
     [builtin::NO_RUNAWAY, "no run exceeds its limits (always checked)"],
@@ -324,7 +325,8 @@ const SCHEDULERS: TableHeadings =
 /// A table with its headings.
 type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 
-/// The description of a scenario, or its first error, with the style to print it in.
+/// Returns the text to show next to a scenario, and the style to print it in. The text is the scenario's description
+/// or, if the scenario fails to load, the first error.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
     let prepared = catalogue.read(file).and_then(|source| catalogue.prepare(&source));
     match prepared {

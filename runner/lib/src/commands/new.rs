@@ -1,4 +1,4 @@
-//! `sim new`: writes a crate with a protocol, its scenarios and its tests.
+//! Implements `sim new`, which generates a starter crate containing a protocol, scenarios and tests.
 
 mod server;
 mod service;
@@ -53,7 +53,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     Ok(0)
 }
 
-/// The example's name, which is replaced with that of the new crate.
+/// The name of the example that is used as a template. It is replaced with the new crate's name in the generated files.
 const EXAMPLE: &str = "payments";
 
 /// The paths and contents of a crate's files.
@@ -81,7 +81,8 @@ fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<File
         Workload::Log => ("log", "linearizable"),
         Workload::Transactions => ("transactions", "strict_serializable"),
     };
-    // Substitute the crate name last, because it may contain any of the other replaced words.
+    // Substitute the crate name last. It may contain a word such as `register`, which the other substitutions would
+    // then replace by mistake.
     let adapted = |&(path, text): &File| {
         let text = match path {
             "Cargo.toml" => text.to_owned(),

@@ -45,15 +45,17 @@ pub trait ToSocketAddrs {
     /// Resolves the value to all of its addresses.
     ///
     /// # Errors
-    /// Fails if no node has this name.
+    ///
+    /// Returns an error if the host name does not belong to any simulated node.
     #[doc(hidden)]
     fn resolve(&self) -> io::Result<Vec<SocketAddr>>;
 
-    /// Resolves the value to its first address. This is called for every datagram, so address types override it to
-    /// avoid allocating.
+    /// Resolves the value and returns its first address. This method is called for every datagram, so types that are
+    /// already addresses override it to avoid allocating a `Vec`.
     ///
     /// # Errors
-    /// Fails if no node has this name.
+    ///
+    /// Returns an error if the host name does not belong to any simulated node.
     #[doc(hidden)]
     fn first(&self) -> io::Result<SocketAddr> {
         self.resolve()?.first().copied().ok_or_else(|| io::ErrorKind::InvalidInput.into())

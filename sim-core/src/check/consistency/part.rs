@@ -9,11 +9,13 @@ pub(super) struct SubHistory {
     pub(super) versions: VersionHistory,
     /// Each transaction's index in the full history.
     names: Vec<u32>,
-    /// The number of selected transactions. Any after these are placeholders for omitted writers.
+    /// The number of selected transactions. Any transactions beyond this count are placeholders for writers that were
+    /// not selected.
     count: usize,
 }
 
-/// A read, as (reader's index in the subset, writer's index in the full history).
+/// A read, represented by the index of the reading transaction in the subset and the index of the writing transaction
+/// in the full history.
 type Read = (u32, Option<u32>);
 
 impl SubHistory {
@@ -54,8 +56,8 @@ impl SubHistory {
         part
     }
 
-    /// Restricts a list to the selected transactions' appends. Their order is only known as far as the selected reads
-    /// reveal it.
+    /// Builds the version history of a list object, keeping only the appends made by the selected transactions. The
+    /// order of these appends only counts as known where a selected transaction's read shows it.
     fn list(
         &mut self,
         whole: &ObjectVersions,
@@ -89,8 +91,9 @@ impl SubHistory {
         ObjectVersions { name: whole.name, writers, ordered, is_list: true, reads }
     }
 
-    /// Restricts a register to the selected transactions. If a read's writer was omitted, a placeholder is added that
-    /// performs only that write and is concurrent with everything.
+    /// Builds the version history of a register, keeping only the selected transactions. If a selected transaction read
+    /// a value whose writer was not selected, a placeholder transaction is added for that writer. The placeholder
+    /// performs only that write, and is concurrent with all other transactions.
     fn register(
         &mut self,
         whole: &ObjectVersions,
@@ -116,7 +119,7 @@ impl SubHistory {
         ObjectVersions { name: whole.name, writers, ordered: 0, is_list: false, reads }
     }
 
-    /// Adds a placeholder for an omitted writer.
+    /// Adds a placeholder transaction for a writer that is not in the subset, and returns the placeholder's index.
     fn add_placeholder(&mut self, writer: u32) -> u32 {
         let transactions = &mut self.history.transactions;
         let session = transactions.iter().map(|it| it.session + 1).max().unwrap_or(0);
@@ -127,7 +130,8 @@ impl SubHistory {
         u32::try_from(self.names.len() - 1).expect("fewer than 2^32 transactions")
     }
 
-    /// Like [`named`](Self::named), but lists all selected transactions as involved, along with those in the cycle.
+    /// Translates a finding back to the full history, like [`named`](Self::named). The result lists every selected
+    /// transaction as involved, in addition to the transactions in the finding's cycle.
     pub(super) fn whole(&self, found: Finding) -> Finding {
         let asked: Vec<u32> = (0..).zip(&self.names).take(self.count).map(|(it, _)| it).collect();
         let concerned = found.cycle.iter().flat_map(|it| [Some(it.from), it.since]).flatten();

@@ -9,8 +9,8 @@ use crate::observe::history::{Operation, Outcome};
 /// Whether the search must, may or must not include an operation in a linearization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Requirement {
-    /// The operation must take effect before it returns, with its recorded result. If its return is not among the
-    /// events, it need not take effect.
+    /// The operation must take effect before it returns, and must produce its recorded result. However, if the events
+    /// being checked do not include its return, it does not have to take effect at all.
     Required,
     /// The operation may take effect at any time after its invocation, with any result, or never.
     Optional,
@@ -19,7 +19,7 @@ pub(super) enum Requirement {
 }
 
 impl Requirement {
-    /// The role that follows from an operation's recorded outcome.
+    /// Determines whether an operation is required, optional or ignored, based on its recorded outcome.
     pub(super) fn of<O, R>(_position: u32, operation: &Operation<O, R>) -> Self {
         match operation.outcome {
             Outcome::Ok(_) => Self::Required,
@@ -34,19 +34,20 @@ impl Requirement {
 pub(super) struct PendingOperation {
     /// The operation's index in the history.
     pub(super) operation: u32,
-    /// The operation's bit in a configuration. Operations that never overlap share a bit, so the size of a
-    /// configuration depends on the concurrency of the history rather than its length.
+    /// The position of this operation's bit in the bitset that is stored in each search state. Operations that do not
+    /// overlap in time can share a position, so the size of the bitset depends on how many operations are concurrent,
+    /// not on the length of the history.
     pub(super) slot: u32,
 }
 
-/// The return of a required operation, by which it must have been linearized.
+/// The event in which a required operation returns. The operation must be linearized before this event.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ReturnEvent {
     pub(super) operation: u32,
     pub(super) slot: u32,
     /// The number of optional operations that were invoked before this return.
     pub(super) optional: u32,
-    /// The offset in `SearchPlan::open` at which the list of operations pending at this return starts.
+    /// The start of this event's list of pending operations, as an offset into `SearchPlan::open`.
     open: u32,
 }
 
@@ -54,26 +55,30 @@ pub(super) struct ReturnEvent {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OptionalOperation {
     pub(super) operation: u32,
-    /// The most recent identical operation. The earlier one can always replace the later, so they are used in order of
+    /// The most recent earlier operation that is identical to this operation, if any. The earlier operation can be
+    /// linearized wherever the later operation can, so the search only tries identical operations in order of
     /// invocation.
     pub(super) duplicate_of: Option<u32>,
-    /// The index of the first return from which no operation can distinguish this write from other unobserved writes,
-    /// or `u32::MAX` if there is no such return.
+    /// The index of the return event at which this write becomes interchangeable with other unobserved writes, meaning
+    /// that no remaining operation can tell them apart. This is `u32::MAX` if that never happens.
     pub(super) interchangeable_from: u32,
 }
 
-/// The operations on one key, indexed for the search. Required operations are sorted by return time, and optional ones
-/// (which may not have taken effect) by invocation time.
+/// The operations on one key, indexed for the search. Required operations are sorted by return time. Optional
+/// operations, which may or may not have taken effect, are sorted by invocation time.
 #[derive(Default)]
 pub(super) struct SearchPlan {
     returns: Vec<ReturnEvent>,
-    /// One list per return, concatenated. Each holds the returning operation, followed by the other pending operations.
+    /// The lists of operations that are pending at each return event, concatenated into one vector. Each list starts
+    /// with the operation that is returning.
     open: Vec<PendingOperation>,
     optional: Vec<OptionalOperation>,
-    /// The optional operations that are not blind writes, and so can observe earlier operations.
+    /// The optional operations whose behaviour can depend on earlier operations. This is all of them except for blind
+    /// writes, which ignore the previous state.
     observers: Vec<u32>,
     slots: usize,
-    /// The currently pending operations while the plan is being built. Afterwards, it holds those that never return.
+    /// While the plan is being built, this holds the operations that have been invoked but have not returned yet. Once
+    /// the plan is complete, only the operations that never return are left.
     running: Vec<PendingOperation>,
     /// The bit positions that are available for reuse while the plan is being built.
     free: Vec<u32>,
@@ -111,7 +116,8 @@ impl SearchPlan {
         &self.returns
     }
 
-    /// Returns the required operations that are pending at the given return event, starting with the one that returns.
+    /// Returns the required operations that are pending at the given return event. The first element is the operation
+    /// that is returning.
     pub(super) fn open(&self, event: usize) -> &[PendingOperation] {
         let end = self.returns.get(event + 1).map_or(self.open.len(), |next| next.open as usize);
         &self.open[self.returns[event].open as usize..end]
@@ -122,7 +128,7 @@ impl SearchPlan {
         &self.optional
     }
 
-    /// The optional operations invoked before a return.
+    /// Returns the optional operations that were invoked before the given return event.
     pub(super) fn optional_at(&self, event: usize) -> &[OptionalOperation] {
         &self.optional[..self.returns[event].optional as usize]
     }
@@ -132,13 +138,15 @@ impl SearchPlan {
         &self.observers
     }
 
-    /// Like [`observers`](Self::observers), but only those invoked before the given return.
+    /// Like [`observers`](Self::observers), but only includes operations that were invoked before the given return
+    /// event.
     pub(super) fn observers_at(&self, event: usize) -> &[u32] {
         let end = self.returns[event].optional;
         &self.observers[..self.observers.partition_point(|&position| position < end)]
     }
 
-    /// All required operations, including those whose return is not among the events.
+    /// Iterates over all required operations, including any that have not returned by the end of the events being
+    /// checked.
     pub(super) fn required(&self) -> impl Iterator<Item = u32> {
         let returned = self.returns.iter().map(|due| due.operation);
         returned.chain(self.running.iter().map(|open| open.operation))
@@ -199,7 +207,7 @@ impl SearchPlan {
     }
 }
 
-/// Narrows an index to the 32 bits in which it is stored.
+/// Converts an index to `u32` for compact storage. Panics if it does not fit.
 pub(super) fn to_u32(position: usize) -> u32 {
     u32::try_from(position).expect("fewer than 2^32 operations and configurations")
 }

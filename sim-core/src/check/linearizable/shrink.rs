@@ -2,33 +2,36 @@
 //!
 //! The history of one key is reduced in three steps:
 //!
-//! 1. *Early operations are dropped.* For a short history, this keeps the shortest suffix that [cannot be
-//!    linearized](WindowTester). A suffix of a long history has too many possible start states, so there the window
-//!    begins with a blind write, which makes the start state irrelevant.
-//! 2. *More operations are dropped*, in batches, until every remaining one is needed.
-//! 3. If no small window is found within the budget, only the operation with the impossible result is reported, and all
-//!    completed operations keep their constraints. This is needed for models such as a counter, whose state depends on
-//!    all earlier operations.
+//! 1. *Early operations are dropped.* For a short history, this step keeps the shortest suffix that [cannot be
+//!    linearized](WindowTester). For a long history, a suffix could start in too many different states. The window is
+//!    therefore made to begin with a blind write, which overwrites the state regardless of its previous value.
+//! 2. *More operations are dropped*, in batches, until every remaining operation is needed to show the conflict.
+//! 3. If no small window is found within the budget, only the operation with the impossible result is reported. In that
+//!    case, the conflict is between that operation and all of the completed operations. This fallback is needed for
+//!    models such as a counter, whose state depends on all earlier operations.
 //!
-//! The cost is therefore independent of the length of the history, apart from reading it.
+//! Apart from the time needed to read the history, the cost of shrinking does not depend on the history's length.
 
 use super::Model;
 use super::trial::WindowTester;
 use crate::check::minimal;
 
-/// Whether a small subset of the operations proves a violation that the full search has not yet proved.
+/// Tries to prove a violation from a small subset of the operations, without waiting for the full search to finish.
+/// Returns `true` if it finds such a subset.
 pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -> bool {
     trial.set_effort(effort.min(MAX_SHRINK_STEPS));
     let candidates = trial.returned().to_vec();
     after_a_write(&mut trial, &candidates).is_some()
 }
 
-/// Returns a small set of conflicting operations, as indexes into the history, in order of invocation. The set always
-/// includes the operation at which the search got stuck, because those that returned earlier can be linearized.
+/// Returns the history indexes of a small set of conflicting operations, in order of invocation. The set always
+/// includes the operation at which the search got stuck, because the operations that returned before it can be
+/// linearized.
 pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(MAX_SHRINK_STEPS);
     let returned = trial.returned().to_vec();
-    // Include pending operations too, because their eventual results can show that they had not yet taken effect.
+    // Also consider operations that were still pending when the search got stuck. The result that such an operation
+    // returned later can prove that it had not yet taken effect.
     let candidates = [&returned[..], trial.open()].concat();
     let found = if candidates.len() <= SHORT {
         tail(&mut trial, &returned).or_else(|| tail(&mut trial, &candidates))
@@ -49,8 +52,8 @@ pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
 /// Shrinks a set of conflicting operations until removing any one of them would resolve the conflict.
 fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec<u32> {
     let mut window = minimal::part(window, |part| trial.is_contradictory(part));
-    // `minimal::part` assumes that adding an operation never resolves a conflict. That has rare exceptions, so also try
-    // removing each remaining operation.
+    // `minimal::part` assumes that adding an operation never resolves a conflict. In rare cases this assumption is
+    // false, so also try removing each remaining operation individually.
     let mut index = window.len();
     while let Some(next) = index.checked_sub(1) {
         index = next;
@@ -73,8 +76,9 @@ fn tail<M: Model>(trial: &mut WindowTester<'_, M>, candidates: &[u32]) -> Option
     is_found.then(|| tail(length).to_vec())
 }
 
-/// Looks for a conflict between a blind write and the most recent operations that were invoked after it returned. Short
-/// suffixes are tried first, because the search is faster when fewer operations are constrained.
+/// Looks for a conflict that consists of a blind write (a write that does not depend on the previous state) and the
+/// most recent operations invoked after that write returned. Small sets of operations are tried first, because they are
+/// faster to check.
 fn after_a_write<M: Model>(
     trial: &mut WindowTester<'_, M>,
     candidates: &[u32],
@@ -109,8 +113,9 @@ fn after_a_write<M: Model>(
     }
 }
 
-/// The fallback for when no small conflict is found. Returns the operation at which the search got stuck, and the
-/// pending operations that are needed to show that it conflicts with the completed ones.
+/// Builds a fallback counterexample when no small conflict has been found. The result contains the operation at which
+/// the search got stuck. It also contains any pending operations that are needed to show that the stuck operation
+/// conflicts with the completed operations.
 fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(MAX_SHRINK_STEPS);
     let open = trial.open().to_vec();
@@ -119,10 +124,11 @@ fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
     window
 }
 
-/// The maximum number of model steps to spend on shrinking a counterexample. This takes a few tenths of a second.
+/// The maximum number of model steps to spend on shrinking a counterexample. Running this many steps takes a few tenths
+/// of a second.
 const MAX_SHRINK_STEPS: u64 = 5_000_000;
 
-/// The maximum length of a history for which it is cheap to test suffixes directly.
+/// A history with at most this many operations is short enough that its suffixes can be tested directly.
 const SHORT: usize = 100;
 
 /// How many of the most recent operations are considered when shrinking a counterexample.

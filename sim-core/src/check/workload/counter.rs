@@ -5,8 +5,9 @@ use std::ops::Range;
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::CommitStatus;
 
-/// Checks a counter that starts at 0. It can check every read, like Jepsen's `counter`, or only the final reads, like
-/// Maelstrom's `g-counter` and `pn-counter`.
+/// Checks the history of a counter that starts at 0. There are two checks: one covers every read, as in Jepsen's
+/// `counter` workload, and the other covers only the final reads, as in Maelstrom's `g-counter` and `pn-counter`
+/// workloads.
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
@@ -45,7 +46,8 @@ struct ReadOperation {
     is_final: bool,
 }
 
-/// A sum of amounts. The type is wide enough to rule out overflow, since the amounts may come from untrusted files.
+/// A sum of the amounts added to the counter. The amounts may come from an untrusted file, so this type is wide enough
+/// that the sum cannot overflow.
 type Sum = i128;
 
 impl Counter {
@@ -69,11 +71,12 @@ impl Counter {
         self.operations += 1;
     }
 
-    /// Checks that each read lies within the bounds given by the completed and the concurrent additions.
+    /// Checks that each read returned a value between the lowest and highest values that the counter could have had.
+    /// These bounds are computed from the additions that completed before the read or were concurrent with it.
     #[must_use]
     pub fn within_bounds(&self) -> Report {
-        // An addition is definite if it returned before the read began, and possible if it began before the read
-        // returned.
+        // A read must include an addition that succeeded before the read began. It may include any addition that began
+        // before the read returned.
         let in_effect = self.adds.iter().filter(|add| add.fate != CommitStatus::Undone);
         let mut invoked: Vec<(u64, i64)> =
             in_effect.clone().map(|add| (add.invoked, add.amount)).collect();
@@ -86,7 +89,8 @@ impl Counter {
         for read in &self.reads {
             let [lower_then, upper_then] = returned.before(read.invoked);
             let [lower, upper] = invoked.before(read.returned);
-            // Definite additions count towards both bounds. The others only widen the range.
+            // An addition that the read must include counts towards both bounds. An addition that it may or may not
+            // include counts only towards the lower bound if negative, or the upper bound if positive.
             let least = lower + upper_then;
             let most = upper + lower_then;
             if !(least..=most).contains(&Sum::from(read.value)) {
@@ -96,8 +100,8 @@ impl Counter {
         Report { violations, notes: Vec::new(), untested: None }
     }
 
-    /// Checks that each final read equals the sum of all successful additions plus some subset of those with an unknown
-    /// outcome.
+    /// Checks that each final read equals the sum of all successful additions plus some subset of the additions whose
+    /// outcome is unknown.
     #[must_use]
     pub fn in_the_end(&self) -> Report {
         let mut report = Report::default();
@@ -135,7 +139,8 @@ fn out_of_bounds(read: &ReadOperation, least: Sum, most: Sum) -> Finding {
     Finding::new(Anomaly::OutOfBounds { found: read.value, least, most }, [read.index])
 }
 
-/// The number of disjoint ranges of possible sums at which the checker gives up.
+/// The checker stores the counter's possible values as disjoint ranges, and gives up if it would need more ranges than
+/// this.
 const MAX_RANGES: usize = 100_000;
 
 /// Sorts inclusive ranges, and merges those that overlap or are adjacent.

@@ -1,7 +1,8 @@
 //! The executor, which polls a process's tasks in the order in which they were woken.
 //!
-//! A thread runs one step at a time, so the ready queue is thread-local and needs no lock. It is an error for another
-//! node or thread to use a waker outside a step of its own process. The process detects and reports this.
+//! Each thread runs only one simulation step at a time, so the ready queue is thread-local and needs no lock. A task
+//! may only be woken during a step of the process that owns it. If another node or thread wakes the task, the owning
+//! process detects this and reports an error.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -14,7 +15,8 @@ use std::task::{Context, Poll, Wake, Waker};
 
 use super::mailbox::{Mailbox, ReceiveFuture};
 
-/// A step that needs this many polls is assumed to be a busy loop, in which simulated time would never advance.
+/// The maximum number of polls in a single step. A step that reaches this limit is assumed to be stuck in a busy loop,
+/// which would prevent simulated time from ever advancing.
 const POLLS_IN_ONE_STEP: u32 = 1_000_000;
 
 thread_local! {
@@ -69,7 +71,7 @@ impl Wake for TaskWaker {
     }
 }
 
-/// A guard that marks a step as running. Tasks may only be woken while it is alive.
+/// A guard that exists for the duration of a step. The process's tasks may only be woken while this guard is held.
 pub(super) struct StepGuard(());
 
 impl Drop for StepGuard {
@@ -96,7 +98,7 @@ impl Executor {
     }
 
     pub(super) fn begin_step(&self) -> StepGuard {
-        // The queue may have stale entries if the previous step panicked or halted.
+        // Clear the ready queue, which may have entries left over if the previous step panicked or halted.
         WOKEN.with_borrow_mut(VecDeque::clear);
         IN_STEP.set(self.owner.number);
         StepGuard(())
@@ -130,7 +132,8 @@ impl Executor {
 
     /// Adds newly spawned tasks and drops cancelled ones.
     fn apply_commands(&mut self, commands: &CommandQueue) {
-        // Dropping a task runs destructors, which may queue further commands.
+        // Take the commands one at a time until the queue is empty. Dropping a task runs destructors, which may add
+        // more commands.
         while let Some(command) = commands.next() {
             match command {
                 Command::Spawn(task, job) => {
@@ -227,7 +230,7 @@ pub struct Task<T> {
 }
 
 impl<T> Task<T> {
-    /// Cancels the task by dropping it as soon as the calling task yields.
+    /// Cancels the task. Its future is dropped as soon as the calling task yields.
     pub fn cancel(self) {
         self.commands.inner.borrow_mut().commands.push_back(Command::Cancel(self.number));
     }

@@ -20,7 +20,7 @@ use crate::values::time::Duration;
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let ended = run.history().operations()[0].ended;
-/// // The reply waited for the disk.
+/// // The reply was delayed until the fsync had completed.
 /// assert_eq!(ended.map(|end| end.time), Some(Time::ZERO + fsync));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,8 +30,8 @@ pub struct DiskSettings {
     /// The probability that a crash loses all unsynced writes. Otherwise, a random prefix of them survives. If the disk
     /// holds [files](crate::files), this is decided independently for each sector and each directory change.
     pub lose_unsynced: Chance,
-    /// The probability that a crash leaves a torn record in place of the first lost one, or half of
-    /// a write to a sector.
+    /// The probability that a crash causes a torn write. In a log of records, the first record that would have been
+    /// lost is left partially written instead. In a file, only half of a write to a sector is applied.
     pub torn_write: Chance,
 }
 
@@ -42,8 +42,8 @@ impl Default for DiskSettings {
 }
 
 impl DiskSettings {
-    /// The default settings for services. An fsync takes time, so that other requests can arrive and race with one that
-    /// is waiting for the disk.
+    /// Returns the default disk settings for simulated services. An fsync takes 1 to 5 ms, so that new requests can
+    /// arrive and race with a request that is waiting for the disk.
     ///
     /// ```
     /// use sim_core::world::DiskSettings;

@@ -1,4 +1,5 @@
-//! Generates permanent failures, so that only a bare majority of the nodes works after the fault phase.
+//! Generates permanent node failures, so that after the fault injection phase, only the smallest possible majority of
+//! the nodes is still working.
 
 use super::disks::is_damaged;
 use super::{NodeLimit, Swarm, ends, shuffled};
@@ -8,8 +9,8 @@ use crate::values::id::{ClientId, MachineId, NodeId, NodeSet};
 use crate::values::rng::KeyedRng;
 
 impl Swarm {
-    /// Permanently fails every node outside a bare majority. Nodes that already have a permanent fault are kept out of
-    /// the majority.
+    /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail
+    /// permanently. Nodes that already have a permanent fault are not selected for the majority.
     pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut KeyedRng) {
         let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =
             shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
@@ -21,13 +22,15 @@ impl Swarm {
             let kind = match draw.below(4) {
                 0 => FaultKind::Crash { seats: vec![seat], mid_step: false },
                 1 => FaultKind::Pause { seats: vec![seat] },
-                // Cut off the clients too, or they could be redirected back and forth between two failed nodes.
+                // Isolate the node from the clients as well as from the working nodes. Otherwise, two failed nodes
+                // could keep redirecting a client to each other.
                 2 => {
                     let whole = [ends(&order), clients.clone()].concat();
                     FaultKind::Partition { groups: vec![ends(&[seat]), whole] }
                 }
-                // The node can receive but not send. The reverse could disrupt the cluster forever, and no protocol
-                // guarantees progress in that case.
+                // Cut only the node's outgoing links. Cutting only its incoming links is not an option, because a node
+                // that can send but not receive could disrupt the cluster forever, and no protocol guarantees progress
+                // in that case.
                 _ => FaultKind::Cut { from: ends(&[seat]), to: ends(&order) },
             };
             world.faults.push(Fault { at: self.chaos, until: None, kind });

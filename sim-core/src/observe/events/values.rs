@@ -1,4 +1,4 @@
-//! Messages, states and records of a protocol, behind trait objects.
+//! Type-erased views of a protocol's messages, node states and disk records.
 
 use std::any::Any;
 use std::fmt::{self, Debug};
@@ -34,7 +34,7 @@ pub struct Message<'a> {
 /// assert_eq!((format!("{payload:?}").as_str(), payload.content()), ("7", 7_u64.content()));
 /// ```
 pub trait Payload: Debug {
-    /// Returns a hash of the content that is stable across builds.
+    /// Returns a hash of the message's content. The hash is the same in every build.
     fn content(&self) -> u64;
 }
 
@@ -75,7 +75,8 @@ pub trait State: Debug + Any {}
 
 impl<T: Debug + Any> State for T {}
 
-/// A type-erased list of records, oldest first, from a checkpoint or a recovered disk.
+/// A type-erased list of disk records, oldest first. The records either belong to a checkpoint or were recovered from
+/// disk after a restart.
 ///
 /// ```
 /// use sim_core::events::Records;
@@ -93,7 +94,7 @@ pub trait Records {
     ///
     /// # Panics
     ///
-    /// If the index is out of bounds.
+    /// Panics if the index is out of bounds.
     fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug>;
 }
 

@@ -24,7 +24,7 @@ use crate::values::time::Duration;
 /// use sim_core::world::RequestPacing;
 /// # let mut setup = sim_core::example::asking(&[]);
 ///
-/// // Two clients send numbers below 100, and after each reply wait for 20 ms.
+/// // Two clients send numbers below 100. Each client waits 20 ms after a reply before it sends again.
 /// let workload: Rc<Workload<u64>> = Rc::new(|_, draw| draw.below(100));
 /// setup.workload = Some(workload);
 /// setup.world.clients.count = 2;
@@ -68,15 +68,17 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub cluster: Cluster<P::Config>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
     pub upgrades: Vec<P::Config>,
-    /// The workload of the clients. `None` if only a script sends requests.
+    /// The function that generates the clients' random tasks, or `None` if all requests come from `script`.
     pub workload: Option<Rc<Workload<C::Task>>>,
     /// Client operations that are submitted at fixed times.
     pub script: Vec<ScriptedTask<C::Task, C::Told>>,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
-    /// The liveness properties, each with its name and its deadline after the last fault.
+    /// The liveness properties. Each entry holds the property's name, how soon after the last fault it must hold, and
+    /// its checker.
     pub goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
-    /// The longest time from a request, or from the last fault if that is later, to its reply.
+    /// The time limit for replying to a request. It is measured from the request or from the last fault, whichever is
+    /// later.
     pub reply_within: Option<Duration>,
     /// An optional hook that can record or override the run's random decisions.
     pub decider: Option<SharedDecider>,
@@ -84,7 +86,8 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub reseeds: Vec<Reseed>,
     /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, ForgeFn<P>)>,
-    /// The adversarial schedulers of this protocol, by name. The network settings select one.
+    /// The adversarial schedulers that this protocol provides, each with its name. The network settings specify which
+    /// scheduler to use, if any.
     pub schedulers: Vec<(&'static str, DelayPredicate<P>)>,
 }
 

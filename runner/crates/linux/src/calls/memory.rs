@@ -1,4 +1,4 @@
-//! Mapping memory. These are the only calls that the real kernel performs for a guest.
+//! The system calls that map memory. Unlike the guest's other system calls, these are carried out by the real kernel.
 
 use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_PRIVATE, PROT_READ, PROT_WRITE};
 use sim_os::{FileKind, InodeId};
@@ -21,7 +21,8 @@ const HINTS: i32 = libc::MAP_NORESERVE
     | libc::MAP_DENYWRITE
     | libc::MAP_EXECUTABLE;
 
-/// `MAP_NORESERVE` makes the success of a large mapping independent of the host's free memory.
+/// The flags that are passed to the real `mmap`. They include `MAP_NORESERVE`, so that whether a large mapping succeeds
+/// does not depend on how much free memory the host has.
 const REAL_FLAGS: i32 = MAP_PRIVATE | MAP_FIXED | libc::MAP_NORESERVE;
 
 /// Rounds a length up to whole pages, and checks that the range belongs to the guest.
@@ -45,7 +46,7 @@ impl Guest {
             libc::MAP_SHARED | libc::MAP_SHARED_VALIDATE => true,
             _ => return fail(libc::EINVAL),
         };
-        // As in Linux's default configuration, no huge pages are available.
+        // Reject requests for huge pages, as Linux does in its default configuration.
         if flags & libc::MAP_HUGETLB != 0 {
             return fail(libc::ENOMEM);
         }
@@ -179,7 +180,8 @@ impl Guest {
         self.change_memory(Sysno::mprotect, start, length, protection)
     }
 
-    /// Implements `msync`. Each file that is mapped in the range is synced in full, which is more than is required.
+    /// Implements `msync`. This syncs the whole of every file that is mapped in the range, although `msync` only
+    /// requires the given range to be synced.
     pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> SyscallResult {
         // Forward the call to the real kernel, so that it validates the arguments.
         self.change_memory(Sysno::msync, start, length, flags)?;
@@ -197,14 +199,16 @@ impl Guest {
             libc::MADV_DONTNEED | libc::MADV_FREE => {
                 self.change_memory(Sysno::madvise, start, length, libc::MADV_DONTNEED as u64)
             }
-            // Random number generators rely on this to notice a `fork`.
+            // Pass these options on to the real kernel, because random number generators use `MADV_WIPEONFORK` to
+            // detect that the process has forked.
             libc::MADV_WIPEONFORK | libc::MADV_KEEPONFORK => {
                 self.change_memory(Sysno::madvise, start, length, advice as u64)
             }
             libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_DONTFORK..=libc::MADV_PAGEOUT => {
                 Ok(0)
             }
-            // Reject other advice as an older kernel would. Programs expect this when they probe for newer features.
+            // Reject any other `advice` value with `EINVAL`, as an older kernel would. Programs that probe for newer
+            // features are prepared for this error.
             _ => fail(libc::EINVAL),
         }
     }

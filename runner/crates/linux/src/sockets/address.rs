@@ -1,4 +1,4 @@
-//! The addresses of sockets, and their form in a guest's memory; see ip(7) and unix(7).
+//! Socket addresses, and how they are encoded in a guest's memory. See ip(7) and unix(7).
 
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
@@ -14,7 +14,8 @@ pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0)
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum SocketAddress {
     Internet(SocketAddrV4),
-    /// A NUL-terminated path, an abstract name that starts with NUL, or empty for an unnamed socket.
+    /// The address of a Unix domain socket. This is either a NUL-terminated path or an abstract name, which starts with
+    /// a NUL byte. It is empty if the socket is unnamed.
     Unix(Vec<u8>),
 }
 

@@ -1,4 +1,4 @@
-//! Binding, listening, accepting and connecting.
+//! Implements the socket operations `bind`, `listen`, `accept` and `connect`.
 
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
@@ -10,7 +10,8 @@ use super::address::ANY;
 use super::{Socket, SocketAddress, SocketProtocol, SocketState, SocketTable, UnixSocketName};
 use crate::termination::{SyscallResult, fail, unsupported};
 
-/// The range from which `bind` picks a port when given port 0. Outgoing connections use the ports above this range.
+/// The start of the range of ports from which `bind` chooses when the program asks for port 0. Outgoing connections use
+/// the ports above this range.
 const FIRST_FREE_PORT: u16 = 32_768;
 const FREE_PORTS: u16 = 16_384;
 
@@ -231,8 +232,8 @@ impl SocketTable {
         Ok(())
     }
 
-    /// Connects a Unix socket to a newly created peer, and returns the peer. The peer inherits its address and owning
-    /// process from `listener`.
+    /// Creates a new Unix socket and connects it to the socket `handle`. Returns the new socket, which has the same
+    /// address and owning process as `listener`.
     pub(crate) fn pair_up(
         &mut self,
         machine: &mut Machine,

@@ -48,7 +48,7 @@ fn start(
     Ok(guest)
 }
 
-/// A program that has been compiled into a folder of its own.
+/// A compiled test program, stored in its own temporary folder.
 struct TestProgram {
     folder: TempDir,
     path: PathBuf,

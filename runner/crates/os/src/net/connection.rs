@@ -22,7 +22,7 @@ const SEGMENT: usize = 16 << 10;
 /// The size of the send buffer and of the receive buffer.
 const BUFFER: usize = 64 << 10;
 
-/// On average, one in this many reads returns only part of the available data.
+/// Each read has a 1 in `SHORT_READ_ODDS` chance of returning only part of the available data.
 const SHORT_READ_ODDS: u64 = 8;
 
 /// Identifies a connection by the peer node and the two ports.
@@ -50,7 +50,7 @@ pub struct Connection {
     is_closed: bool,
     pub(super) resets_on_close: bool,
     timeouts: TcpTimeouts,
-    /// The time of the next keepalive probe, and the number of unanswered ones.
+    /// The time at which to send the next keepalive probe, and the number of probes that have gone unanswered.
     next_probe: Option<(Time, u32)>,
     outgoing: SendState,
     incoming: ReceiveState,
@@ -85,12 +85,13 @@ struct SendState {
     has_ended: bool,
     /// The smoothed round-trip time and its variation.
     round_trip: Option<(u64, u64)>,
-    /// The round-trip measurement in progress: the sequence number to be acknowledged, and the send time.
+    /// The round-trip measurement in progress, if any. Holds the sequence number whose acknowledgement will end the
+    /// measurement, and the time at which that segment was sent.
     measured: Option<(u64, Time)>,
     timeout: u64,
     attempts: u32,
     retransmit_at: Option<Time>,
-    /// When the wait for the oldest unacknowledged segment began.
+    /// The time at which this end started waiting for the oldest outstanding segment to be acknowledged.
     waits_since: Option<Time>,
 }
 
@@ -179,8 +180,8 @@ impl Connection {
             Errno::ConnReset if self.incoming.has_ended => Errno::Pipe,
             error => error,
         });
-        // A connection that has not been accepted yet is closed here, because the program has no socket with which to
-        // close it.
+        // If the program has not accepted the connection yet, mark it as closed. The program has no socket for it, and
+        // so could never close it.
         self.is_closed |= self.accepted_at.is_some();
         let has_ended = self.outgoing.has_ended;
         self.outgoing = SendState { has_ended, ..SendState::default() };
@@ -222,7 +223,8 @@ impl Connection {
                 self.incoming.read += length;
             }
         }
-        // The peer may be blocked on a small window. Send a window update once enough space is free.
+        // Send a window update once enough buffer space is free, because the peer may have stopped sending when the
+        // advertised window became too small.
         let known = self.incoming.advertised.saturating_sub(self.incoming.next);
         if !self.is_broken && known < SEGMENT as u64 && self.incoming.room() >= BUFFER / 2 {
             self.acknowledge(interface);
@@ -230,9 +232,9 @@ impl Connection {
         Ok(())
     }
 
-    /// Chooses how many of the available bytes a read returns, since TCP does not preserve write boundaries (RFC 9293,
-    /// 3.9.1). The choice is derived from the stream position, so it stays the same when a failing scenario is
-    /// minimised.
+    /// Chooses how many of the available bytes a read returns. It may return fewer than were written, because TCP does
+    /// not preserve write boundaries (RFC 9293, 3.9.1). The pseudo-random choice is derived from the position in the
+    /// stream, so it does not change when a failing scenario is minimised.
     fn read_length(&self, arrived: usize) -> usize {
         let sequence = self.incoming.next - arrived as u64;
         let end = u64::from(self.number) << 16 | u64::from(self.route.local);
@@ -277,7 +279,7 @@ impl Connection {
         self.is_write_closed() || (self.is_open && self.outgoing.buffered < BUFFER)
     }
 
-    /// The number of bytes that have arrived and are not read yet.
+    /// Returns the number of bytes that have been received but not yet read.
     #[must_use]
     pub const fn unread(&self) -> usize {
         self.incoming.unread
@@ -355,7 +357,8 @@ impl Connection {
         self.restart_keepalive(interface.now);
         match packet.packet_type {
             PacketType::Reset if self.outgoing.has_ended && self.incoming.has_ended => {
-                // Both sides have sent FIN, and the peer has already discarded the connection.
+                // This reset is not an error. Both sides have sent FIN, and the peer has already discarded the
+                // connection, so just stop retransmitting.
                 self.outgoing.sent.clear();
                 self.outgoing.unsent.clear();
                 self.outgoing.retransmit_at = None;
@@ -420,7 +423,7 @@ impl Connection {
                 interface.report(Event::Writable(Socket::Stream(self.stream)));
             }
         } else if outgoing.sent.is_empty() {
-            // The peer is alive, but its window is closed.
+            // Reset the retry count. The peer's receive window is closed, but its reply shows that it is still alive.
             outgoing.attempts = 0;
         }
         if resends {
@@ -520,7 +523,7 @@ impl Connection {
         self.fail(interface, Errno::ConnReset);
     }
 
-    /// Sends a packet, which also acknowledges everything that has arrived.
+    /// Sends a packet. Every packet also acknowledges the data received so far.
     fn send(
         &mut self,
         interface: &mut NetworkInterface,

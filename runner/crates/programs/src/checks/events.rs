@@ -1,4 +1,5 @@
-//! Converts the history of a run to Jepsen's format, so that it can be passed to the checkers behind `sim check`.
+//! Converts the history of a run to Jepsen's format, so that it can be passed to the same checkers that `sim check`
+//! uses.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -35,7 +36,8 @@ impl JepsenHistory {
             }
         }
         let mut events = Self::default();
-        // Jepsen retires a process after an unknown outcome. Our client continues, so it gets a new process number.
+        // In a Jepsen history, a process is never used again after an operation with an unknown outcome. A simulated
+        // client does keep running, so give it a new process number when that happens.
         let mut processes: BTreeMap<u32, u32> = BTreeMap::new();
         let mut next = 0;
         for (operation, is_return) in moments.into_values() {
@@ -99,7 +101,7 @@ impl JepsenHistory {
     }
 }
 
-/// Returns an event's `:f` and `:value` in EDN.
+/// Returns the `:f` and `:value` fields of the Jepsen event for an operation, formatted as EDN.
 fn function_and_value(operation: &Operation, result: Option<&Value>) -> (&'static str, String) {
     let result_or_nil = || result.map_or_else(|| "nil".into(), edn);
     let keyed = |key: u32, value: String| format!("[{key} {value}]");

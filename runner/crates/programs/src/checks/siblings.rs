@@ -1,5 +1,6 @@
-//! The guarantees of a store that keeps concurrent values as siblings (DeCandia et al. 2007, §4.4). A put transitively
-//! supersedes the values that its client last read for the key.
+//! Checks the guarantees of a store that keeps concurrently written values as siblings (DeCandia et al. 2007, §4.4). A
+//! `put` supersedes the values that its client last read for that key, as well as any values that those values
+//! superseded.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,8 @@ use super::finals::{self, FinalReadFilter, LastFaultEnd};
 use super::{HistoryEntry, evidence, result, to_check_result};
 use crate::operation::Operation;
 
-/// The puts in a history, indexed by key and value, each with the values that its client had read.
+/// The `put` operations in a history, indexed by key and written value. Each entry also lists the values that the
+/// client had read before the `put`.
 struct PutIndex<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
 
 /// Returns the key and the values of a successful get.
@@ -21,7 +23,8 @@ fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
     Some((key, result(entry)?.as_array()?.iter().filter_map(Value::as_u64).collect()))
 }
 
-/// Checks a rule that depends on which gets are final.
+/// Checks `rule` against the history. The rule is given a filter that identifies the final `get` operations, which are
+/// expected to see the converged state.
 fn check_final_state(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
@@ -53,7 +56,8 @@ impl<'a> PutIndex<'a> {
         self.0.get(&(key, value)).map(|(put, _)| *put)
     }
 
-    /// Returns the values that `values` transitively supersede, following only puts invoked at or after `since`.
+    /// Returns all values that are superseded by `values`, directly or indirectly. Only `put` operations invoked at or
+    /// after `since` are considered.
     fn superseded(&self, key: u32, values: &[u64], since: u64) -> BTreeSet<u64> {
         let (mut found, mut open) = (BTreeSet::new(), values.to_vec());
         while let Some(value) = open.pop() {
@@ -64,8 +68,9 @@ impl<'a> PutIndex<'a> {
     }
 }
 
-/// Checks that a get returns each acknowledged put of its own client, or a value that supersedes it. A final get must
-/// do so for the puts of all clients.
+/// Checks that no acknowledged `put` is lost. For each acknowledged `put`, a later `get` by the same client must return
+/// either that value or a value that supersedes it. A final `get` must meet this requirement for the writes of all
+/// clients.
 pub(super) fn no_lost_write(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
@@ -104,8 +109,8 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
     Ok(())
 }
 
-/// Checks that a get returns only values that were written, without duplicates, and that none of them supersedes
-/// another.
+/// Checks that every value returned by a `get` was actually written, appears only once, and is not superseded by
+/// another value in the same result.
 pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
     let puts = PutIndex::of(history);
     for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {

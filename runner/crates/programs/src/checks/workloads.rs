@@ -1,4 +1,5 @@
-//! The properties of Maelstrom's workloads, which use the checkers of `sim check`.
+//! The properties that Maelstrom's workloads must satisfy. They are implemented with the same checkers that `sim check`
+//! uses.
 
 use serde_json::Value;
 use sim_core::check::HistoryVerdict;
@@ -13,7 +14,8 @@ use super::{HistoryEntry, result, successes};
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation};
 
-/// The anomalies that are only reported if the history has a final read, made after the nodes had time to converge.
+/// The anomalies that are only reported if the history contains a final read. A read is final if it was made after the
+/// nodes had enough time to converge.
 const FINAL_STATE_ANOMALIES: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
@@ -93,9 +95,9 @@ pub(super) fn logs_keep_order(
 
 /// Checks that the register operations are linearizable.
 ///
-/// A run without `cas` is assumed to be a `sim learn` exercise, and gets two concessions: its registers may start at 0,
-/// and not every request type has to succeed, because the exercises send writes that are never meant to be
-/// acknowledged.
+/// A run that has no `cas` operations is assumed to be a `sim learn` exercise, and the check is relaxed in two ways.
+/// First, registers may start at 0. Second, it is acceptable for a type of request never to succeed, because the
+/// exercises send writes that are not meant to be acknowledged.
 pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
@@ -125,7 +127,8 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
 }
 
 pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> HistoryVerdict {
-    // Choose the model from the requests, because an incorrect reply could contain any kind of access.
+    // Use the requests rather than the replies to choose the model, because a buggy program could put any kind of
+    // access in a reply.
     let has = |predicate: fn(&Access) -> bool| {
         history
             .iter()
@@ -148,7 +151,8 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Hi
         |operation| matches!(operation, Operation::Txn(_)),
         |operations| check_safety(operations, spec),
     ) {
-        // Add a hint for reads of 0. This is a common mistake, because a Go map returns 0 for a missing key.
+        // Add a hint if a read returned 0 although that value was never written. This is a common mistake in Go, where
+        // a map returns 0 for a missing key.
         HistoryVerdict::Violated(why)
             if why.starts_with("garbage read") && was_read(&|it| *it == 0) =>
         {
@@ -164,9 +168,10 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Hi
 #[derive(Clone, Copy)]
 struct CheckOptions {
     model: Model,
-    /// `None` selects the model's default.
+    /// The consistency model to check, or `None` to use the default for `model`.
     consistency: Option<Consistency>,
-    /// The initial value of registers, in EDN. Without it, the checker would guess.
+    /// The initial value of every register, in EDN. If this is `None`, the checker guesses the initial values from the
+    /// history.
     initial: Option<&'static str>,
 }
 
@@ -187,7 +192,7 @@ fn check_requiring_success(
     })
 }
 
-/// Checks the operations that belong to a workload.
+/// Runs `check` on the operations in the history for which `is_relevant` returns `true`.
 fn check_relevant(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
@@ -222,8 +227,8 @@ fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> HistoryVerd
     run(operations, spec, &|_| false, &|_| true)
 }
 
-/// Checks the named workload's guarantee about the final state. `example` is a sample final read, which is suggested to
-/// the user if the run has none.
+/// Checks what the workload `name` guarantees about the final state. This requires a final read. If the run has none,
+/// `example` is shown to the user as a read that they could add.
 fn check_final_state(
     operations: &[&HistoryEntry],
     faults_ended: LastFaultEnd,

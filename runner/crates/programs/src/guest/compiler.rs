@@ -1,5 +1,5 @@
-//! The compiling runtime, Wasmtime. Each program runs on its own stack, as a future that is pending while a system call
-//! blocks.
+//! Runs WebAssembly programs by compiling them with Wasmtime. Each program runs as a future with its own stack. The
+//! future returns `Pending` while the program is blocked in a system call.
 
 mod cache;
 
@@ -21,11 +21,12 @@ use crate::wasi::{self, FUNCTIONS, Termination};
 static LINKER: LazyLock<Result<Linker<HostState>, Error>> = LazyLock::new(|| {
     let mut config = Config::new();
     config.async_support(true).consume_fuel(true);
-    // Canonicalise NaNs, so that their bits are the same on every machine and match the interpreter.
+    // Canonicalise NaNs, so that they have the same bit pattern on every machine and the same pattern as in the
+    // interpreter.
     config.cranelift_nan_canonicalization(true);
     // Leave extra room for the WASI functions, which run on the same stack.
     config.max_wasm_stack(MAX_STACK).async_stack_size(MAX_STACK + (1 << 20));
-    // Backtraces are never shown, and generating their tables slows down compilation.
+    // Disable backtraces. They are never shown, and generating the tables that they need slows down compilation.
     config.wasm_backtrace(false).generate_address_map(false);
     let engine = Engine::new(&config)?;
     let mut linker = Linker::new(&engine);
@@ -105,7 +106,8 @@ impl CompiledModule {
 
 impl Instance for CompiledInstance {
     fn resume(&mut self) -> Result<(), Termination> {
-        // The simulation knows when a call may have a result, so nothing needs to wake the future.
+        // A no-op waker is enough, because the simulator polls the future again whenever the blocked system call might
+        // be able to complete.
         match self.0.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Pending => Ok(()),
             Poll::Ready(end) => Err(end),

@@ -15,8 +15,9 @@ const RUNTIMES: &[&str] = &[
     "compiler",
 ];
 
-/// Builds a program that runs `main`, and reaches `point_1` a second later. The second half of its 2 MiB memory holds
-/// one long message line. The file `a` is open as descriptor 4.
+/// Builds a test program that runs `main`, waits for a second, and then reports the coverage point `point_1`. The upper
+/// half of the program's 2 MiB of memory is filled with a single long message line. The file `a` is open as descriptor
+/// 4.
 fn program(main: &str) -> String {
     let reached = r#"{"dest":"sim","body":{"type":"reached","point":"point_1"}}"#;
     let (line, end) = (MIB, 2 * MIB - 1);
@@ -80,7 +81,8 @@ fn write(descriptor: u32, at: u64, length: u64) -> String {
     format!("(call $write (i32.const {descriptor}) (i32.const {at}) (i32.const {length}))")
 }
 
-/// Runs a program in each runtime, and returns its violation and whether it finished.
+/// Runs a test program in each runtime. For each run, yields the violation message and whether the program ran to
+/// completion.
 fn outcomes(main: &str) -> impl Iterator<Item = (String, bool)> {
     RUNTIMES.iter().map(move |runtime| {
         let scenario = format!(
@@ -106,7 +108,7 @@ fn exceeds(main: &str, limit: &str) {
     }
 }
 
-/// Checks that `body` may be repeated `most` times, and no more.
+/// Asserts that a program can execute `body` exactly `most` times, and that one more repetition exceeds `limit`.
 #[track_caller]
 fn allows(most: u64, body: &str, limit: &str) {
     passes(&repeat(most, body));
@@ -159,7 +161,8 @@ fn reads_are_limited() {
 
 #[test]
 fn writes_are_limited() {
-    // Only 63 writes of 1 MiB fit, because each write is also charged a small overhead.
+    // Only 63 writes of 1 MiB fit within the 64 MiB limit, because a small overhead per write also counts towards the
+    // limit.
     allows(63, "(call $rewrite)", "64 MiB of disk writes per simulated second");
 }
 

@@ -1,9 +1,10 @@
-//! Tests that both runtimes produce identical runs.
+//! Tests that the WebAssembly interpreter and compiler produce identical runs.
 
 use crate::{IDLE, faults, sweep, try_sweep, violation};
 
-/// Reads its file at start-up. After each input, it writes and syncs 24 bytes, and sends them as letters to the node
-/// PEER. The bytes combine the file's contents, random data, the time and the bits of a NaN.
+/// A test program that reads a file at start-up. After each input, it writes 24 bytes to the file, syncs them, and
+/// sends them to the node `PEER`, encoded as letters. The bytes are derived from the file's contents, random data, the
+/// current time and the bit pattern of a NaN.
 const PROGRAM: &str = r#"(module
     (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
     (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))

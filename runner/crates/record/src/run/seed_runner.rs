@@ -1,4 +1,4 @@
-//! Runs and checks seeds sequentially.
+//! Runs a scenario with one seed after another, and checks each run.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -27,7 +27,7 @@ use crate::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::summary::over_time::RunTimeSeries;
 use crate::variation::RunVariation;
 
-/// Runs seeds one after another, reusing its buffers.
+/// Runs a scenario with one seed at a time, reusing the same buffers for every run.
 pub(crate) struct SeedRunner<'a> {
     runs: &'a RunnableScenario,
     simulation: Box<dyn Simulator + 'a>,
@@ -37,15 +37,17 @@ pub(crate) struct SeedRunner<'a> {
     place: Option<String>,
     /// The properties that are checked against the history.
     judged: Vec<&'static str>,
-    /// How to read each quantity that the scenario measures.
+    /// A reader for each quantity that the scenario measures.
     meters: Vec<QuantityReader>,
-    /// The recorder of round trips, if they are measured.
+    /// Records round trips if the scenario measures them.
     round_trips: Rc<RefCell<RoundTripRecorder>>,
-    /// The invariants. They are checked after every step, so they have held if a run reaches its end.
+    /// The names of the invariants. Invariants are checked after every step, so if a run reaches its end, all of them
+    /// held.
     invariants: Vec<&'static str>,
     /// The optional data to collect about each run.
     notes: WorkerOptions,
-    /// Warnings about unsimulated calls during one-time initialisation, which apply to every run.
+    /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
+    /// are added to every run.
     caveats: Vec<Caveat>,
 }
 
@@ -157,7 +159,8 @@ impl<'a> SeedRunner<'a> {
         self.begin_plan(self.runs.plan_variation(seed, variation), schedule, None)
     }
 
-    /// Sets up a run from a plan. Each decision goes through `schedule` first and then `decider`.
+    /// Sets up a run from a plan. Each random decision in the run is passed first to `schedule` and then to `decider`,
+    /// either of which may override it.
     fn begin_plan(
         &mut self,
         mut plan: Plan,
@@ -174,8 +177,8 @@ impl<'a> SeedRunner<'a> {
         let simulation = &mut *self.simulation;
         let watch::RunDiagnostics { place, mut caveats } = watch::run(simulation);
         caveats.extend_from_slice(&self.caveats);
-        // Invariants only count as checked if the run reached its end. That includes runs with a liveness violation,
-        // which is only detected at the end.
+        // Invariants only count as checked if the run reached its end. A run with a liveness violation did reach its
+        // end, because that is when liveness is checked.
         let goals = &self.runs.outline().expect.eventually;
         let mut judged = Vec::new();
         match simulation.violation() {
@@ -206,7 +209,8 @@ impl<'a> SeedRunner<'a> {
             {
                 (Verdict::Inconclusive { property, why }, None)
             }
-            // Check the history even after an expected violation, which could otherwise hide an unexpected one.
+            // Check the history even if the run ended with an expected violation. Otherwise, an unexpected violation in
+            // the history could go unnoticed.
             Some(violation) if is_expected(&violation) => {
                 let history = || {
                     check_history(self.runs, simulation, &self.judged, &mut Vec::new(), has_reply)
@@ -268,7 +272,7 @@ impl<'a> SeedRunner<'a> {
         }
     }
 
-    /// Computes the features by which the failure of the most recent run is grouped with similar ones.
+    /// Computes the key that is used to group the most recent run's failure with similar failures.
     fn signature(&mut self, seed: u64, violation: &Violation) -> FailureGroupKey {
         if let Some(place) = self.place.take() {
             return FailureGroupKey::Panic(place);
@@ -291,7 +295,7 @@ impl<'a> SeedRunner<'a> {
 /// not indicate a bug in the program.
 const NOT_SIMULATED: &str = "sim cannot simulate ";
 
-/// Checks a run's history, and adds the properties that hold to `judged`.
+/// Checks `properties` against a run's history. Each property that holds is appended to `judged`.
 fn check_history(
     runs: &RunnableScenario,
     simulation: &mut dyn Simulator,
@@ -333,13 +337,15 @@ fn check_history(
     verdict
 }
 
-/// The results of the clients' operations, in the order of the requests.
+/// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
+/// were requested.
 fn operations(simulation: &dyn Simulator) -> OperationStats {
     const TENTH: u64 = 100_000_000;
     let mut operations = OperationStats::default();
     let (mut first, mut last) = (None, 0);
-    // The 100 ms intervals that contain a reply, counted from the first request. Consecutive replies usually share an
-    // interval, so repeats are skipped.
+    // `served` lists the 100 ms intervals in which a reply arrived, numbered from the time of the first request.
+    // Consecutive replies usually fall in the same interval, so `before` remembers the last interval to avoid adding it
+    // again.
     let (mut served, mut before) = (Vec::new(), u64::MAX);
     simulation.operations(&mut |operation| {
         let invoked = operation.invoked.time.as_nanos() / TENTH;

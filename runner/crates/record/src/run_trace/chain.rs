@@ -7,14 +7,15 @@ use super::{EventId, EventKind, RunTrace};
 pub struct CausalEventChain {
     /// A label for what the chain explains: the name of a node, the ID of an operation, or "the end" of the run.
     pub to: String,
-    /// The events, oldest first, ending with the one that the chain explains.
+    /// The events in the chain, oldest first. The last element is the event being explained.
     pub links: Vec<EventId>,
 }
 
 /// The former name of [`CausalEventChain`], kept for backward compatibility.
 pub use self::CausalEventChain as Chain;
 
-/// The maximum length of a chain. The most recent events are kept, because they explain the most.
+/// The maximum number of events in a chain. A longer chain is cut down to its most recent events, which are the most
+/// relevant.
 const MAX_LINKS: usize = 16;
 /// The maximum number of role changes, crashes and restarts to list for a node.
 const MAX_STATES: usize = 6;
@@ -39,8 +40,8 @@ impl RunTrace {
         chains
     }
 
-    /// If the node where the violation was detected has crashed, returns its recent role changes, crashes and restarts.
-    /// The chain of messages alone would not show that it lost state.
+    /// Returns the recent role changes, crashes and restarts of the node on which the violation was detected, or `None`
+    /// if that node has not crashed. A chain of messages alone would not show that the node lost state in a crash.
     fn restarts(&self) -> Option<CausalEventChain> {
         let violation = self.violation?;
         let place = self.event(violation).place?;
@@ -61,7 +62,8 @@ impl RunTrace {
             .then(|| CausalEventChain { to: format!("the state of {name}"), links })
     }
 
-    /// Follows the causes of `last` back to a timer, client action, node start or fault, and returns them oldest first.
+    /// Traces the causes of `last` backwards until it reaches a timer, a client action, a node start or a fault.
+    /// Returns the events along the way, oldest first.
     fn causes_leading_to(&self, last: EventId) -> Vec<EventId> {
         let mut links = Vec::new();
         let mut at = Some(last);

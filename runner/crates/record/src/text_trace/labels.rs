@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct NameAbbreviations(BTreeMap<String, String>);
 
 impl NameAbbreviations {
-    /// Abbreviates all names in the same way to `room` characters, or to the shortest length that keeps them distinct.
+    /// Abbreviates the names to at most `room` characters, cutting the same part out of each name. If that would make
+    /// two names identical, uses the shortest length at which they all remain distinct.
     pub(super) fn of(names: BTreeSet<String>, room: usize) -> Self {
         let longest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
         for width in room.max(SHORTEST)..longest {
@@ -29,7 +30,7 @@ impl NameAbbreviations {
         self.0.get(name).map_or(name, String::as_str)
     }
 
-    /// Abbreviates the names after an arrow, as in `-> server1,server2`.
+    /// Abbreviates the list of node names that follows the arrow in an action such as `-> server1,server2`.
     pub(super) fn in_op<'a>(&self, op: &'a str) -> Cow<'a, str> {
         match op.rsplit_once(' ') {
             Some((sign, names)) if !self.0.is_empty() => {
@@ -40,8 +41,9 @@ impl NameAbbreviations {
         }
     }
 
-    /// Fits an action into a column. A list of receivers that is too wide is replaced with a count, and returned
-    /// separately for the details column.
+    /// Formats an action to fit a column of the given width. If its list of receivers is too long, the list is replaced
+    /// with the number of receivers. The list itself is then returned as the second value, to be shown in the details
+    /// column.
     pub(super) fn in_column(&self, op: &str, width: usize) -> (String, Option<String>) {
         let whole = self.in_op(op);
         match op.rsplit_once(' ') {
@@ -53,7 +55,7 @@ impl NameAbbreviations {
         }
     }
 
-    /// The length of the longest abbreviation, if there are any.
+    /// Returns the length of the longest abbreviation, or `None` if no names are abbreviated.
     pub(super) fn longest(&self) -> Option<usize> {
         self.0.values().map(|label| label.chars().count()).max()
     }

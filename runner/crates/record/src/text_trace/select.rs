@@ -16,13 +16,14 @@ use sim_text::words::{grouped, many};
 
 /// The default number of events to show before a violation.
 const LAST_BLOCKS: usize = 60;
-/// The maximum number of earlier faults to show in addition to the events just before a violation.
+/// The trace of a failing run shows the events just before the violation, plus at most this many faults from earlier in
+/// the run.
 const LAST_FAULTS: usize = 12;
 /// The maximum number of events in the default summary of a passing run.
 const MAX_SUMMARY_EVENTS: usize = 80;
-/// If a coverage point is hit more often than this, a summary only shows the first hit.
+/// If a coverage point is reached more than this many times, a trace summary only shows the first time.
 const MAX_RARE_HITS: u32 = 3;
-/// The minimum number of consecutive omitted events for which a summary prints a placeholder.
+/// A trace summary only prints a placeholder for omitted events if at least this many consecutive events were omitted.
 const MIN_LARGE_GAP: u64 = 100;
 
 /// The parts of a trace to show.
@@ -172,7 +173,8 @@ fn lines_of(block: &EventBlock, mut wanted: impl FnMut(&TraceLine) -> bool) -> V
 }
 
 impl EventSelection {
-    /// Writes the selected events, with placeholders that count the omitted ones.
+    /// Writes the selected events. Gaps between them may be marked with a placeholder that says how many events were
+    /// omitted.
     pub(super) fn write(
         &self,
         text_trace: &TextTrace<'_>,
@@ -202,7 +204,8 @@ impl EventSelection {
             shown = true;
             printer.block(out, text_trace.environment, columns, block, wanted)?;
             if let Some(change) = &block.state {
-                // Show a node's whole state the first time, and only its changes after that.
+                // Show a node's full state the first time that the node appears. After that, show only what has
+                // changed.
                 let is_new = block.actor.is_some_and(|actor| known.insert(actor));
                 let before = if is_new { change.all_before() } else { Vec::new() };
                 printer.state(out, text_trace.environment, columns, &before, &change.lines())?;
@@ -229,8 +232,8 @@ impl EventSelection {
 #[derive(Default)]
 struct OmittedEvents {
     events: u64,
-    /// The sequence number of the last omitted event. An event can span several blocks of lines, and must be counted
-    /// once.
+    /// The sequence number of the last omitted event. This is used to avoid counting an event twice when it spans
+    /// several blocks of lines.
     last: u64,
     /// The number of operations that were answered during the gap.
     answered: u64,
@@ -278,8 +281,9 @@ fn is_wanted(text_trace: &TextTrace<'_>, line: &TraceLine) -> bool {
     kinds.into_iter().any(|kind| line.is_of_kind(kind, text_trace.messages))
 }
 
-/// Returns the number of blocks up to and including the violation. A violation that is only found in the history after
-/// the run is placed where the last operation that it mentions completes.
+/// Returns the number of blocks up to and including the block in which the violation occurred. If the violation was
+/// found by checking the history after the run, it is considered to occur when the last operation mentioned in its
+/// message completes.
 fn violation_position(blocks: &VecDeque<EventBlock>, violation: &Violation) -> usize {
     let seen = |line: &TraceLine| line.sort == LineKind::Violation;
     if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
@@ -300,15 +304,16 @@ fn involves_operation(block: &EventBlock, operations: &BTreeSet<RequestId>) -> b
     })
 }
 
-/// Selects what to show of a failing run by default: the last events before the violation, the operations that its
-/// message mentions, and the most recent earlier faults, including any disk writes that they lost.
+/// Selects the events that are shown by default for a failing run. These are the last events before the violation, the
+/// operations mentioned in the violation message, and the most recent of the earlier faults. Any disk writes that were
+/// lost because of those faults are shown too.
 fn default_selection(
     blocks: &VecDeque<EventBlock>,
     turn: usize,
     named: &BTreeSet<RequestId>,
 ) -> Vec<EventVisibility> {
-    // Skip timer-only events if they dominate. A multithreaded program wakes up many times between two messages, and
-    // those events would push the operations out of view.
+    // If most of the recent events involve only timers, skip those events. A multithreaded program wakes up many times
+    // between messages, and the wake-ups would otherwise crowd out the client operations.
     let is_idle = |block: &EventBlock| block.lines.iter().all(|line| line.sort == LineKind::Timer);
     let idle = blocks.range(..turn).rev().take(LAST_BLOCKS).filter(|block| is_idle(block)).count();
     let skips_idle = !named.is_empty() && 2 * idle > LAST_BLOCKS;

@@ -1,5 +1,5 @@
-//! Warns about ambiguous names in faults. If a node is called `leader`, `it` or `rest`, the node takes precedence over
-//! the role or placeholder.
+//! Warns when a fault refers to its target by an ambiguous name. Words such as `leader`, `it` and `rest` normally refer
+//! to a role or act as placeholders. If a node has one of these names, the word refers to that node instead.
 
 use std::ops::Range;
 
@@ -16,12 +16,12 @@ use super::topology::Topology;
 pub(super) struct AmbiguousName {
     name: String,
     span: Range<usize>,
-    /// The node of that name. `None` for a group.
+    /// The node that has this name, or `None` if the name belongs to a group.
     node: Option<NodeId>,
     second: ShadowedMeaning,
 }
 
-/// The meaning that a node or group name shadows.
+/// What a name would mean if the scenario had no node or group with that name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ShadowedMeaning {
     /// The name would otherwise refer to whichever node has this role.
@@ -30,8 +30,9 @@ enum ShadowedMeaning {
     Placeholder(&'static str),
 }
 
-/// Each node placeholder, its description, and whether it is also valid in a timed fault. A timed fault has no
-/// triggering message, and therefore no receiver.
+/// The placeholder words that can be used instead of node names. Each entry holds the word, its description, and
+/// whether it is allowed in a fault that is scheduled for a fixed time. `receiver` is not allowed there, because such a
+/// fault is not triggered by a message.
 const WORDS: [(&str, &str, bool); 4] = [
     ("it", "the node that triggers the fault", true),
     ("receiver", "the receiver of the message", false),
@@ -39,7 +40,8 @@ const WORDS: [(&str, &str, bool); 4] = [
     ("another", "one other node", true),
 ];
 
-/// Finds the ambiguous names among a fault's targets. `names_roles` is true for timed faults, which can target roles.
+/// Finds the ambiguous names among a fault's targets. `names_roles` says whether the fault can select its targets by
+/// role, which is the case for faults that are scheduled for a fixed time.
 pub(super) fn names(
     diagnostics: &Diagnostics<'_>,
     topology: &Topology,
@@ -71,8 +73,8 @@ pub(super) fn names(
     found
 }
 
-/// Warns once about each ambiguous name. There is no warning if both meanings agree, that is, if the node is the only
-/// one that starts in the role of the same name.
+/// Emits one warning for each ambiguous name, unless both meanings refer to the same node. For example, there is no
+/// warning if a node named `leader` is the only node that starts in the `leader` role.
 pub(super) fn warn(
     diagnostics: &mut Diagnostics<'_>,
     ambiguous: &[AmbiguousName],

@@ -96,7 +96,8 @@ fn scheduler(
     Some((known, late_by))
 }
 
-/// The settings of a link that has no override. Only the latency depends on the regions of its endpoints.
+/// Returns the settings that the link between `from` and `to` has when the scenario does not override them. These are
+/// the network's default settings, except that the latency may depend on the regions of the two endpoints.
 pub(super) fn usual(network: &NetworkSettings, from: Endpoint, to: Endpoint) -> LinkSettings {
     let between = region(network, from).zip(region(network, to));
     let latency = between.and_then(|ends| network.regions.latency.get(&ends));
@@ -111,7 +112,7 @@ pub(super) fn region(network: &NetworkSettings, end: Endpoint) -> Option<u16> {
     }
 }
 
-/// Returns `link` with the settings that `spec` specifies overridden.
+/// Returns a copy of `link`, updated with any settings that are present in `spec`.
 pub(super) fn changed(link: LinkSettings, spec: &LinkSpec) -> LinkSettings {
     LinkSettings {
         latency: given(&spec.latency).unwrap_or(link.latency),
@@ -209,7 +210,7 @@ pub(super) fn clocks(topology: &Topology, document: &ScenarioDocument) -> ClockS
 
 const MAX_LINKS: usize = 1_000_000;
 
-/// Suggests a setting for an empty link entry.
+/// Returns the fix to suggest when a link entry in the scenario does not specify any settings.
 pub(super) fn link_setting() -> SuggestedFix {
     set("loss", "10%").because("a link accepts `latency`, `loss`, `duplicate` and `reorder`")
 }

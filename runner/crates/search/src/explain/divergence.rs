@@ -1,4 +1,5 @@
-//! Finds the first step in which the failing implementation behaves differently from a correct one (the control).
+//! Finds the first step in which the failing implementation behaves differently from a correct implementation, called
+//! the control.
 //!
 //! If the control is the same code with the bug switched off, the two runs are identical until the buggy code first has
 //! a visible effect.
@@ -9,7 +10,8 @@ use sim_record::run_trace::{Effect, Event, EventId, EventKind, RunTrace, StateFi
 
 use super::evidence::step_start;
 
-/// The first step of `run` whose effects or state differ from those of `control`.
+/// Returns the first step of `run` that has different effects or state changes from the corresponding step of
+/// `control`.
 pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<EventId> {
     // Ignore state fields that already differ at startup. They hold the configuration, including the setting that
     // enables the bug.
@@ -22,7 +24,8 @@ pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<Eve
                 && control.headline(id) == run.headline(id)
         };
         let Some(other) = other.filter(is_same_input) else {
-            // The inputs differ although no earlier step differed visibly, so this is the best candidate.
+            // The two runs have different inputs at this point, although no earlier step showed a difference. Report
+            // this step, since it is the first sign that they have diverged.
             return Some(step_start(run, id));
         };
         let mut differing = differing_parts(&event.changed, &other.changed);
@@ -50,7 +53,8 @@ fn differing_parts<'a>(
         parts.iter().map(|part| (&*part.path, part.is.as_deref())).collect()
     };
     let differing: Vec<_> = set(one).symmetric_difference(&set(other)).copied().collect();
-    // Ignore fields that mention the `flaw` setting, because state created after startup may hold a copy of it.
+    // Ignore fields whose path or value contains `flaw`. That setting differs between the two runs by design, and it
+    // may be copied into state that is created after startup.
     let is_switch = |text: &str| text.contains("flaw");
     let others = move |(path, value): &(&str, Option<&str>)| {
         !is_switch(path) && !value.is_some_and(is_switch)
@@ -58,7 +62,8 @@ fn differing_parts<'a>(
     differing.into_iter().filter(others).map(|(path, _)| path)
 }
 
-/// Formats the effects of an event. Whether its messages arrive is left out, because that depends on later events.
+/// Formats the effects of an event. The text does not say whether the sent messages were delivered, because that
+/// depends on later events.
 fn effects(run: &RunTrace, id: EventId) -> Vec<String> {
     let in_words = |effect: &Effect| match effect {
         Effect::Sent(message) => {

@@ -6,9 +6,9 @@ use super::workers::{RunResult, VariationRunner};
 use sim_record::run_trace::RunTrace;
 use sim_record::variation::RunVariation;
 
-/// Returns the time of the violation. An invariant violation is detected immediately, but a history is only checked at
-/// the end of the run. In that case, this bisects for the first reply after which the truncated history is already
-/// invalid.
+/// Returns the time at which the violation happened. For an invariant, this is the time at which it was detected. A
+/// history, however, is only checked at the end of the run, so this function uses binary search to find the first reply
+/// that makes the history invalid.
 pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: Time) -> Time {
     let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.world.end);
     if !is_at_the_end {

@@ -1,12 +1,15 @@
 //! The conditions that a shrunk scenario must preserve so that a correct system can still pass it.
 //!
-//! A correct system is assumed to pass the user's scenario. Most simplifications preserve that, because they only
-//! remove things that could go wrong. Others demand more than the original did, such as a read that comes sooner after
-//! a write, a fault that never ends, or a smaller quorum.
+//! The shrinker assumes that a correct system would pass the user's scenario. This remains true after most
+//! simplifications, because they only remove things that could go wrong. However, some simplifications make the
+//! scenario harder to pass. Examples are moving a read closer to a write, making a fault permanent, or leaving a
+//! smaller quorum.
 //!
-//! Running the [same code without the bug](super::control) detects such cases. If that code is not available, this
-//! module forbids those simplifications. Checkers have their own preconditions, and report a run that misses one as not
-//! checked, which the shrinker also rejects.
+//! The shrinker can detect a scenario that has become too hard by running the [same code without the
+//! bug](super::control). If that code is not available, this module forbids the risky simplifications instead.
+//!
+//! Checkers also have preconditions of their own. If a run does not meet them, the checker reports its property as not
+//! checked, and the shrinker rejects the candidate.
 
 use sim_core::check::builtin;
 use sim_core::hash::content;
@@ -28,14 +31,14 @@ pub(super) struct Preconditions<'a> {
     has_deadline: bool,
     /// Whether at least one request must remain, because the liveness property may be waiting for its result.
     needs_a_request: bool,
-    /// The hash of the script's final read, if one follows the random workload. It must be kept, because the history
-    /// checker may be unable to pass a run without it.
+    /// If the script has a final read after the random workload ends, this is the hash of that request. The shrinker
+    /// must keep the read, because the history checker may need it to conclude that a run passed.
     final_read: Option<u64>,
     /// The number of scripted requests that must be kept, because the property depends on their effects.
     scripted: usize,
-    /// The hash of the scripted requests that must stay.
+    /// A hash of the scripted requests that the shrinker must not remove.
     script: u64,
-    /// The number of faults that must stay, because the expected results depend on them.
+    /// The number of faults that the shrinker must not remove, because the script's expected results depend on them.
     faults: usize,
     time_limit: Option<TimeLimit>,
 }
@@ -49,11 +52,12 @@ struct TimeLimit {
     requests: RequestScope,
 }
 
-/// Which requests must be followed by enough time for a liveness property to hold.
+/// Selects the requests after which the system must be given enough time to satisfy a liveness property.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum RequestScope {
     All,
-    /// Only the requests of the original script, because the property must hold even while random requests continue.
+    /// Only the requests in the original script. This applies when the property must hold even while clients keep
+    /// sending random requests.
     Scripted,
 }
 
@@ -74,8 +78,8 @@ impl<'a> Preconditions<'a> {
         }
     }
 
-    /// Derives the preconditions from the original scenario, and annotates each scripted request with the pause before
-    /// it.
+    /// Derives the preconditions from the original scenario. Also annotates each scripted request in `original` with
+    /// the length of the pause that precedes it.
     pub(super) fn of(
         original: &mut CandidateScenario,
         property: &'a str,
@@ -117,24 +121,26 @@ impl<'a> Preconditions<'a> {
         }
     }
 
-    /// Whether the property requires progress. If so, shrinking must keep the nodes, the random delays and the clients.
+    /// Returns whether the property requires the system to make progress. If so, the shrinker must not remove nodes,
+    /// random delays or clients.
     pub(super) const fn needs_progress(&self) -> bool {
         self.has_deadline
     }
 
-    /// Whether requests and faults must stay at their times, on which the expected results may depend.
+    /// Returns whether the shrinker must leave the times of requests and faults unchanged, because the script's
+    /// expected results may depend on those times.
     pub(super) fn keeps_times(&self) -> bool {
         self.are_enforced && is_about_the_script(self.property)
     }
 
-    /// The minimum to which the gap between two requests or faults may be shortened. A correct system may need longer
-    /// than the faulty one, for example because it waits for its disk.
+    /// Returns the shortest gap that the shrinker may leave between consecutive requests or faults. A correct system
+    /// may need more time than the buggy system does, for example because it waits for its disk.
     pub(super) const fn shortest_gap(&self) -> Duration {
         if self.are_enforced { Duration::from_millis(100) } else { Duration::ZERO }
     }
 
-    /// Whether shrinking must leave a setting unchanged, because it configures the system or its clients, or ends a
-    /// fault.
+    /// Returns whether the shrinker must leave `setting` unchanged. This applies to settings that configure the system
+    /// or its clients, and to settings that specify when a fault ends.
     pub(super) fn protects(&self, setting: &YamlPath) -> bool {
         let is_protected = |step: &PathSegment| match step {
             PathSegment::Key(key) => {
@@ -147,8 +153,8 @@ impl<'a> Preconditions<'a> {
 
     /// Returns the candidate if it meets the preconditions.
     ///
-    /// The time limit of a liveness property counts from the last fault. If removing faults brings the deadline closer
-    /// to the last request, the limit is extended.
+    /// The deadline of a liveness property is measured from the last fault, so removing faults can move it closer to
+    /// the last request. If that happens, the time limit in the returned candidate is extended to compensate.
     pub(super) fn apply(&self, candidate: CandidateScenario) -> Option<CandidateScenario> {
         if !self.are_enforced {
             return Some(candidate);
@@ -179,7 +185,7 @@ impl<'a> Preconditions<'a> {
     }
 }
 
-/// An extended time limit is a multiple of this many nanoseconds.
+/// When a time limit is extended, it is rounded to a multiple of this many nanoseconds.
 const LIMIT_GRAIN: u64 = 1_000_000;
 
 /// Whether a property specifies the outcome of individual requests. Such expectations only hold for the scenario as the
@@ -188,7 +194,8 @@ fn is_about_the_script(property: &str) -> bool {
     [builtin::ANSWERED_WITHIN, builtin::SCRIPT].contains(&property)
 }
 
-/// Hashes the first `most` requests that remain from the original script.
+/// Hashes the candidate's requests that came from the original script, in chronological order. `most` is the maximum
+/// number of requests to include.
 fn hash_of_script(draft: &CandidateScenario, most: usize) -> u64 {
     let mut lines: Vec<&Node> =
         draft.list("script").iter().filter(|line| line.get(PAUSE).is_some()).collect();
@@ -207,7 +214,8 @@ fn limit_of(property: &str) -> YamlPath {
     path(&["expect", "eventually", property])
 }
 
-/// Records the pause before each scripted request, because the user may have left it for the system to settle.
+/// Annotates each scripted request with the length of the pause before it. The user may have added that pause
+/// deliberately, to give the system time to settle.
 fn note_pauses(draft: &mut CandidateScenario) {
     let (times, workload_ends) = (instants(draft), end_of_workload(draft));
     let mut script = draft.list("script").to_vec();
@@ -219,7 +227,8 @@ fn note_pauses(draft: &mut CandidateScenario) {
     *draft = draft.with_list("script", script);
 }
 
-/// Returns the time between `at` and the latest earlier entry of `times`, or the start of the run if there is none.
+/// Returns how long before `at` the preceding entry in `times` occurs. If no entry precedes `at`, returns the time
+/// since the start of the run.
 fn pause_before(times: &[u64], at: Duration) -> Duration {
     let earlier = &times[..times.partition_point(|time| *time < at.as_nanos())];
     Duration::from_nanos(at.as_nanos() - earlier.last().copied().unwrap_or(0))
@@ -239,7 +248,7 @@ fn has_requests(draft: &CandidateScenario) -> bool {
     draft.has("script") || !end_of_workload(draft).is_zero()
 }
 
-/// When the clients stop generating requests.
+/// Returns the time at which the clients stop generating random requests.
 fn end_of_workload(draft: &CandidateScenario) -> Duration {
     let setting = |key: &str| draft.at(&path(&["clients", key]));
     match setting("rate").or_else(|| setting("think")) {
@@ -260,8 +269,9 @@ fn after_faults(draft: &CandidateScenario, requests: RequestScope) -> u64 {
     last_request.as_nanos().saturating_sub(last_fault.as_nanos())
 }
 
-/// Raises the client timeout to the deadline of the `reply` property, if it is shorter. Removing requests can leave
-/// more work for the next one, such as finding a new leader.
+/// Increases the client timeout to match the time limit of the `reply` property, if the timeout is shorter. This is
+/// needed because removing a request can make the next request slower. For example, the next request may now have to
+/// find the new leader.
 pub(super) fn with_longer_client_timeout(draft: &CandidateScenario) -> Option<CandidateScenario> {
     with_timeout(draft, length(draft.at(&limit_of(builtin::REPLY)))?)
 }

@@ -1,4 +1,5 @@
-//! Parses the values with which the user overrides a run's random decisions, and saves the modified run as a scenario.
+//! Lets the user override a run's random decisions. This module parses the values that the user enters, and saves the
+//! modified run as a scenario.
 
 use std::path::Path;
 
@@ -21,7 +22,8 @@ pub(super) fn hint(decision: &RandomDecision) -> String {
 /// Parses the user's input as a new outcome for a decision.
 ///
 /// # Errors
-/// Fails if the value is invalid. The error lists the valid ones.
+///
+/// Returns an error if the input is invalid. The error message describes the values that are accepted.
 pub(super) fn parse(decision: &RandomDecision, typed: &str) -> Result<ScheduledDecision, String> {
     let typed = typed.trim();
     let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));

@@ -13,7 +13,8 @@ pub(super) enum EdnValue {
     Vector(Vec<Self>),
     /// A map, as a list of key-value pairs.
     Map(Vec<[Self; 2]>),
-    /// A boolean, a negative number or a decimal, which has the same syntax in EDN as in JSON.
+    /// The text of a boolean, a negative number or a decimal number. These values are written the same way in EDN as in
+    /// JSON.
     Literal(String),
 }
 
@@ -22,7 +23,7 @@ impl EdnValue {
         Self::Keyword(name.to_owned())
     }
 
-    /// A value, or `nil` if there is none.
+    /// Converts `value` to EDN, or returns `nil` if it is `None`.
     pub(super) fn or_nil(value: Option<&Value>) -> Self {
         value.map_or(Self::Nil, Self::from)
     }

@@ -24,7 +24,7 @@ pub enum ReportFormat {
 }
 
 impl ReportFormat {
-    /// The output to print when one scenario finishes.
+    /// Formats the output that is printed each time a scenario finishes.
     pub fn of_one(self, report: &ScenarioReport, among: &SuiteReport<'_>) -> String {
         match self {
             Self::Human => suite::of_one(report, among),
@@ -34,7 +34,7 @@ impl ReportFormat {
         }
     }
 
-    /// The output to print after all scenarios have finished.
+    /// Formats the output that is printed after all scenarios have finished.
     pub fn of_all(self, suite: &SuiteReport<'_>) -> String {
         match self {
             Self::Human | Self::Github => suite::of_all(suite),
@@ -45,7 +45,7 @@ impl ReportFormat {
         }
     }
 
-    /// The complete report without colours, for writing to a file.
+    /// Formats the complete report without colour codes, so that it can be written to a file.
     pub fn text(self, suite: &SuiteReport<'_>) -> String {
         let each = suite.reports.iter().map(|report| self.of_one(report, suite));
         strip_str(&(each.collect::<String>() + &self.of_all(suite))).to_string()

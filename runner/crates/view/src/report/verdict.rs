@@ -1,4 +1,4 @@
-//! The final verdict of a sweep, its wording and its exit code.
+//! Determines the final verdict of a sweep, along with the text to display and the process exit code.
 
 use super::DeterminismResult;
 use sim_record::checklist::ChecklistVerdict;
@@ -15,8 +15,8 @@ pub struct FinalVerdict {
     pub word: VerdictKind,
     /// The reasons, each a sentence without a full stop.
     pub why: Vec<String>,
-    /// The reasons that qualify the verdict, such as unchecked properties and settings that were not applied as
-    /// written.
+    /// Caveats to report with the verdict, such as properties that were not checked or settings that were not applied
+    /// as written.
     pub caveats: Vec<String>,
 }
 
@@ -75,8 +75,9 @@ impl FinalVerdict {
         }
     }
 
-    /// Combines several verdicts into the worst one, with a count of each kind. `all` includes sweeps that did not run,
-    /// and `of` is the noun for one sweep, such as "scenario".
+    /// Combines the verdicts of several sweeps. The result has the worst verdict among them, and says how many sweeps
+    /// had each verdict. `all` is the total number of sweeps, including any that did not run. `of` is the singular noun
+    /// to use for a sweep in the text, such as "scenario".
     pub fn together(endings: &[&Self], all: usize, of: &str) -> Self {
         const WORST_FIRST: [VerdictKind; 5] = [
             VerdictKind::Interrupted,
@@ -127,7 +128,7 @@ impl FinalVerdict {
 pub enum VerdictKind {
     /// All expectations are met.
     Passed,
-    /// A seed violated a property that must hold.
+    /// At least one run violated a property that was required to hold.
     Failed,
     /// An expected coverage point, violation or measurement did not occur.
     Unmet,
@@ -185,7 +186,8 @@ fn passed(summary: &Summary, is_complete: bool) -> String {
     }
 }
 
-/// Describes either the expected or the unexpected violations. Returns an empty string if there are none.
+/// Describes the violations that the scenario expected if `expected` is `true`, and the unexpected violations
+/// otherwise. Returns an empty string if there are none.
 fn describe_violations(summary: &Summary, expected: bool) -> String {
     let failed = groups(summary);
     let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);

@@ -1,4 +1,4 @@
-//! Compares the public items of the simulated tokio with those of the real one, using rustdoc's JSON.
+//! Compares the public API of the simulated tokio with the public API of the real tokio, using rustdoc's JSON output.
 //!
 //! Only names and implemented traits are compared. Signatures are tested by compiling the crates in `ecosystem`.
 
@@ -9,7 +9,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-/// Traits that no service is expected to rely on, or that stable Rust cannot name.
+/// Traits that are left out of the comparison, either because no service is expected to rely on them or because they
+/// are unavailable in stable Rust.
 const IGNORED_TRAITS: [&str; 6] =
     ["Drop", "Freeze", "RefUnwindSafe", "StructuralPartialEq", "UnsafeUnpin", "UnwindSafe"];
 
@@ -21,8 +22,8 @@ impl RustdocJson {
     fn of(folder: &str, name: &str, arguments: &[&str]) -> Self {
         let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("api");
         let file = target.join(format!("doc/{name}.json"));
-        // Delete any old output. Tokio is documented twice with different features, and Cargo could mistake the first
-        // result for being up to date.
+        // Delete any old output. This test runs rustdoc on tokio twice with different features, and Cargo could
+        // otherwise treat the first run's output as up to date.
         let _ = fs::remove_file(&file);
         let status = Command::new("rustup")
             .args([
@@ -49,8 +50,8 @@ impl RustdocJson {
         &self.0["index"][id.to_string()]
     }
 
-    /// Returns the paths of all public items. `real` holds the paths of the tokio build that this crate re-exports
-    /// from.
+    /// Returns the paths of all public items in this crate. Re-exports from the real tokio are resolved using `real`,
+    /// which lists that crate's public paths.
     fn paths(&self, real: &BTreeSet<String>) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         self.walk(self.item(&self.0["root"]), "tokio", real, &mut paths);
@@ -103,7 +104,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The name under which an item is visible. A glob import has none.
+/// Returns the name under which an item is exported, or `None` for a glob import.
 fn name_of(item: &Value) -> Option<&str> {
     let import = &item["inner"]["use"];
     import["name"].as_str().filter(|_| import["is_glob"] == false).or(item["name"].as_str())

@@ -1,4 +1,5 @@
-//! Tracks which event-triggered faults (traps) are currently active, so that inactive ones add no overhead.
+//! Tracks which traps are currently active, so that inactive traps add no overhead. A trap is a fault that is triggered
+//! by an event.
 
 use super::filter::TriggerFilter;
 use super::{RunState, TrapState};
@@ -14,12 +15,12 @@ pub(in crate::run::sim) struct ArmedTraps {
     pub(super) tampering: TriggerFilter,
     /// The indexes of the traps that crash a process in the middle of a step.
     pub(super) mid_step: Vec<usize>,
-    /// Whether a trap must see each step before its effects are applied.
+    /// Whether each step must be checked against the traps before its effects are applied.
     pub(in crate::run::sim) watch_steps: bool,
-    /// Whether a trap must see each message that is sent.
+    /// Whether each outgoing message must be checked against the traps.
     pub(in crate::run::sim) watch_messages: bool,
-    /// Whether any current or future trigger depends on a role. Roles are tracked before the trigger becomes active, so
-    /// that it can recognise a change.
+    /// Whether any trap that is active now, or will be later, has a trigger that depends on node roles. Roles must be
+    /// tracked even before the trap becomes active, because detecting a role change requires the previous role.
     pub(in crate::run::sim) watch_roles: bool,
     /// When this summary must be recomputed.
     pub(in crate::run::sim) expires: Time,
@@ -35,7 +36,7 @@ impl TrapState {
 }
 
 impl RunState {
-    /// Recomputes the summary of the armed traps. This must happen between steps.
+    /// Recomputes the summary of which traps can currently fire. This must only be called between steps.
     pub(in crate::run::sim) fn arm_traps(&mut self) {
         let mut mid_step = std::mem::take(&mut self.armed.mid_step);
         mid_step.clear();

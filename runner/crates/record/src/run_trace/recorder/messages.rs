@@ -13,7 +13,7 @@ use crate::run_trace::in_flight::{OutgoingMessage, PendingDelivery};
 use crate::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
 
 impl RunRecorder {
-    /// Records the network's decision about the message that was just sent.
+    /// Records what the simulated network will do with the message that was just sent, such as deliver it or drop it.
     pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: DeliveryOutcome) {
         self.trace_buffer.fate(to, fate);
         let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
@@ -37,7 +37,8 @@ impl RunRecorder {
         }
     }
 
-    /// If the message is forged, returns the honest message that it replaces.
+    /// If `sent` was forged by a Byzantine node, returns the text of the message that an honest node would have sent
+    /// instead.
     fn honest_text(&self, sent: &OutgoingMessage, to: Endpoint) -> Option<Rc<str>> {
         let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
         let honest = self.seats[from.index()].honest.as_ref()?;
@@ -61,7 +62,7 @@ impl RunRecorder {
             return self.update_delivery(id, |_| DeliveryStatus::Received(received));
         }
         assert!(!has_all_sends, "a delivered message has no recorded send");
-        // The send predates the recorded range, so use the delivery as the send event too.
+        // The message was sent before recording began, so there is no send event. Use the delivery event in its place.
         let id = MessageId(self.messages.next());
         let received = self.record_event(time, Some(to), EventKind::Received(id), None);
         self.messages.push(message(sent, to, received, DeliveryStatus::Received(received)));
@@ -75,7 +76,8 @@ impl RunRecorder {
         why: NonDeliveryReason,
     ) {
         let flight = self.in_flight.take_undeliverable(from, to, time);
-        // Only show a postponed message if an adversarial scheduler delayed it. Otherwise it is just ordinary queueing.
+        // Only report that a message was postponed if the run has an adversarial scheduler. Without such a scheduler,
+        // the delay is just ordinary queueing.
         if self.environment.world.network.scheduler.is_some()
             || !matches!(why, NonDeliveryReason::PutOff { .. })
         {

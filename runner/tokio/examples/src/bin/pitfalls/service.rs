@@ -1,4 +1,4 @@
-//! An in-memory key-value store, and the mistakes that can be switched on in it.
+//! An in-memory key-value store with deliberate mistakes that can be enabled individually.
 
 #![expect(clippy::disallowed_methods, reason = "the simulation must detect them")]
 

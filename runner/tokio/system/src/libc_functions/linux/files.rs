@@ -1,4 +1,4 @@
-//! Real files, and the standard output.
+//! Intercepts the libc functions that access real files or write to standard output.
 
 use std::ffi::{c_int, c_uint, c_void};
 use std::path::{Path, PathBuf};
@@ -43,21 +43,22 @@ replace! {
         changes(NAME, old_base, old).or_else(|| changes(NAME, base, new))
     }
 
-    // A file may have been opened before the node started, or with a direct system call.
+    // Intercept writes as well as `open`, because a file may have been opened before the node started, or through a
+    // direct system call that bypassed libc.
     fn ftruncate(file: c_int, length: off_t) -> c_int { writes(NAME, file).map(|_| -1) }
     fn ftruncate64(file: c_int, length: off64_t) -> c_int { writes(NAME, file).map(|_| -1) }
     fn pwrite(file: c_int, bytes: *const c_void, length: usize, at: off_t) -> isize { writes(NAME, file) }
     fn pwrite64(file: c_int, bytes: *const c_void, length: usize, at: off64_t) -> isize { writes(NAME, file) }
     fn write(file: c_int, bytes: *const c_void, length: usize) -> isize {
         let buffer = iovec { iov_base: bytes.cast_mut(), iov_len: length };
-        // SAFETY: write(2) requires a buffer of this length.
+        // SAFETY: write(2) requires `bytes` to be valid for reads of `length` bytes.
         if matches!(file, 1 | 2) { unsafe { prints(&[buffer]) } } else { writes(NAME, file) }
     }
     fn writev(file: c_int, buffers: *const iovec, count: c_int) -> isize {
         match (file, usize::try_from(count)) {
             (_, Ok(0) | Err(_)) => None,
             (1 | 2, Ok(count)) => {
-                // SAFETY: writev(2) requires this many buffers.
+                // SAFETY: writev(2) requires `buffers` to point to an array of `count` `iovec` structures.
                 let buffers = unsafe { slice::from_raw_parts(buffers, count) };
                 // SAFETY: writev(2) requires each buffer to be readable.
                 unsafe { prints(buffers) }
@@ -68,7 +69,8 @@ replace! {
 }
 
 fn opens(function: &'static str, path: &Path, flags: c_int) -> Option<c_int> {
-    // Hide the cgroup, or the standard library and `num_cpus` would cap the processor count at the host's CPU quota.
+    // Pretend that `/proc/self/cgroup` does not exist. Otherwise the standard library and `num_cpus` would limit the
+    // reported number of processors to the host's CPU quota.
     if path == Path::new("/proc/self/cgroup") {
         return Some(failure(libc::ENOENT));
     }
@@ -95,20 +97,22 @@ fn resolve(base: c_int, path: CStrArg) -> PathBuf {
     base.unwrap_or_default().join(path.path())
 }
 
-/// The path of an open file. Pipes, sockets and anonymous memory have none: see proc_pid_fd(5).
+/// Returns the path of an open file, or `None` if the descriptor refers to a pipe, a socket or anonymous memory. See
+/// proc_pid_fd(5).
 fn path_of(file: c_int) -> Option<PathBuf> {
     let path = std::fs::read_link(format!("/proc/self/fd/{file}")).ok()?;
     (path.is_absolute() && !path.to_string_lossy().starts_with("/memfd:")).then_some(path)
 }
 
-/// Offers output to the simulation, and returns its length if it was captured.
+/// Passes the output in `buffers` to the simulator. Returns the number of bytes if the simulator captured the output,
+/// or `None` if it did not.
 ///
 /// # Safety
 /// Each buffer must be valid for reads.
 unsafe fn prints(buffers: &[iovec]) -> Option<isize> {
     let mut bytes = Vec::new();
     for buffer in buffers.iter().filter(|buffer| buffer.iov_len > 0) {
-        // SAFETY: the caller guarantees it.
+        // SAFETY: the caller guarantees that each buffer is valid for reads.
         bytes.extend_from_slice(unsafe {
             slice::from_raw_parts(buffer.iov_base.cast(), buffer.iov_len)
         });

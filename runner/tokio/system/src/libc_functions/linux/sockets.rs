@@ -1,4 +1,5 @@
-//! Real sockets. Creating one is harmless, and HTTP clients do so to set options: only using an address is an escape.
+//! Intercepts the use of real sockets. Creating a real socket is allowed, because it is harmless and HTTP clients do it
+//! to set options. Only binding, connecting or sending to an address counts as escaping the simulation.
 
 use std::ffi::{c_int, c_void};
 use std::net::IpAddr;
@@ -10,21 +11,21 @@ use crate::{Address, Escape};
 
 replace! {
     fn bind(socket: c_int, at: *const c_void, length: socklen_t) -> c_int {
-        // SAFETY: bind(2) requires an address of this length.
+        // SAFETY: bind(2) requires `at` to point to a socket address of `length` bytes.
         unsafe { address(at, length) }.and_then(|at| refusal(NAME, Escape::Bind(&at)))
     }
     fn connect(socket: c_int, to: *const c_void, length: socklen_t) -> c_int {
-        // SAFETY: connect(2) requires an address of this length.
+        // SAFETY: connect(2) requires `to` to point to a socket address of `length` bytes.
         unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to)))
     }
     fn sendto(
         socket: c_int, bytes: *const c_void, count: usize, flags: c_int, to: *const c_void, length: socklen_t
     ) -> isize {
-        // SAFETY: sendto(2) requires an address of this length, or null.
+        // SAFETY: sendto(2) requires `to` to be null or to point to a socket address of `length` bytes.
         unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
     }
     fn sendmsg(socket: c_int, message: Option<&msghdr>, flags: c_int) -> isize {
-        // SAFETY: sendmsg(2) requires an address of this length, or null.
+        // SAFETY: sendmsg(2) requires `msg_name` to be null or to point to a socket address of `msg_namelen` bytes.
         let to = message.and_then(|it| unsafe { address(it.msg_name, it.msg_namelen) });
         to.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
     }
@@ -38,7 +39,7 @@ unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<Address> 
     if pointer.is_null() {
         return None;
     }
-    // SAFETY: the caller guarantees it.
+    // SAFETY: `pointer` is not null, so the caller guarantees that it is valid for reads of `length` bytes.
     let bytes: &[u8] = unsafe { std::slice::from_raw_parts(pointer.cast(), length as usize) };
     let (family, rest) = bytes.split_first_chunk()?;
     let ip = match c_int::from(u16::from_ne_bytes(*family)) {
