@@ -1,5 +1,5 @@
-//! Tests that a step does not allocate once the engine's buffers have grown, unless the protocol itself does (rule 12
-//! in the crate docs).
+//! Tests that the engine does not allocate during a step once its buffers have reached their full size (rule 12 in the
+//! crate docs). Only the protocol's own code may allocate.
 
 #![expect(unsafe_code, reason = "implementing GlobalAlloc requires unsafe")]
 
@@ -170,8 +170,8 @@ fn lasting_faults() -> Vec<Fault> {
     kinds.into_iter().map(|kind| Fault { at: Time::ZERO, until: None, kind }).collect()
 }
 
-/// Runs a setup twice, and returns the number of allocations and events in the second run, skipping its first
-/// `warm_after` events.
+/// Runs the same simulation twice, and returns the number of allocations and the number of events in the second run.
+/// The first `warm_after` events of that run are not counted.
 fn allocations_of_a_warm_run(nodes: u32, load: Workload, warm_after: u32) -> (u64, u64) {
     allocations_of_warm(|| setup(nodes, load), warm_after)
 }
@@ -206,7 +206,8 @@ fn rule_12_warm_broadcasts_timers_choices_and_barriers_do_not_allocate() {
 
 #[test]
 fn rule_12_warm_clients_do_not_allocate() {
-    // The history also reuses its buffer from the previous run.
+    // Recording the client history must not allocate either, because the history reuses its buffer from the previous
+    // run.
     let (allocations, events) = allocations_of_a_warm_run(3, Workload::Serving, 1_000);
     assert!(events > 5_000, "{events} events");
     assert_eq!(allocations, 0, "in {events} events");
@@ -230,7 +231,8 @@ fn a_thousand_nodes_need_no_matrix_of_links() {
     let simulation =
         Simulation::<Node, SingleReplyClient<Node>>::new(setup(1_000, Workload::PingPong));
     let bytes = BYTES.get() - before;
-    // A matrix of links would have a million entries; a node needs about half a kilobyte.
+    // Memory use must grow linearly, at about half a kilobyte per node. Storing a matrix of all links would take a
+    // million entries and exceed this limit.
     assert!(bytes < 4_000_000, "{bytes} bytes for 1,000 nodes");
     assert_eq!(simulation.counters().events, 0);
 }

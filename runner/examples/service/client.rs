@@ -1,4 +1,4 @@
-//! Turns the operations of the scenario's clients into requests to the service.
+//! Translates each client operation in a scenario into an HTTP request to the service.
 
 use reqwest::{Client, Method, StatusCode};
 use sim_protocol_parts::kv::{Command, Output};

@@ -1,6 +1,8 @@
-//! The commands of `sim`, without the built-in protocols and scenarios. The `sim-runner` crate adds those, and
-//! documents the API. A program that only runs its own protocol builds faster if it depends on this package instead,
-//! renamed to `sim-runner`.
+//! Implements the `sim` commands, without any built-in protocols or scenarios. The `sim-runner` crate adds the
+//! built-ins and documents the API.
+//!
+//! If your program only runs its own protocol, it will build faster if you depend on this package instead, and rename
+//! it to `sim-runner` in `Cargo.toml`.
 //!
 //! The commands are built on the internal crates in `runner/crates`. This file re-exports the items of those crates
 //! that belong to the stable API.
@@ -42,7 +44,7 @@ pub use self::{
 #[cfg(not(target_family = "wasm"))]
 pub use self::{commands::assertion::assert_passes, program::main};
 
-/// Scenarios: compiles a YAML file into a plan that can run, or reports all the errors in it.
+/// Compiles a YAML scenario file into a runnable form, or reports all the errors in the file.
 pub mod scenario {
     pub use sim_scenario::{
         Ask, ConfigVariations, Configs, Decision, Expect, ExpectedProperties, ExplorationLimits,

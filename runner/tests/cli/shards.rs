@@ -38,7 +38,8 @@ fn merged_shards_are_the_result_of_one_machine() {
     for (case, sweep) in (0..).zip(sweeps) {
         let at = |name: &str| format!("{name}-{case}");
         let alone = sandbox.ring(&[sweep, &["--out", &at("alone")]].concat());
-        // Run a random number of shards in random order, and repeat some of them as if on another machine.
+        // Split the sweep into a random number of shards, and run them in random order. Run some shards twice, as if a
+        // second machine had also run them.
         let mut draw = Key::new(case).draw();
         let of = 1 + draw.below(4);
         let mut shards: Vec<u64> = (1..=of).collect();
@@ -97,7 +98,8 @@ fn shards_that_do_not_belong_together_are_refused() {
     }
     run(&sandbox, &sweep, &[1], 2, "other");
     let path = sandbox.at("other/ring/shards/1-of-2.shard");
-    // Schema 1 has no checksum, which lets us alter a result without invalidating the file.
+    // Convert the shard file to format version 1. That version has no checksum, so we can alter a result without
+    // invalidating the file.
     let mut changed = of_schema_1(&fs::read(&path).expect("the shard is readable"));
     *changed.last_mut().expect("a byte") ^= 1;
     fs::write(&path, changed).expect("the shard is writable");
@@ -109,7 +111,7 @@ fn shards_that_do_not_belong_together_are_refused() {
     assert!(output.err.contains("these folders contain no shards"), "{}", output.err);
 }
 
-/// Converts a shard to schema 1, which has no checksum.
+/// Converts a shard file to version 1 of the format, which has no checksum.
 fn of_schema_1(shard: &[u8]) -> Vec<u8> {
     let (now, then) = (br#"{"schema":2,"#, br#"{"schema":1,"#);
     let rest = shard.strip_prefix(now).expect("a shard begins with its schema");
@@ -169,7 +171,7 @@ fn a_slurm_cluster_that_loses_a_node_has_the_result_of_one_machine() {
     assert_eq!(output.last_line(), "The files are those of one machine.");
 }
 
-/// Extracts the data of the only scenario in an HTML report.
+/// Extracts the JSON data that is embedded in an HTML report for a single scenario.
 fn details(sandbox: &Sandbox, file: &str) -> serde_json::Value {
     let html = sandbox.read(file);
     let (_, data) = html.split_once(r#"id="data">"#).expect("the report embeds its data");
@@ -190,8 +192,8 @@ fn merged_shards_have_the_html_report_of_one_machine() {
     assert!(alone["over_time"].is_object() && alone["violations"][0]["causes"][0].is_object());
     assert_eq!(details(&sandbox, "merged.html"), alone);
 
-    // A shard from an earlier release has no time series. The report must then omit them, because partial data would
-    // mislead.
+    // Shards written by earlier releases contain no time series. If any shard lacks them, the report must omit the time
+    // series entirely, because partial data would be misleading.
     let path = sandbox.at("night/ring/shards/2-of-3.shard");
     let mut old = of_schema_1(&fs::read(&path).expect("the shard is readable"));
     let key =

@@ -142,7 +142,8 @@ fn a_saved_failure_is_shrunk_beside_its_file() {
     let output = sandbox.sim(&["shrink", kept, "--runs", "3000"]).assert_code(0);
     assert!(output.out.contains(&format!("file        {FILE}\n")), "{}", output.out);
     let _ = sandbox.sim(&["run", FILE]).assert_code(1);
-    // Simulate a build with different random numbers, which must still shrink the recorded run.
+    // Change the saved seed to mimic a build that generates different random numbers. `sim shrink` must still be able
+    // to shrink the recorded run.
     let mut other = sandbox.json(kept);
     other["violation"]["seed"] = "4711".into();
     sandbox.write("old.json", &other.to_string());
@@ -212,8 +213,8 @@ fn a_shrunk_liveness_violation_still_needs_its_faults() {
     assert!(sandbox.read("goal.yaml").contains("link: all"), "{}", sandbox.read("goal.yaml"));
 }
 
-/// A long scenario whose bug causes a violation almost immediately. With the bug switched off, its runs therefore have
-/// far more events.
+/// A long scenario with a bug that causes a violation almost immediately. Failing runs stop early, so runs with the bug
+/// disabled have far more events.
 const EARLY: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
@@ -238,8 +239,8 @@ fn a_flaw_that_ends_a_long_run_early_is_shrunk_as_far() {
     }
 }
 
-/// A scheduled crash refers to a step by its number, so the shrinker must adjust that number when it removes earlier
-/// requests.
+/// A scheduled crash identifies the step to interrupt by its number. The shrinker must adjust that number when it
+/// removes earlier requests.
 #[test]
 fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
     let sandbox = Sandbox::new();
@@ -274,8 +275,8 @@ fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_reques
     assert!(text.contains(", got unknown"), "any run that is short enough has no result: {text}");
 }
 
-/// Shrinking must preserve the way in which the request fails, which is by getting no reply. Without the partition it
-/// would still fail, but with a wrong value.
+/// The request in this test fails by getting no reply, and it must fail in the same way after shrinking. If the
+/// shrinker removed the partition, the request would still fail, but by returning a wrong value.
 #[test]
 fn a_failing_request_keeps_its_wrong_result() {
     let sandbox = Sandbox::new();
@@ -349,8 +350,8 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
     }
 }
 
-/// Shrinking must not increase the number of requests. Removing the partition would do so here, because the clients are
-/// blocked while it lasts.
+/// Shrinking must not increase the number of requests. In this scenario, the partition blocks the clients, so removing
+/// it would let them send more requests.
 #[test]
 fn an_unfinished_search_does_not_end_with_more_requests() {
     let sandbox = Sandbox::new();

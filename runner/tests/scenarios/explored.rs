@@ -63,7 +63,7 @@ fn search(name: &str, overrides: &[&str]) -> Found {
     search_in(&*scenario)
 }
 
-/// Searches for the violations that a scenario does not expect.
+/// Searches exhaustively for a violation, ignoring any properties that the scenario expects to be violated.
 fn search_in(scenario: &dyn Prepared) -> Found {
     let mut properties = scenario.explorable();
     properties.retain(|property| !scenario.expectations().violated.contains(property));
@@ -102,9 +102,11 @@ fn the_number_of_states_stays_the_same() {
     );
 }
 
-/// If a random run within the bounds of the exhaustive search finds a violation, the search must find one too. This is
-/// checked for every explorable scenario and every known bug of its protocol. A run is within the bounds if no timer
-/// fires and it does not exceed the depth limit.
+/// If a random run finds a violation while staying within the bounds of the exhaustive search, then the exhaustive
+/// search must also find a violation. A run stays within the bounds if no timer fires and it does not exceed the depth
+/// limit.
+///
+/// This is tested for every scenario that has an `explore` section, with each known bug of the scenario's protocol.
 #[test]
 fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
     let (catalogue, mut compared) = (Catalogue::standard(), 0);

@@ -1,4 +1,5 @@
-//! Nodes written as async code. A [`Program`] is an `async fn`, and [`Process`] adapts it to [`Protocol`].
+//! Support for writing nodes as async code. A [`Program`] defines a node as an `async fn`, and [`Process`] wraps it so
+//! that it implements [`Protocol`].
 //!
 //! In this example, a server echoes every number, and a client retries until it receives the echo:
 //!
@@ -159,7 +160,7 @@ pub trait Program: Sized + 'static {
     type Reply: Clone + fmt::Debug + Hash;
     /// A record on disk, or [`Never`](crate::protocol::Never) if the program stores nothing.
     type Record: Clone + fmt::Debug + Hash;
-    /// The state that the program [publishes](Node::publish) to checkers and traces.
+    /// The state that the program makes visible to checkers and traces by [publishing](Node::publish) it.
     type State: Default + fmt::Debug;
 
     /// How records are stored: in a log (the default) or as file system calls.
@@ -174,7 +175,8 @@ pub trait Program: Sized + 'static {
         MessageKindId(0)
     }
 
-    /// Returns the role of a process in the given state, such as `"leader"`. Traces show it, and faults can target it.
+    /// Returns the role, such as `"leader"`, of a process that is in the given state. Roles appear in traces, and a
+    /// fault can select its target by role.
     fn role(state: &Self::State) -> &'static str {
         let _ = state;
         "node"
@@ -187,7 +189,7 @@ pub trait Program: Sized + 'static {
 /// use sim_core::check::{Invariant, Step};
 /// use sim_core::process::{Process, Program};
 ///
-/// /// Requires that the number which a node publishes never decreases.
+/// /// Checks that the number published by a node never decreases.
 /// #[derive(Clone, Default, Hash)]
 /// struct NeverFalls(Vec<u64>);
 ///
@@ -206,7 +208,8 @@ pub struct Process<A: Program> {
     tasks: Executor,
 }
 
-/// The only timer of a [`Process`]. It fires when the earliest sleep or timeout expires.
+/// The single timer that a [`Process`] uses for all of its sleeps and timeouts. It fires at the earliest of their
+/// deadlines.
 ///
 /// ```
 /// use sim_core::process::{Process, Sleep};

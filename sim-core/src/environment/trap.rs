@@ -1,12 +1,14 @@
 //! Traps, which inject a fault when a specific protocol event occurs.
 //!
-//! A scheduled fault hits a critical moment only by chance. A trap is triggered by the moment itself: a node takes a
-//! role, reaches a coverage point, sends a message, begins a step, or completes a flush. Traps work with any protocol,
-//! because they use the names that the protocol declares.
+//! A fault that is scheduled for a fixed time will only hit a critical moment by chance. A trap instead waits for an
+//! event, such as a node entering a role, reaching a coverage point, sending a message, beginning a step or completing
+//! a flush. Traps work with any protocol, because they refer to events by the names that the protocol declares.
 //!
-//! The effect of a trap is bounded. It is only armed for an interval, by the end of which all its faults have ended. It
-//! fires a limited number of times, with a pause after each. Its random numbers are keyed by its index and the number
-//! of occurrences so far (rule 6 in the crate docs). Each fault that it causes is added to the fault schedule.
+//! A trap's impact on a run is limited. It is only armed during a given interval, and its temporary faults all end
+//! within that interval. It fires a limited number of times, with a pause after each firing.
+//!
+//! A trap's random numbers are derived from its index and from how many times its trigger has occurred (rule 6 in the
+//! crate docs). Each fault that it causes is added to the fault schedule.
 
 use crate::contract::protocol::MessageKindId;
 use crate::environment::fault::{FaultCategory, FaultKind};
@@ -40,13 +42,16 @@ use crate::values::time::{Duration, Time};
 pub struct Trap {
     /// The event that triggers the fault.
     pub when: Trigger,
-    /// Which occurrence of the trigger causes the fault, counting from 1 at time `from`, or `None` for every
-    /// occurrence. For a role trigger, `Some(0)` selects the node that already has the role at `from`, or else the next
-    /// node to take it.
+    /// If `Some(n)`, only the `n`th occurrence of the trigger causes the fault. Occurrences are numbered from 1,
+    /// starting at time `from`. If `None`, every occurrence causes the fault.
+    ///
+    /// For a role trigger, `Some(0)` selects the node that already has the role at time `from`. If there is no such
+    /// node, it selects the next node to enter the role.
     pub nth: Option<u64>,
     /// The time from which the trigger is active.
     pub from: Time,
-    /// The time at which the trigger expires. All faults that it caused end by then, except permanent ones.
+    /// The time at which the trap is disarmed. Any faults that the trap has caused also end by this time, unless they
+    /// are permanent.
     pub until: Time,
     /// The probability that an occurrence of the trigger causes the fault.
     pub chance: Chance,
@@ -54,8 +59,8 @@ pub struct Trap {
     pub times: u32,
     /// The minimum time between two firings.
     pub rest: Duration,
-    /// The delay between the trigger and the fault. It is rounded up to one nanosecond, so that the fault follows
-    /// everything that the protocol does at the instant of the trigger.
+    /// The delay between the trigger and the fault. The delay is always at least one nanosecond, so the fault comes
+    /// after everything that the protocol does at the instant of the trigger.
     pub after: Delay,
     /// The duration of the fault; `None` if it is permanent or instantaneous.
     pub lasting: Option<Delay>,
@@ -64,8 +69,8 @@ pub struct Trap {
 }
 
 impl Trap {
-    /// Creates a trap that is armed from the start until `until`, fires at every occurrence, and causes a permanent
-    /// fault.
+    /// Creates a trap that is armed from the start of the run to the time `until`. It fires every time its trigger
+    /// occurs, and the faults that it causes are permanent.
     #[must_use]
     pub const fn set(when: Trigger, blow: TrapAction, until: Time) -> Self {
         Self {
@@ -82,7 +87,7 @@ impl Trap {
         }
     }
 
-    /// Whether the trap targets the node that has its role at the time it is armed.
+    /// Returns whether the trap targets whichever node already has the trigger's role at the time the trap is armed.
     pub(crate) const fn targets_current_role(&self) -> bool {
         matches!(self.when, Trigger::Role(_)) && matches!(self.nth, Some(0))
     }
@@ -115,7 +120,7 @@ pub enum Trigger {
     Role(&'static str),
     /// A node reaches a coverage point.
     Reached(&'static str),
-    /// A node sends a message of this kind. This occurs once per receiver.
+    /// A node sends a message of this kind. A message with several receivers counts as one occurrence per receiver.
     Message(MessageKindId),
     /// A node starts to handle this kind of input.
     Step(StepName),
@@ -142,8 +147,9 @@ pub enum Trigger {
 pub enum TrapAction {
     /// Injects a fault. Its targets may include the placeholders [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
-    /// Crashes the node during the same step: right after the triggering effect, or at a random point if the trigger
-    /// was the step itself.
+    /// Crashes the node in the middle of the step that triggered the trap. If the trigger was one of the step's
+    /// effects, the crash comes right after that effect. If the trigger was the start of the step, the crash comes at a
+    /// random point.
     CutStep,
     /// Tampers with the message that triggered the trap.
     Tamper(Tampering),
@@ -153,7 +159,7 @@ pub enum TrapAction {
 pub use self::TrapAction as Blow;
 
 impl TrapAction {
-    /// The fault family under which this action is counted.
+    /// Returns the category under which this action is counted in the fault statistics.
     #[must_use]
     pub const fn family(&self) -> FaultCategory {
         match self {
@@ -166,7 +172,7 @@ impl TrapAction {
     }
 }
 
-/// A way of tampering with a message. It has no effect on a cut link.
+/// A way of tampering with a message. Tampering has no effect if the message is sent over a link that has been cut.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -180,9 +186,9 @@ impl TrapAction {
 pub enum Tampering {
     /// The message is lost.
     Drop,
-    /// The message takes this long instead.
+    /// The message arrives after this delay instead of its usual latency.
     Delay(Delay),
-    /// The message arrives a second time, this long after it was sent.
+    /// The message is duplicated. The copy arrives with this delay, measured from when the original was sent.
     Copy(Delay),
 }
 
@@ -190,11 +196,11 @@ pub enum Tampering {
 pub const IT: MachineId = MachineId(u32::MAX);
 /// A placeholder for the receiver of the message that triggered the trap.
 pub const RECEIVER: MachineId = MachineId(u32::MAX - 1);
-/// A placeholder for all nodes that the fault does not otherwise name, except [`IT`].
+/// A placeholder for all remaining nodes, that is, every node except [`IT`] and the fault's other targets.
 pub const REST: MachineId = MachineId(u32::MAX - 2);
 
-/// A placeholder for a random node that is neither [`IT`] nor named by the fault. Different numbers give different
-/// nodes.
+/// Returns a placeholder for a randomly chosen node. The node is never [`IT`] or a node that the fault names
+/// explicitly. Placeholders with different values of `number` resolve to different nodes.
 ///
 /// ```
 /// use sim_core::fault::FaultKind;
@@ -214,7 +220,8 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 /// ```
 ///
 /// # Panics
-/// If the number is not below [`MOST_OTHERS`].
+///
+/// Panics if `number` is greater than or equal to [`MOST_OTHERS`].
 #[must_use]
 pub const fn another(number: u32) -> MachineId {
     assert!(number < MOST_OTHERS, "a fault draws at most 1,000 random nodes");
@@ -228,7 +235,7 @@ const fn is_placeholder(seat: MachineId) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS
 }
 
-/// The values for the placeholders in a trap's fault.
+/// The information needed to replace the placeholders in a trap's fault with actual machines.
 pub(crate) struct TrapTargets {
     pub(crate) it: MachineId,
     pub(crate) receiver: Option<MachineId>,

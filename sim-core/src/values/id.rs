@@ -1,7 +1,7 @@
 //! Identifiers for nodes, clients, requests and processes, and sets of nodes.
 //!
-//! All of them are small integers. Only the runner knows the names that a scenario gives them (`A`,
-//! `pool1`), and prints those.
+//! All of these identifiers are small integers. This crate does not know the names used in a scenario, such as `A` or
+//! `pool1`. The runner substitutes those names when it prints an ID.
 
 mod marks;
 
@@ -11,8 +11,8 @@ use std::hash::{Hash, Hasher};
 pub use self::marks::TextWithNodeIds;
 use crate::values::hash::{write_node, write_nodes};
 
-/// The identity of a node, to which protocols address messages. Numbered from zero without gaps, in
-/// the order in which the scenario names the nodes.
+/// Identifies a node. Protocols use node IDs to address their messages. Nodes are numbered consecutively from zero, in
+/// the order in which the scenario lists them.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -81,7 +81,9 @@ impl MachineId {
     }
 }
 
-/// Hashed like a node ID. Symmetry reduction only applies to clusters without twins, where the two numbers are equal.
+/// Hashes a machine ID as if it were a node ID, so that symmetry reduction treats them alike. This is valid because
+/// symmetry reduction is only used in clusters without Byzantine twins, where each machine has the same number as its
+/// node.
 impl Hash for MachineId {
     #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
@@ -170,7 +172,7 @@ pub struct Peers {
 }
 
 impl Peers {
-    /// The peers of `me` in a cluster of `nodes`.
+    /// Returns the peers of node `me`. `nodes` is the size of the cluster.
     #[must_use]
     pub const fn new(me: NodeId, nodes: u32) -> Self {
         Self { nodes, me }
@@ -188,10 +190,11 @@ impl Peers {
         self.len() == 0
     }
 
-    /// Returns the peer at a position, in ascending order of ID.
+    /// Returns the peer at index `position`. Peers are sorted in ascending order of ID.
     ///
     /// # Panics
-    /// If `position` is not below [`len`](Self::len).
+    ///
+    /// Panics if `position` is greater than or equal to [`len`](Self::len).
     #[must_use]
     #[inline]
     pub fn get(self, position: usize) -> NodeId {
@@ -242,7 +245,8 @@ impl Iterator for PeersIter {
     }
 }
 
-/// A set of nodes, as a bitset: counting votes costs no allocation in clusters of up to 64 nodes.
+/// A set of nodes, stored as a bitset. It does not allocate in clusters of up to 64 nodes, so it is cheap to use for
+/// tasks such as counting votes.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -348,7 +352,7 @@ impl NodeSet {
         self.low == 0 && self.high.is_empty()
     }
 
-    /// The number of nodes in both sets.
+    /// Returns the size of the intersection of the two sets.
     ///
     /// ```
     /// # use sim_core::{NodeId, id::NodeSet};

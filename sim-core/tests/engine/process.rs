@@ -21,10 +21,10 @@ use sim_core::{Cluster, MachineId, NodeId, Setup, Simulation};
 
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
-/// A program that a test writes as a closure.
+/// A program whose behaviour is defined by a closure that each test supplies.
 struct TestProgram;
 
-/// The program of one node.
+/// The function that one node runs as its program.
 #[derive(Clone, Copy)]
 struct ProgramFn(fn(Node<TestProgram>) -> BoxedFuture);
 
@@ -153,7 +153,7 @@ thread_local! {
     static ALIVE: Cell<i64> = const { Cell::new(0) };
 }
 
-/// A value that is held across awaits, and that tries to send a message and spawn a task when dropped.
+/// A value that tests hold across `.await` points. When it is dropped, it tries to send a message and spawn a task.
 struct Guard(Node<TestProgram>);
 
 impl Guard {
@@ -211,8 +211,8 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
             durable.clone_from(&process.state());
             assert!(run.next_event());
         }
-        // The two nodes write in lockstep, so more than two syncs per durable record means that the crash interrupted
-        // one.
+        // Count the runs in which the crash interrupted a sync. The two nodes write in lockstep, so each durable record
+        // accounts for two syncs, and any extra sync must have been interrupted.
         in_a_sync += u64::from(run.counters().syncs > durable.len() as u64 * 2);
         assert_eq!(ALIVE.get(), 2, "the tasks of the other node");
         while run.process(MachineId(0)).is_none() {
@@ -241,7 +241,8 @@ fn receive_is_cancel_safe() {
                 }
                 return;
             }
-            // Three tasks compete for the messages, and each repeatedly cancels its receive.
+            // Three tasks compete for incoming messages. Each task repeatedly starts to receive and then cancels the
+            // call.
             let wanting = |patience: u64| {
                 let node = node.clone();
                 async move {

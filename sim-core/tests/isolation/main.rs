@@ -1,5 +1,5 @@
-//! Tests the transaction checker at the four levels of `check::isolation`, using example histories and a reference
-//! checker.
+//! Tests the transaction checker at each of the four isolation levels in `check::isolation`. The tests use example
+//! histories, and also compare the checker with a simple reference implementation.
 //!
 //! The reference checker (`reference.rs`) follows the definitions literally, trying all orders of starts and commits
 //! instead of building a dependency graph. It is simple enough to verify by inspection, but too slow for more than five

@@ -1,4 +1,5 @@
-//! An adversarial scheduler that prevents any decision, as Fischer, Lynch and Paterson (1985) proved to be possible.
+//! An adversarial message scheduler that keeps the nodes from ever deciding. Fischer, Lynch and Paterson (1985) proved
+//! that such a schedule exists for any deterministic consensus protocol.
 
 use sim_core::scheduler::DueMessage;
 use sim_core::subject::Scheduler;
@@ -15,8 +16,8 @@ pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
     puts_off: keep_undecided,
 }];
 
-/// Returns whether to delay a message. Each node receives the messages of a carefully chosen quorum first, and the
-/// others only after the phase is over.
+/// Returns whether to delay a message. In each phase, a node first receives the messages from a carefully chosen
+/// quorum. All other messages are delayed until the phase is over.
 ///
 /// The nodes form two groups according to their values. One node in the larger group, the *voter*, receives reports
 /// only from its own group, and so votes for that value. All other nodes receive reports from both groups, and abstain.
@@ -27,7 +28,7 @@ fn keep_undecided(due: &DueMessage<'_, BenOr>) -> bool {
     let phase = match due.message {
         Message::Report { .. } => Phase::Report,
         Message::Vote { .. } => Phase::Vote,
-        // Delay heartbeats, so that their sender is suspected and no node waits for it.
+        // Delay heartbeats, so that the other nodes suspect the sender of having crashed and do not wait for it.
         Message::Alive => return true,
         Message::Decided(_) => return false,
     };
@@ -63,7 +64,8 @@ mod tests {
     use super::super::{Config, TerminationStrategy};
     use super::*;
 
-    /// Returns whether any node decides within half a second, when clients propose 0 to a bare majority of the nodes.
+    /// Runs a simulation in which clients propose 0 to a bare majority of the nodes. Returns whether any node decides
+    /// within half a second.
     fn decides(nodes: u32, escape: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { escape, timeout: ms(5), ..Config::default() };

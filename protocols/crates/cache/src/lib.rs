@@ -1,4 +1,5 @@
-//! A distributed cache that uses consistent hashing, in front of a database (Karger et al. 1997; Nishtala et al. 2013).
+//! A distributed cache that sits in front of a database and places keys by consistent hashing (Karger et al. 1997;
+//! Nishtala et al. 2013).
 //!
 //! # Guarantees
 //!
@@ -17,13 +18,15 @@
 //!   the database and fills the replicas with the result.
 //! * A write goes to the database, which assigns it a version. The replicas then drop any older version.
 //!
-//! In both cases, the coordinator replies once a majority of the replicas holds no older version. Any two majorities
-//! overlap, so a later read either finds that version or misses. A restarted node is empty, so it can only cause
-//! misses.
+//! For both reads and writes, the coordinator replies only once a majority of the replicas are known not to hold an
+//! older version. Any two majorities overlap, so a later read either finds the new version or gets a cache miss. A
+//! restarted node has an empty cache, so the worst that it can do is cause a miss.
 //!
-//! A delayed fill could restore a value that has since been overwritten. To prevent this, a miss returns a *lease* that
-//! the fill must present, and an invalidation revokes the lease. The TTL starts when the lease is issued, which is
-//! before the database is read. A full node evicts its least recently used entry.
+//! A delayed cache fill could bring back a value that has since been overwritten. To prevent this, a replica issues a
+//! *lease* on each miss, and only accepts a fill that carries that lease. An invalidation revokes the lease. The TTL
+//! starts when the lease is issued, which is before the database is read.
+//!
+//! When a node's cache is full, it evicts the least recently used entry.
 //!
 //! # Assumptions
 //!
@@ -84,7 +87,7 @@ pub use self::wire::{Lease, Leases, Message, Record, Row, Timer};
 
 sim_protocol_parts::engine!(DistributedCache);
 
-/// The database: the first node. All others are cache nodes.
+/// The ID of the database, which is always the first node. All other nodes are cache nodes.
 pub const DATABASE: NodeId = NodeId(0);
 
 type Cx = Context<Cache>;
@@ -109,7 +112,7 @@ pub struct CacheNode {
     entries: SortedMap<Key, Entry>,
     /// The most recent lease that this node issued.
     lease: Lease,
-    /// Each client's request in progress.
+    /// For each client, the request that this node is currently coordinating.
     pending: SortedMap<ClientId, PendingRequest>,
     /// The row that this node served in its last step, for use by the checkers.
     served: Option<(Key, Row)>,

@@ -11,7 +11,8 @@ fn writes<'a>(step: &Step<'a, CausalMemory>) -> impl Iterator<Item = &'a Write> 
     step.records().filter_map(|record| record.write().map(AsRef::as_ref))
 }
 
-/// Maps each write ID (a *dot*: node and sequence number) to the first request that it was assigned to.
+/// Maps each write ID to the first request that was given that ID. A write ID, also called a *dot*, consists of a node
+/// and a sequence number.
 #[derive(Clone, Default, Hash, Debug)]
 struct RequestsByWriteId(SortedMap<NodeId, Vec<Option<RequestId>>>);
 
@@ -36,7 +37,7 @@ impl AppliedWrites {
         if let Some(state) = step.state
             && *incarnation != step.incarnation
         {
-            // The node has restarted, so continue from the writes that it recovered.
+            // The node has restarted, so reset the tracked writes to those that it recovered from disk.
             *incarnation = step.incarnation;
             known.clone_from(state.known());
         }
@@ -47,9 +48,9 @@ impl AppliedWrites {
 /// `causes_first`: a node makes a write visible only after all the writes that it causally depends
 /// on.
 ///
-/// This check costs one vector comparison per write and identifies the faulty node and step, whereas the `causal`
-/// history check detects only anomalies that clients observe. However, it trusts the dependencies that each write
-/// declares.
+/// This check is cheap, at one vector comparison per write, and it identifies the node and step at fault. By contrast,
+/// the `causal` history check only detects anomalies that clients observe. The drawback of this check is that it trusts
+/// each write to declare its dependencies correctly.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CausalVisibility {
     applied: AppliedWrites,
@@ -79,14 +80,14 @@ impl Invariant<CausalMemory> for CausalVisibility {
 struct SiblingModel {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, SortedSet<Dot>>)>,
     requests: RequestsByWriteId,
-    /// The write IDs that a node reused after losing its disk. A client that read the first write with such an ID has
-    /// not read the second.
+    /// The write IDs that were used twice because a node lost its disk. For these IDs, a client that has read the
+    /// original write must not be assumed to have read the new write.
     reused_dots: SortedSet<Dot>,
 }
 
 impl SiblingModel {
-    /// Applies `step` to the model, and returns the first difference that `find` reports for a key written in that
-    /// step.
+    /// Applies `step` to the model. Then, for each key written in the step, calls `find` to compare the model with the
+    /// node's actual values. Returns the first difference found.
     fn find_difference(
         &mut self,
         step: &Step<'_, CausalMemory>,
@@ -280,8 +281,8 @@ mod tests {
         invariant.observe(&step(node.me.0, node, &effects))
     }
 
-    /// Runs invariant `I` while two clients write the same key concurrently, and the first then overwrites its own
-    /// value.
+    /// Checks invariant `I` in a scenario where two clients write the same key concurrently, and the first client then
+    /// overwrites its own value.
     fn conflict<I: Invariant<CausalMemory> + Default>(flaw: Option<Flaw>) -> Result<(), String> {
         let (mut invariant, mut node) = (I::default(), node(0, flaw));
         let [mut ann, mut bob] = [(); 2].map(|()| TestClient::default());
@@ -301,8 +302,8 @@ mod tests {
         assert_eq!(conflict::<NoObsoleteSiblings>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
-    /// A node that has lost its disk reuses the ID of its first write, which makes the new value appear to be
-    /// overwritten.
+    /// After losing its disk, a node gives a new write the same ID as its very first write. The new value is then
+    /// wrongly treated as already overwritten.
     #[test]
     fn a_value_lost_through_a_reused_dot_is_detected() {
         let (mut invariant, mut before) = (NoLostUpdates::default(), node(0, None));

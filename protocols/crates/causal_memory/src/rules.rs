@@ -9,7 +9,8 @@ use sim_protocol_parts::prelude::*;
 use super::siblings::Siblings;
 use super::{CausalMemory, Config, Flaw, Write};
 
-/// Returns the dependencies of a new write: everything that its client has seen. Other nodes apply these first.
+/// Returns the dependencies of a new write, which are all the writes that its client has seen. Other nodes must apply
+/// the dependencies before they apply the new write.
 pub(super) fn dependencies(past: VersionVector, flaw: Option<Flaw>) -> VersionVector {
     if flaw != Some(Flaw::ForgetsTheCauses) { past } else { VersionVector::default() }
 }
@@ -22,19 +23,20 @@ pub(super) fn is_ready(write: &Write, known: &VersionVector, flaw: Option<Flaw>)
     match flaw {
         // Bug: the write is applied even if its dependencies from other nodes are missing.
         Some(Flaw::OrdersEachNode) => is_next,
-        // Bug: earlier writes are skipped. The version vector then covers them, so they are discarded as duplicates
-        // when they arrive.
+        // Bug: apply the write even if earlier writes are missing. The version vector then claims to include the
+        // missing writes, so they are discarded as duplicates when they finally arrive.
         Some(Flaw::ShowsAtOnce) => true,
         _ => is_ready,
     }
 }
 
-/// Returns whether `write` replaces an earlier write to the same key, which it does if its client had read that write.
+/// Returns whether `write` replaces `earlier`, a previous write to the same key. It does so only if the client that
+/// issued `write` had read the value of `earlier`.
 pub(super) fn replaces(write: &Write, earlier: &Write, flaw: Option<Flaw>) -> bool {
     let is_read = write.over.contains(&earlier.dot);
     match flaw {
-        // Bug: this replaces too much, because a client can depend on a write through another key without having read
-        // it.
+        // Bug: replace every write that the new write depends on. This replaces too much, because a client can depend
+        // on a write indirectly, through another key, without ever having read it.
         Some(Flaw::ReplacesItsPast) => write.after.contains(earlier.dot),
         Some(Flaw::KeepsTheSeen) => false,
         Some(Flaw::KeepsTheReceived) => is_read && earlier.dot.by == write.dot.by,
@@ -44,8 +46,8 @@ pub(super) fn replaces(write: &Write, earlier: &Write, flaw: Option<Flaw>) -> bo
     }
 }
 
-/// Returns the values for a reply, as computed by the configured conflict resolver. Picking the smallest value instead
-/// would be wrong, because it need not be the one that was written last.
+/// Returns the values to send to a client, as chosen by the configured conflict resolver. The `ShowsTheSmallest` flaw
+/// returns the smallest value instead, which is not necessarily the value that was written last.
 pub(super) fn resolved_values(siblings: &Siblings, config: &Config) -> Vec<u64> {
     let values = config.resolve.values(siblings);
     if config.flaw == Some(Flaw::ShowsTheSmallest) && values.len() == 1 {
@@ -98,17 +100,20 @@ impl CausalMemory {
         }
     }
 
-    /// Returns whether this node may be shut down, which requires a remaining node to have all of its writes.
+    /// Returns whether this node may be shut down. That is only safe once all of its writes have reached a node that is
+    /// staying in the cluster.
     pub(super) fn may_retire(&self) -> bool {
         self.is_retired() || self.has_flaw(Flaw::RetiresAtOnce)
     }
 
-    /// Returns whether `node` was certainly still accepting writes when it reported the version vector `theirs`.
+    /// Returns `true` if we can be sure that `node` had not started to retire when it sent the version vector `theirs`.
     ///
-    /// The caller has checked that `theirs` includes this node's retirement. Two retiring nodes therefore cannot hand
-    /// their writes over to each other, because each would have had to start retiring before the other.
+    /// The caller has already checked that `theirs` includes this node's retirement announcement. Together, the two
+    /// checks prevent two retiring nodes from handing their writes over to each other: for that to happen, each node
+    /// would have to have started retiring before the other.
     pub(super) fn is_staying(&self, node: NodeId, theirs: &VersionVector) -> bool {
-        // If we are missing any of that node's writes, one of them could be its retirement.
+        // We can only be sure if we have all of `node`'s writes, because a missing write could be its retirement
+        // announcement.
         let is_certain = theirs.latest(node) == self.known.latest(node);
         is_certain && !self.retiring.contains(node) || self.has_flaw(Flaw::TrustsTheRetiring)
     }

@@ -39,9 +39,9 @@ impl ReadWriteRequest for Command {
 pub struct Request {
     /// The operation to execute.
     pub command: Command,
-    /// The writes that the client depends on.
+    /// The client's causal past, that is, all the writes that this request depends on.
     pub past: VersionVector,
-    /// The writes whose values the client last read for this key.
+    /// The IDs of the writes that produced the values returned by the client's last read of this key.
     pub read: BTreeSet<Dot>,
 }
 
@@ -69,18 +69,20 @@ pub struct Write {
     pub key: Key,
     /// The new value, or `None` for a deletion.
     pub value: Option<u64>,
-    /// The write's dependencies: the writes that its client had made or read, and their dependencies in turn.
+    /// The causal dependencies of this write. These are all the writes that the client had previously made or read,
+    /// along with their own dependencies.
     pub after: VersionVector,
-    /// The writes whose values the client had read, which this write replaces.
+    /// The IDs of the writes that this write replaces. A write replaces exactly the values that its client had read.
     pub over: BTreeSet<Dot>,
-    /// The timestamp, which is later than those of all dependencies. Ties are broken by node ID.
+    /// The write's timestamp, which is later than the timestamp of any write that it depends on. Ties are broken by
+    /// node ID.
     pub at: u64,
 }
 
 impl Write {
-    /// Creates the final write with which a node announces that it is leaving the cluster. It depends on everything
-    /// that the node has applied. It has no value, and is distinguished from ordinary writes by listing itself among
-    /// the writes that it replaces.
+    /// Creates a special write that announces that a node is leaving the cluster. This is the node's final write. It
+    /// has no value, and depends on every write that the node has applied. To distinguish it from an ordinary write,
+    /// its own ID is included in `over`.
     pub(super) fn retirement(dot: Dot, id: RequestId, after: VersionVector, at: u64) -> Self {
         Self { dot, id, key: Key(0), value: None, after, over: BTreeSet::from([dot]), at }
     }
@@ -103,8 +105,8 @@ pub enum Record {
     /// A write that the node has applied.
     #[debug("{_0:?}")]
     Write(Rc<Write>),
-    /// The node has stopped accepting writes. Kept for compatibility: retirement is now recorded as a [`Write`], which
-    /// also informs other nodes.
+    /// The node has stopped accepting writes. This variant exists only for backward compatibility. Retirement is now
+    /// recorded as a [`Write`], so that other nodes learn of it too.
     #[debug("retires")]
     Retires,
 }

@@ -5,13 +5,14 @@ use sim_protocol_parts::ring::Places;
 
 use super::{Flaw, rules};
 
-/// For each virtual node of a ring, the replicas of the keys that it owns, in clockwise order (its *preference list*).
+/// The *preference list* of each virtual node on a ring. A preference list names the nodes that replicate the virtual
+/// node's keys, in clockwise order.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct PreferenceLists {
     positions: Vec<u64>,
-    /// The lists for all positions, concatenated.
+    /// The preference lists of all ring positions, concatenated into one vector.
     nodes: Vec<NodeId>,
-    /// The length of every list, which is less than the replication factor if the ring has too few members.
+    /// The length of each preference list. This equals the replication factor, unless the ring has too few members.
     width: usize,
 }
 

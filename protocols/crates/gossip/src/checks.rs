@@ -12,7 +12,7 @@ use super::wire::{ItemKey, Message, Version, VersionedValue};
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicVersions {
-    /// The latest write of each item, indexed by node.
+    /// For each node, the latest version of each item that the node has stored.
     latest: Vec<BTreeMap<ItemKey, VersionedValue>>,
 }
 
@@ -133,13 +133,13 @@ impl Invariant<GossipNode> for NoSelfGossip {
 pub struct ReplicaConvergence {
     /// The checksum of each node that is up.
     nodes: Vec<Option<u64>>,
-    /// How many nodes have each checksum.
+    /// Maps each checksum to the number of nodes that currently have it.
     counts: BTreeMap<u64, u32>,
     since: Option<Time>,
 }
 
 impl ReplicaConvergence {
-    /// Records a node's current checksum, or `None` if it has crashed.
+    /// Records a node's current checksum. Pass `None` if the node has crashed.
     fn set_checksum(&mut self, time: Time, node: NodeId, checksum: Option<u64>) {
         let before = std::mem::replace(grow_to(&mut self.nodes, node.index()), checksum);
         if before == checksum {

@@ -6,7 +6,8 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::RingChange;
 
-/// A key's value and client sessions, which are transferred between nodes together.
+/// The value of a key, and the sessions of the clients that wrote it. Both are transferred together when the key moves
+/// to another node.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct KeyEntry {
     /// The value of the key.
@@ -70,7 +71,8 @@ pub enum Record {
         /// The transferred keys and their entries.
         entries: Rc<BTreeMap<Key, KeyEntry>>,
     },
-    /// The given node acknowledged its transfer, so the keys that it now owns are deleted locally.
+    /// The given node has acknowledged the keys that were transferred to it, so this node deletes its own copies of
+    /// them.
     #[debug("Received({_0})")]
     Received(NodeId),
 }

@@ -18,8 +18,8 @@ impl Manager {
         self.config.flaw == Some(flaw)
     }
 
-    /// Returns the timeout to start for a request, if any. It starts when the request first arrives, and retries do not
-    /// reset it.
+    /// Returns how long a request may wait for its lock, or `None` if no timer should be started. The timer is started
+    /// when the request first arrives, and retries must not reset it.
     pub(super) fn wait_timeout(&self, id: RequestId, change: LockTableChange) -> Option<Duration> {
         let LockTableChange::Acquire { within, .. } = change else { return None };
         let within = within.filter(|_| {
@@ -31,8 +31,9 @@ impl Manager {
         })
     }
 
-    /// Returns the index after which a new leader scans its log for pending requests. Uncommitted entries may still
-    /// grant locks, which would never expire unless their lease timers are started now.
+    /// Returns the log index after which a new leader looks for pending requests. The scan must cover all uncommitted
+    /// entries, because they may still be committed and grant locks. Those locks would never expire unless the leader
+    /// starts their lease timers now.
     pub(super) fn takeover_scan_start(&self) -> Index {
         let forgets = self.has_flaw(Flaw::ForgetsTheLatest);
         if !forgets { self.raft.commit() } else { self.raft.log().last().index }
@@ -43,8 +44,8 @@ impl Manager {
         self.raft.machine().has_applied(id) && !self.has_flaw(Flaw::CountsRetries)
     }
 
-    /// Proposes a client's change without replying. Until it is committed, the next leader may not know about it and
-    /// could grant the lock to someone else.
+    /// Proposes a client's change to the lock table, but does not reply yet. The reply must wait until the change is
+    /// committed. Before then, a new leader might not know about the change and could grant the lock to another client.
     #[track_caller]
     pub(super) fn serve(
         &mut self,
@@ -65,8 +66,8 @@ impl Manager {
         self.propose(cx, id, change);
     }
 
-    /// Called on a new leader. A correct leader leaves the fencing token counter unchanged, because the store rejects
-    /// tokens lower than those it has seen.
+    /// Called when this node becomes leader. The fencing token counter must not be reset, because the store rejects any
+    /// token that is lower than a token it has already seen.
     #[track_caller]
     pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockService>) {
         if self.has_flaw(Flaw::TokensRestart) {
@@ -79,7 +80,8 @@ impl Manager {
     }
 }
 
-/// A released lock goes to the request that has waited longest, which prevents starvation.
+/// Chooses the request that gets a lock when it is released. To prevent starvation, this must be the request that has
+/// waited longest.
 pub(super) fn next_waiter(
     queue: &mut VecDeque<RequestId>,
     flaw: Option<Flaw>,
@@ -88,16 +90,16 @@ pub(super) fn next_waiter(
 }
 
 impl Store {
-    /// The store rejects a write with an outdated token, because its sender's lease has expired and another client may
-    /// hold the lock.
+    /// Returns whether the store must reject a write because its fencing token is out of date. An old token means that
+    /// the sender's lease has expired, and another client may now hold the lock.
     pub(super) fn is_fenced(&self, token: FencingToken, latest: FencingToken) -> bool {
         token < latest && self.config.flaw != Some(Flaw::NoFencing)
     }
 }
 
 impl LockTable {
-    /// Returns whether making `client` wait for `holder` would create a cycle of any length in the wait-for graph. A
-    /// holder that is merely waiting for another lock is not a deadlock.
+    /// Returns whether making `client` wait for `holder` would create a cycle of any length in the wait-for graph. The
+    /// mere fact that `holder` is waiting for another lock does not imply a deadlock.
     pub(super) fn would_deadlock(
         &self,
         client: ClientId,
@@ -119,7 +121,8 @@ impl LockTable {
         is_applied && !counts_again
     }
 
-    /// A new request cancels the client's earlier wait, because the client has given up on it.
+    /// Removes `client` from any lock queue that it is waiting in. This is called when the client sends a new request,
+    /// which shows that it has given up on the previous request.
     pub(super) fn cancel_earlier_wait(&mut self, client: ClientId, flaw: Option<Flaw>) {
         if flaw != Some(Flaw::KeepsDeadWaiters) {
             self.stop_waiting(client);

@@ -10,7 +10,7 @@ use super::{Flaw, rules};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {change:?}")]
 pub struct Command {
-    /// The affected client's latest request.
+    /// The ID of the latest request from the client that this command affects.
     pub id: RequestId,
     /// The change to apply.
     pub change: LockTableChange,
@@ -29,7 +29,7 @@ pub enum LockTableChange {
         /// The maximum time to wait.
         within: Option<Duration>,
     },
-    /// The client releases a lock once, which decrements its hold count.
+    /// The client releases a lock. Locks are reentrant, so this only decrements the hold count.
     Release(Key),
     /// A waiting request has timed out.
     GiveUp,
@@ -46,7 +46,8 @@ pub struct LockTable {
     token: FencingToken,
     locks: SortedMap<Key, Lock>,
     sessions: SortedMap<ClientId, ClientSession>,
-    /// The last queued request that was granted a lock, and whether its client was still waiting.
+    /// The most recent request to be granted a lock from a wait queue, and whether its client was still waiting at the
+    /// time.
     passed: Option<(RequestId, bool)>,
 }
 
@@ -55,7 +56,7 @@ pub struct LockTable {
 struct Lock {
     holder: ClientId,
     token: FencingToken,
-    /// The holder's acquisitions minus its releases.
+    /// The hold count: how many times the holder has acquired the lock without releasing it.
     times: u32,
     /// The waiting requests, oldest first.
     queue: VecDeque<RequestId>,
@@ -66,7 +67,7 @@ struct Lock {
 struct ClientSession {
     /// The number of the client's latest request.
     number: u32,
-    /// The reply to that request, or `None` while it is waiting for a lock.
+    /// The reply to the client's latest request, or `None` if that request is still waiting for a lock.
     answer: Option<Reply>,
     /// The lock that the client is waiting for, and its timeout.
     waiting_for: Option<(Key, Option<Duration>)>,
@@ -116,7 +117,8 @@ impl LockTable {
         self.token
     }
 
-    /// Returns the last queued request that was granted a lock, and whether its client was still waiting.
+    /// Returns the most recent request to be granted a lock from a wait queue, and whether its client was still waiting
+    /// at the time.
     #[must_use]
     pub const fn passed(&self) -> Option<(RequestId, bool)> {
         self.passed
@@ -137,8 +139,8 @@ impl LockTable {
         self.locks.iter().flat_map(|(key, lock)| lock.queue.iter().map(|id| (*key, *id)))
     }
 
-    /// Follows the wait-for graph from `client`. The path is unique, because a client waits for at most one lock and a
-    /// lock has one holder.
+    /// Iterates over the clients that `client` is waiting for, directly or indirectly. They form a single path in the
+    /// wait-for graph, because each client waits for at most one lock and each lock has one holder.
     pub(super) fn waits_for(&self, client: ClientId) -> impl Iterator<Item = ClientId> + '_ {
         let next = |client: &ClientId| Some(self.locks.get(&self.waiting_for(*client)?.0)?.holder);
         // Limit the length of the path, because the graph can contain a cycle if deadlock detection is broken.
@@ -156,7 +158,8 @@ impl LockTable {
         self.sessions.get(&id.client).is_some_and(|session| session.number >= id.number)
     }
 
-    /// Returns the reply to `id`, if it is its client's latest request and is no longer waiting.
+    /// Returns the reply to request `id`. Returns `None` if `id` is not the client's latest request, or if it is still
+    /// waiting for a lock.
     pub(super) fn answer_to(&self, id: RequestId) -> Option<Reply> {
         let session = self.sessions.get(&id.client)?;
         if session.number == id.number { session.answer } else { None }
@@ -173,7 +176,8 @@ impl LockTable {
         self.sessions.get(&client).map(|session| RequestId { client, number: session.number })
     }
 
-    /// Iterates over the requests of clients that hold or await a lock. Waiting requests come with their timeout.
+    /// Iterates over the requests of the clients that hold a lock or are waiting for one. Each waiting request is
+    /// paired with its timeout.
     pub(super) fn owners(&self) -> impl Iterator<Item = (RequestId, Option<Duration>)> {
         let held = self.locks.values().filter_map(|lock| Some((self.latest(lock.holder)?, None)));
         let waiting = self.locks.values().flat_map(|lock| &lock.queue);
@@ -186,7 +190,7 @@ impl LockTable {
         self.sessions.get(&client)?.waiting_for
     }
 
-    /// Makes `id` its client's current request.
+    /// Records `id` as the latest request from its client.
     fn begin(&mut self, id: RequestId, flaw: Option<Flaw>) {
         self.cancel_earlier_wait(id.client, flaw);
         self.sessions.insert(
@@ -220,7 +224,7 @@ impl LockTable {
         }
     }
 
-    /// Grants a free lock, with a token that is higher than all before it.
+    /// Grants a free lock to request `id`, and issues a fencing token that is higher than any previous token.
     fn grant(&mut self, id: RequestId, key: Key) {
         self.token.0 += 1;
         let (token, times, holder) = (self.token, 1, id.client);

@@ -19,7 +19,7 @@ pub struct Primary {
     pub(super) log: Vec<Commit>,
     /// The `Begin` request and snapshot of each client's open transaction. Not persisted.
     pub(super) open: SortedMap<ClientId, (RequestId, Timestamp)>,
-    /// The outcome of the last transaction of each client.
+    /// The outcome of each client's most recent transaction.
     pub(super) outcomes: Sessions<Reply>,
 }
 
@@ -36,12 +36,14 @@ impl Primary {
 
     /// Begins a transaction whose snapshot includes all commits so far.
     pub(super) fn on_begin(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
-        // A delayed duplicate must not pin a snapshot for a transaction that has already ended.
+        // Ignore a delayed duplicate of `Begin`. It would otherwise keep a snapshot alive for a transaction that has
+        // already ended.
         if self.outcomes.is_past(id) || self.has_later_transaction(id) {
             return;
         }
         let start = match self.open.get(&id.client) {
-            // A retry gets the same snapshot, since the client may have received the first reply by now.
+            // Give a retried request the same snapshot as before, because the client may have received the original
+            // reply in the meantime.
             Some((first, start)) if *first == id => *start,
             _ => {
                 cx.set_timer(Timer::Age(id.client), self.config.patience);
@@ -52,7 +54,8 @@ impl Primary {
         cx.reply(id, Reply::Begun(start));
     }
 
-    /// Commits a transaction, unless another one has written one of its keys since its start: the first committer wins.
+    /// Commits a transaction, unless one of the keys that it writes has been written by another transaction since it
+    /// started. This is the first-committer-wins rule.
     pub(super) fn on_commit(
         &mut self,
         cx: &mut Context<Mvcc>,
@@ -104,8 +107,8 @@ impl Primary {
         cx.reply(id, Reply::Aborted);
     }
 
-    /// Returns whether the client has begun a transaction after request `id`. A delayed duplicate must not end that
-    /// transaction.
+    /// Returns whether the client has an open transaction that began after request `id`. If so, `id` is a delayed
+    /// duplicate and must not be allowed to end the newer transaction.
     fn has_later_transaction(&self, id: RequestId) -> bool {
         self.open.get(&id.client).is_some_and(|(begin, _)| begin.number > id.number)
     }
@@ -124,14 +127,16 @@ impl Primary {
         self.collect();
     }
 
-    /// Garbage collects the versions that no open or retained snapshot needs.
+    /// Garbage collects old versions. A version is kept if an open transaction needs it, or if it belongs to one of the
+    /// recent snapshots covered by `config.retain`.
     fn collect(&mut self) {
         let recent = Timestamp(self.versions.latest().0.saturating_sub(self.config.retain));
         let horizon = self.oldest_in_use().map_or(recent, |oldest| oldest.min(recent));
         self.versions.collect(horizon, &self.config);
     }
 
-    /// Builds a message with the next batch of commits after `known`, and the oldest snapshot that is still in use.
+    /// Builds a message for a replica that has all commits up to `known`. The message contains the next batch of
+    /// commits and the timestamp of the oldest snapshot still in use.
     fn after(&self, known: Timestamp) -> Option<Message> {
         let rest = self.log.get(usize::try_from(known.0).ok()?..)?;
         let commits = rest.iter().take(BATCH).cloned().collect();
@@ -162,8 +167,8 @@ impl Primary {
         self.log.push(commit);
     }
 
-    /// Collects garbage after a restart. The open transactions have been forgotten, so those with older snapshots can
-    /// no longer read or commit.
+    /// Runs garbage collection after a restart. The primary no longer knows which transactions were open, so their
+    /// snapshots may be collected. A transaction that loses its snapshot can no longer read or commit.
     pub(super) fn on_restart(&mut self, cx: &mut Context<Mvcc>) {
         if !self.log.is_empty() {
             cx.reached("primary_back");

@@ -12,7 +12,7 @@ fn honest<'a>(step: &Step<'a, Nakamoto>) -> Option<&'a Nakamoto> {
     step.state.filter(|state| state.config().strategy == MiningStrategy::Honest)
 }
 
-/// Returns the blocks that a node accepted in a step, parents first.
+/// Returns the blocks that the node accepted during `step`. Each block comes after its parent.
 fn blocks<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
     step.effects.iter().filter_map(|effect| match effect {
         Effect::Write { record: Record::Block(block) } => Some(block),
@@ -27,8 +27,8 @@ fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use
     })
 }
 
-/// Each node's incarnation (restart count) and chain tip when it was last observed. Most steps change neither, and need
-/// no further checking.
+/// Remembers the incarnation (restart count) and chain tip that each node had when it was last observed. Most steps
+/// change neither value, so checkers can skip those steps.
 #[derive(Clone, Default, Hash, Debug)]
 struct TipTracker(Vec<Option<(u32, BlockId)>>);
 
@@ -51,7 +51,8 @@ impl TipTracker {
 struct ChainWork(BTreeMap<BlockId, u64>);
 
 impl ChainWork {
-    /// Records the blocks accepted in a step, and returns the highest total work among their chains.
+    /// Records the blocks that the node accepted during `step`. Returns the highest total work of any chain that ends
+    /// in one of these blocks.
     fn learn(&mut self, step: &Step<'_, Nakamoto>) -> u64 {
         let mut most = 0;
         for block in blocks(step) {
@@ -211,7 +212,8 @@ pub(super) struct ExactlyOnceShipment {
     /// The shipments that payees have recorded, and whether each record is known to be durable.
     shipped: BTreeMap<(NodeId, Coin), bool>,
     tips: TipTracker,
-    /// The newest confirmed block of each node. It has been checked, along with its ancestors.
+    /// For each node, the newest confirmed block that has been checked. All of that block's ancestors have been checked
+    /// too.
     checked: TipTracker,
 }
 
@@ -323,15 +325,16 @@ pub struct MiningFairness {
     /// The hash power of each node. `all` is their sum.
     powers: Vec<u64>,
     all: u64,
-    /// The number of windows of [`BLOCKS`](Self::BLOCKS) blocks that have been checked on each node's chain.
+    /// Chains are checked in windows of [`BLOCKS`](Self::BLOCKS) blocks. This is the number of windows checked so far
+    /// for each node.
     checked: SortedMap<NodeId, u32>,
 }
 
 impl MiningFairness {
     /// The number of blocks that are checked together.
     const BLOCKS: u32 = 500;
-    /// How many standard deviations a miner's block count may exceed its expected value. A fair miner exceeds this with
-    /// a probability of about one in three million.
+    /// The number of standard deviations by which a miner's block count may exceed its expected value. The chance that
+    /// an honest miner exceeds this limit is about one in three million.
     const SIGMAS: u64 = 5;
 
     /// Creates the checker for `cluster`.
@@ -357,8 +360,9 @@ impl Invariant<Nakamoto> for MiningFairness {
         let last = state.tree().chain(state.tree().tip()).take(Self::BLOCKS as usize);
         last.for_each(|block| found[block.header().miner.index()] += 1);
         for ((miner, &found), &power) in (0..).map(NodeId).zip(&found).zip(&self.powers) {
-            // Compare the squared excess with the binomial variance. Both are scaled by the square of the total hash
-            // power, so that the arithmetic is exact.
+            // Check whether the miner found more than `SIGMAS` standard deviations too many blocks, by comparing the
+            // squared excess with the binomial variance. Both sides are multiplied by the square of the total hash
+            // power, so that exact integer arithmetic can be used.
             let blocks = u64::from(Self::BLOCKS);
             let excess = u128::from((found * self.all).saturating_sub(blocks * power));
             let variance = u128::from(blocks * power) * u128::from(self.all - power);
@@ -373,7 +377,7 @@ impl Invariant<Nakamoto> for MiningFairness {
     }
 }
 
-/// `one_chain`: at some point, all nodes mine on the same chain.
+/// `one_chain`: eventually, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ChainConvergence {
     tips: SortedMap<NodeId, BlockId>,

@@ -1,5 +1,5 @@
-//! The acceptor: promises ballots, and accepts proposals unless a promise forbids it (Paxos Made
-//! Simple §2.2).
+//! The acceptor role (Paxos Made Simple §2.2). An acceptor answers `Prepare` messages with promises, and accepts a
+//! proposal unless it has promised a higher ballot.
 
 use std::cmp::Ordering;
 
@@ -8,13 +8,14 @@ use sim_protocol_parts::prelude::*;
 use super::{Ballot, Message, Paxos, Proposal, Record};
 
 impl Paxos {
-    /// Phase 1b: promises the ballot, or refuses it because of a higher promise.
+    /// Handles a `Prepare` message (phase 1b). The acceptor replies with a promise, or refuses if it has already
+    /// promised a higher ballot.
     pub(super) fn on_prepare(&mut self, cx: &mut Context<Self>, from: NodeId, ballot: Ballot) {
         match self.promised {
             Some(promised) if promised > ballot => {
                 self.send(cx, from, Message::Refused { promised });
             }
-            // This is a duplicate, which has already been answered.
+            // Ignore a duplicate `Prepare`, because the original has already been answered.
             _ if self.is_promised(ballot) => {}
             _ => {
                 if self.promised.is_some_and(|promised| promised.round == ballot.round) {

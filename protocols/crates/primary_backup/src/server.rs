@@ -1,4 +1,4 @@
-//! View changes and pings on a server, and the backup's message handlers.
+//! The server code that handles view changes, pings the view service, and processes messages when acting as the backup.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -80,7 +80,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Starts in the role assigned by the last persisted view.
+    /// Starts the server in the role that it has in the most recent view on its disk.
     pub(super) fn start(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         self.assume_role(cx);
         self.ping(cx);
@@ -93,8 +93,9 @@ impl<M: Machine> Server<M> {
 
     /// Handles the ping timer.
     ///
-    /// A server that has received nothing for a while probes the view service with a ping for view 0, which is always
-    /// answered. If no reply arrives, it stops its regular pings so that it will be replaced.
+    /// If the server has not received any messages for a while, it tests its connection by pinging the view service
+    /// with view number 0. The view service always answers such a ping. If there is still no reply, the server stops
+    /// sending regular pings, so that the view service will replace it.
     pub(super) fn on_ping_timer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         self.silent = self.silent.saturating_add(1);
         let silence = self.config.ping.as_nanos().saturating_mul(u64::from(self.silent));
@@ -126,7 +127,8 @@ impl<M: Machine> Server<M> {
             cx.reached("took_over");
         }
         self.view = view;
-        // Persist the view, so that earlier primaries are still rejected after a crash.
+        // Persist the view, so that this server still rejects messages from former primaries after it crashes and
+        // restarts.
         cx.persist(Record::View(view));
         self.assume_role(cx);
         self.ping(cx);
@@ -195,8 +197,8 @@ impl<M: Machine> Server<M> {
         cx.send(from, Message::Acknowledge { view, length: self.state.length() });
     }
 
-    /// Returns whether `view` is current and this server is its backup. The primary of an earlier view is told that it
-    /// has been deposed.
+    /// Returns `true` if `view` is the current view and this server is its backup. If `view` is out of date, this also
+    /// tells the sender that it is no longer the primary.
     fn accepts_from(&self, cx: &mut Context<PrimaryBackup<M>>, from: NodeId, view: u64) -> bool {
         if view < self.view.number {
             cx.reached("old_primary_refused");

@@ -4,7 +4,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
-/// A numbered assignment of the primary and backup roles.
+/// A view specifies which server is the primary and which is the backup. Views are numbered in sequence.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct View {
     /// The view number, starting at one. Zero means that there is no view yet.
@@ -15,7 +15,7 @@ pub struct View {
     pub backup: Option<NodeId>,
 }
 
-/// A message between nodes. All except `Ping` and `View` are valid in only one view.
+/// A message between nodes. Except for `Ping` and `View`, a message is only valid in the view in which it was sent.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
     /// A server's heartbeat to the view service.
@@ -23,7 +23,8 @@ pub enum Message<M: Machine> {
     Ping {
         /// The latest view known to the sender.
         view: u64,
-        /// Whether the sender is the primary of that view and its backup, if any, is ready to replace it.
+        /// `true` if the sender is the primary in `view`, and either there is no backup or the backup is ready to take
+        /// over.
         ready: bool,
     },
     /// The view service announces a view.
@@ -63,7 +64,7 @@ pub enum Timer {
     Ping,
     /// The backup's acknowledgement is overdue.
     Retry,
-    /// The given node has not been heard from in time.
+    /// Fires when no message has arrived from the given node for too long.
     Silence(NodeId),
 }
 

@@ -1,4 +1,4 @@
-//! The query engine's invariant, and the check of its results.
+//! The query engine's invariant, and a history checker that verifies query results.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
@@ -9,13 +9,14 @@ use super::{ExecutionId, Message, Node, QueryResult, Record, RowRange, SumQuery,
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoMissingOutputs {
     stored: SortedMap<ExecutionId, SortedSet<TaskAttempt>>,
-    /// The latest incarnation of the exchange that has finished a step.
+    /// The incarnation (restart count) of the exchange node when it last completed a step.
     incarnation: u32,
 }
 
 impl Invariant<Node> for NoMissingOutputs {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        // A write interrupted by a crash may still have reached the disk, which only becomes visible after the restart.
+        // When the exchange restarts, record all the outputs that it recovered. A write that was interrupted by the
+        // crash may still have reached the disk, and this is our first chance to see it.
         if let Some(Node::Exchange(exchange)) = step.state
             && std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation
         {

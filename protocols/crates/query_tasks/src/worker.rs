@@ -21,8 +21,8 @@ impl Worker {
         }
     }
 
-    /// Sends a finished task's output to the exchange. Nothing is retransmitted, so a lost message leads to another
-    /// attempt.
+    /// Sends a finished task's output to the exchange. The worker never retransmits: if a message is lost, the
+    /// coordinator times out and starts another attempt.
     pub(super) fn finish(&self, cx: &mut Cx, attempt: TaskAttempt, rows: RowRange) {
         cx.send(EXCHANGE, Message::Store(attempt, rows.sum()));
         self.report(cx, attempt, false);

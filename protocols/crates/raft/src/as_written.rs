@@ -1,9 +1,13 @@
-//! Flaws that reproduce Raft as three teaching texts present it, including their mistakes. Anything a text leaves
-//! unspecified is implemented correctly. These variants show how Raft is often copied, not how it should be written.
+//! Flaws that reproduce the versions of Raft found in three teaching texts (an exercise, a lecture and a lab),
+//! including their mistakes. Anything that a text leaves unspecified is implemented correctly. These variants
+//! illustrate common mistakes, and should not be used as a model.
 //!
-//! The *exercise* describes the term, vote and log as persistent but keeps them in memory, counts votes without
-//! checking their term, and replies to a client as soon as the leader has the entry. The *lecture* computes a majority
-//! from the number of *other* nodes, which is only half of an even-sized cluster, and its vote replies carry no term.
+//! The *exercise* describes the term, vote and log as persistent, but keeps them in memory. It also counts votes
+//! without checking their term, and replies to a client as soon as the leader has the entry.
+//!
+//! The *lecture* computes a majority from the number of *other* nodes, so half of an even-sized cluster counts as a
+//! majority. Its vote replies also carry no term.
+//!
 //! In the *lab*, nodes send no messages: votes are random, heartbeats are only printed, and entries are never
 //! replicated.
 
@@ -36,8 +40,8 @@ impl Flaw {
 }
 
 impl<M: Machine> Raft<M> {
-    /// Returns the votes that a candidate starts with, normally just its own. With `LabAsWritten`, each peer's vote is
-    /// added with a probability of 70 %.
+    /// Returns the votes that a candidate has when it starts an election. Normally, this is just its own vote. With the
+    /// `LabAsWritten` flaw, each peer also has a 70% chance of being counted as having voted for it.
     pub(super) fn first_votes(&self, cx: &mut Context<Self>) -> NodeSet {
         let own = [self.me].into_iter();
         if !self.has_flaw(Flaw::LabAsWritten) {

@@ -28,7 +28,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Steps down if no majority has replied in time.
+    /// Steps down as leader unless a majority of the members have replied in time.
     pub(super) fn check_quorum(&mut self, cx: &mut Context<Self>) {
         if !self.is_leader() {
             return;

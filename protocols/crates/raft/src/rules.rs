@@ -13,7 +13,8 @@ use super::members::Members;
 use super::wire::{Message, Record};
 use super::{Raft, Role};
 
-/// Election rules, which ensure that each term has at most one leader and that it has every committed entry.
+/// Election rules. They ensure that each term has at most one leader, and that the leader's log contains every
+/// committed entry.
 impl<M: Machine> Raft<M> {
     /// Clears the vote on entering a new term, because a node gets one vote per term (§5.2).
     pub(super) fn renew_vote(&mut self) {
@@ -23,47 +24,54 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// The vote is persisted with the term, so that a restarted node cannot vote twice in that term.
+    /// Builds the disk record for the current term and vote. The vote must be included so that the node cannot vote
+    /// again in the same term after a restart.
     pub(super) fn vote_record(&self) -> Record<M> {
         let vote = self.vote.filter(|_| !self.has_flaw(Flaw::VoteNotDurable));
         Record::Vote { term: self.term, vote }
     }
 
-    /// A node votes only for a candidate whose log ends with a later term than its own, or with the same term and is at
-    /// least as long. The majority that stores a committed entry overlaps any majority that elects a leader, so every
-    /// leader has that entry (§5.4.1, §5.4.3).
+    /// Returns whether a candidate whose log ends with `last` is up to date enough to get this node's vote. Its log
+    /// must either end in a later term than this node's log, or end in the same term and be at least as long.
+    ///
+    /// The majority that stores a committed entry overlaps with any majority that elects a leader, so this rule ensures
+    /// that every leader has the entry (§5.4.1, §5.4.3).
     pub(super) fn is_up_to_date(&self, last: EntryId) -> bool {
         let own = self.log.last();
         let is_up_to_date = last >= own;
         match self.flaw {
             Some(Flaw::NoUpToDateCheck) => true,
-            // Bug: a longer log that ends in an earlier term may lack entries committed in a later term.
+            // Bug: compare only the lengths of the logs. A longer log that ends in an earlier term may be missing
+            // entries that were committed in a later term.
             Some(Flaw::UpToDateByLengthOnly) => last.index >= own.index,
             _ => is_up_to_date,
         }
     }
 
-    /// Only votes from the current term count, because the sender of an older vote may now support another candidate.
+    /// Returns whether a vote that was cast in `term` should be counted. Only votes from the current term count,
+    /// because the sender of an older vote may since have voted for another candidate.
     pub(super) fn counts_votes_of(&self, term: Term) -> bool {
         term == self.term || self.has_flaw(Flaw::StaleVoteReply)
     }
 
-    /// A majority is enough to elect a leader, so the cluster keeps working while some nodes are down.
+    /// Returns whether `votes` are enough to win an election. Only a majority is required, so that the cluster keeps
+    /// working while some nodes are down.
     pub(super) fn elects(&self, votes: &NodeSet) -> bool {
         let needs_all = self.flaw == Some(Flaw::NeedsEveryVote);
         if !needs_all { self.is_quorum(votes) } else { self.members.is_quorum(votes, |all| all) }
     }
 
-    /// A quorum is more than half of the voters, so any two quorums share a node. That node votes only once per term,
-    /// and has the committed entries.
+    /// Returns the size of a quorum, which is more than half of the voters. Any two quorums therefore have a node in
+    /// common. Since that node votes only once per term and stores the committed entries, two leaders cannot be elected
+    /// in one term, and committed entries are not lost.
     pub(super) fn majority(&self, voters: usize) -> usize {
         let majority = voters / 2 + 1;
         // The buggy variant accepts exactly half of the voters, so two quorums may have no node in common.
         if !self.has_flaw(Flaw::HalfQuorumOfEven) { majority } else { voters.div_ceil(2) }
     }
 
-    /// A leader that does not hear from a majority steps down, because its heartbeats could otherwise prevent a new
-    /// election (dissertation §6.2).
+    /// Returns whether this leader has recently heard from a majority. If not, it must step down, because its
+    /// heartbeats could prevent the other nodes from electing a new leader (dissertation §6.2).
     pub(super) fn has_quorum_contact(&self) -> bool {
         self.is_quorum(&self.answered) || self.flaw == Some(Flaw::DeafLeaderStays)
     }
@@ -74,7 +82,8 @@ impl<M: Machine> Raft<M> {
         !(self.flaw == Some(Flaw::NeverStepsDown) && self.is_leader())
     }
 
-    /// Heartbeats never wait for replies. Otherwise, one crashed follower would cause the others to start an election
+    /// Returns whether the leader may send its next heartbeat. It must not wait for replies to earlier heartbeats.
+    /// Otherwise, one crashed follower would stop all heartbeats, and the remaining followers would start an election
     /// (§5.2).
     pub(super) fn may_send_heartbeat(&self) -> bool {
         let (Some(Flaw::AwaitsEveryFollower), Role::Leader(leadership)) = (self.flaw, &self.role)
@@ -99,7 +108,8 @@ impl<M: Machine> Raft<M> {
     }
 }
 
-/// Counts each node's vote once, even if it is duplicated. Returns whether the vote is new.
+/// Adds `voter` to `votes`, and returns whether the vote is new. A duplicated message must not be counted as a second
+/// vote.
 pub(super) fn count_vote(
     votes: &mut NodeSet,
     voter: NodeId,
@@ -113,17 +123,19 @@ pub(super) fn count_vote(
     is_new
 }
 
-/// Replication rules, which ensure that logs match up to any shared entry and that committed entries are never lost.
+/// Replication rules. They ensure that committed entries are never lost, and that two logs that share an entry are
+/// identical up to that entry.
 impl<M: Machine> Raft<M> {
-    /// A follower accepts entries only if its log contains the entry that precedes them (§5.3). Discarded entries
-    /// always match, because they were committed and every leader has them (§5.4.3).
+    /// Returns whether this follower's log contains `previous`, the entry just before the entries that the leader sent.
+    /// The follower may only accept the new entries if it does (§5.3). An entry that was discarded by log compaction
+    /// always counts as a match, because it was committed and so every leader has it (§5.4.3).
     pub(super) fn agrees_at(&self, previous: EntryId) -> bool {
         let agrees = previous.index < self.log.base().index || self.log.contains(previous);
         agrees || self.has_flaw(Flaw::NoPreviousCheck)
     }
 
-    /// Stores the leader's entries after `previous`. Later entries are kept unless there is a conflict, because this
-    /// message may have been overtaken by newer ones (§5.3).
+    /// Stores the entries that the leader sent, starting after index `previous`. Any later entries already in the log
+    /// are kept unless there is a conflict, because they may have come from a newer message that arrived first (§5.3).
     #[track_caller]
     pub(super) fn store_entries(
         &mut self,
@@ -154,14 +166,14 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// A follower acknowledges only up to the last entry in the message, because any later entries may come from an
-    /// earlier leader.
+    /// Returns the highest index that a follower may acknowledge. This is the index of the last entry in the leader's
+    /// message, because any later entries in the follower's log may be left over from an earlier leader.
     pub(super) fn acknowledged(&self, matched: Index) -> Index {
         if !self.has_flaw(Flaw::ReplyWithLogLength) { matched } else { self.log.last().index }
     }
 
-    /// Only acknowledgements from the current term count, because the follower may since have overwritten the entries
-    /// that it acknowledged earlier.
+    /// Returns whether the leader may count an acknowledgement from term `acknowledged_in`. Only the current term
+    /// counts, because entries that a follower acknowledged in an earlier term may have been overwritten since.
     pub(super) fn is_current(&self, acknowledged_in: Term) -> bool {
         acknowledged_in == self.term || self.has_flaw(Flaw::CountsOldAnswers)
     }
@@ -174,20 +186,24 @@ impl<M: Machine> Raft<M> {
         commit.min(last)
     }
 
-    /// A leader counts itself towards a majority only for entries that it has synced to disk.
+    /// Returns the index of the last entry that has been synced to disk. A leader may count itself towards a majority
+    /// only for entries up to this index.
     pub(super) fn durable(&self) -> Index {
         let unsynced = self.tail.first.filter(|_| !self.has_flaw(Flaw::LeaderCountsUnsynced));
         unsynced.map_or_else(|| self.log.last().index, Index::previous)
     }
 
-    /// A leader commits an entry from its own term, and thereby all earlier entries, once a majority has it. A majority
-    /// is not enough for an entry from an earlier term, because a node whose log ends with a later term could still be
-    /// elected and overwrite it (§5.4.2, Figure 8).
+    /// Returns whether the leader may commit the entry at index `reached`, now that a majority has it. It may only do
+    /// so if the entry is from its own term, and this also commits all earlier entries.
+    ///
+    /// An entry from an earlier term is not safe even on a majority, because a node whose log ends in a later term
+    /// could still be elected and overwrite it (§5.4.2, Figure 8).
     pub(super) fn may_commit(&self, reached: Index) -> bool {
         self.is_of_this_term(reached) || self.has_flaw(Flaw::CommitsOldTerms)
     }
 
-    /// Appends a client's command without replying. Until the entry is committed, a single crash could lose it.
+    /// Appends a client's command to the log. The reply must wait until the entry is committed, because a single crash
+    /// could lose the entry before then.
     #[track_caller]
     pub(super) fn accept(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         let entry = Entry::new(self.term, EntryPayload::Command { id, command: command.clone() });
@@ -224,22 +240,22 @@ impl<M: Machine> Raft<M> {
         may_read
     }
 
-    /// A leader gives up its lease when it sends `TimeoutNow`, because voters may then elect the successor before the
-    /// lease expires.
+    /// Gives up the lease when transferring leadership. Once the leader has sent `TimeoutNow`, its successor may be
+    /// elected before the lease expires.
     pub(super) fn end_lease(&mut self) {
         if !self.has_flaw(Flaw::LeaseOutlivesTransfer) {
             self.reads.renounce_lease();
         }
     }
 
-    /// A lease is measured from the start of its confirmation round, which is the earliest moment a member could have
-    /// reset its election timer.
+    /// Returns the time from which a lease is measured. This must be the time at which the leader asked for
+    /// confirmation, because a member may have reset its election timer at any point after that.
     pub(super) fn lease_begins(&self, round_began: Time, now: Time) -> Time {
         if !self.has_flaw(Flaw::LeaseFromAnswer) { round_began } else { now }
     }
 
-    /// A lease lasts for the minimum election timeout, shortened in case this node's clock is slow and a voter's is
-    /// fast (dissertation §6.4.1).
+    /// Returns the duration of a lease. This is the minimum election timeout, reduced to allow for this node's clock
+    /// running slow while a voter's clock runs fast (dissertation §6.4.1).
     pub(super) fn lease(&self) -> Duration {
         let shortest = self.config.election_timeout.shortest();
         let drift = u128::from(self.config.clock_bound.0);
@@ -256,20 +272,23 @@ const MILLION: u128 = 1_000_000;
 
 /// Membership rules, which ensure that the majorities before and after a change overlap.
 impl<M: Machine> Raft<M> {
-    /// Majorities always overlap if only one voter changes. Larger changes need a joint configuration (Raft §6, Figure
-    /// 10).
+    /// Returns whether the membership can change to `target` in a single step. This is safe if at most one voter is
+    /// added or removed, because the old and new majorities then always overlap. Larger changes need a joint
+    /// configuration (Raft §6, Figure 10).
     pub(super) fn may_change_at_once(&self, target: &Members) -> bool {
         self.members.votes_changed(target) <= 1 || self.has_flaw(Flaw::NoJointConsensus)
     }
 
-    /// Two leaders that do not know of each other's uncommitted changes could each change one voter, and the resulting
-    /// majorities may be disjoint. So a leader first commits an entry of its own term (Ongaro 2015).
+    /// A leader must commit an entry from its own term before it changes the membership (Ongaro 2015). Otherwise, two
+    /// leaders that are unaware of each other's uncommitted changes could each add or remove one voter, and end up with
+    /// majorities that do not overlap.
     pub(super) fn knows_all_changes(&self) -> bool {
         self.has_committed_in_term() || self.has_flaw(Flaw::SingleServerWithoutOwnTermCommit)
     }
 
-    /// A node may start an election if it is a voter in any configuration after its commit index. That configuration
-    /// may have been committed without its knowledge, so the cluster may still need it (Raft dissertation §4.2.2).
+    /// A node may start an election if it is a voter in any configuration that comes after its commit index. Such a
+    /// configuration may have been committed without the node knowing, in which case the cluster may still need this
+    /// node (Raft dissertation §4.2.2).
     pub(super) fn may_be_needed(&self, has_vote_between: bool) -> bool {
         has_vote_between && !self.has_flaw(Flaw::IgnoresMembersBetween)
     }
@@ -277,19 +296,21 @@ impl<M: Machine> Raft<M> {
 
 /// Snapshot rules, which ensure that a snapshot is equivalent to the entries it replaces.
 impl<M: Machine> Raft<M> {
-    /// A snapshot covers only the applied entries, because the state machine reflects nothing beyond them.
+    /// Returns the index of the last entry that a new snapshot covers. This must be the last applied entry, because the
+    /// state machine does not include the effects of later entries.
     pub(super) fn covered(&self) -> Index {
         if !self.has_flaw(Flaw::SnapshotOfUnapplied) { self.applied } else { self.log.last().index }
     }
 
-    /// A snapshot includes the client sessions. Without them, a retry of a request that it covers would be applied
-    /// again (dissertation §6.3).
+    /// Returns the client sessions to store in a snapshot. If they were left out, a request that is covered by the
+    /// snapshot would be applied again when the client retries it (dissertation §6.3).
     pub(super) fn covered_sessions(&self) -> Sessions<M::Output> {
         let forgets = self.has_flaw(Flaw::SnapshotWithoutSessions);
         if !forgets { self.sessions.clone() } else { Sessions::default() }
     }
 
-    /// A snapshot at or below the commit index is ignored, because installing it could undo later commits.
+    /// Returns whether to ignore a snapshot that ends with entry `last`. A snapshot that ends at or before the commit
+    /// index must be ignored, because installing it could undo later commits.
     pub(super) fn is_outdated(&self, last: EntryId) -> bool {
         last.index <= self.commit && !self.has_flaw(Flaw::LateSnapshotInstalled)
     }

@@ -1,4 +1,5 @@
-//! Load balancing: an overloaded leaseholder moves a shard to a less loaded node, or splits one if no move would help.
+//! Load balancing. An overloaded leaseholder moves one of its shards to a less loaded node. If no move would help, it
+//! splits a shard instead.
 
 use std::cmp::Reverse;
 
@@ -15,7 +16,8 @@ impl Server {
         }
     }
 
-    /// Returns the number of requests in the last second to the shards whose lease `node` holds.
+    /// Returns the load on `node`, measured as the number of requests in the last second across all the shards for
+    /// which it holds the lease.
     fn load(&self, node: NodeId) -> u64 {
         self.loads
             .values()
@@ -24,8 +26,8 @@ impl Server {
             .sum()
     }
 
-    /// Broadcasts the load of this node's shards, and moves or splits one if the node is overloaded. Runs once a
-    /// second.
+    /// Broadcasts the load on each of this node's shards. If the node is overloaded, this also moves or splits a shard.
+    /// It is called once per second.
     pub(super) fn balance(&mut self, cx: &mut Cx) {
         cx.set_timer(Timer::Balance, LOAD_INTERVAL);
         let (me, now) = (self.me, cx.now());

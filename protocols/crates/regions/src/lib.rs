@@ -4,9 +4,11 @@
 //!
 //! * A write is acknowledged once it would survive the loss of a region, and is never lost afterwards. An asynchronous
 //!   write is acknowledged once the leaseholder has it, and may be lost if the leaseholder fails.
-//! * Reads and writes at the leaseholder are linearizable. A read from a nearby replica is either refused or returns a
-//!   value that was current at some time within its staleness bound. It reflects the client's earlier reads and writes.
-//! * A transaction across two shards writes both rows or neither, and a read at a leaseholder never sees half of it.
+//! * Reads and writes at the leaseholder are linearizable. A read from a nearby replica is either refused, or returns a
+//!   value that is no more stale than the bound given in the request. Such a read always reflects the same client's
+//!   earlier reads and writes.
+//! * A transaction across two shards writes either both rows or neither. A read served by a leaseholder never sees a
+//!   partially applied transaction.
 //! * Pinned rows are stored only in their own region.
 //!
 //! # How it works
@@ -16,21 +18,24 @@
 //! applied once a majority has it. A client may contact any node, which either forwards the request to the leaseholder
 //! or reads its own replica.
 //!
-//! Heartbeats renew the *lease*: by acknowledging one, a replica promises not to accept another leaseholder for a
-//! second. The leaseholder can therefore serve reads locally. Each acknowledgement carries the replica's clock reading,
-//! which the next heartbeat echoes. This tells the replica when it was last up to date, without synchronised clocks.
+//! The leaseholder renews its *lease* by sending heartbeats. When a replica acknowledges a heartbeat, it promises not
+//! to accept another leaseholder for one second, so the leaseholder can serve reads locally. Each acknowledgement
+//! includes a timestamp from the replica's clock, and the next heartbeat echoes that timestamp. This tells the replica
+//! when it was last up to date, without the need for synchronised clocks.
 //!
 //! When the lease expires, the other nodes take turns claiming the shard, each in a new and unique *epoch*. If two
 //! claims compete, the later epoch wins. The new leaseholder needs promises from a majority and adopts the most recent
 //! of their logs; from then on, those replicas reject earlier leaseholders. The first log entry of each epoch names its
 //! leaseholder.
 //!
-//! A transaction is a two-phase commit between two leaseholders. Each records its part in its shard's log, so both
-//! parts survive the loss of a region. Row locks are granted in request order, so no transaction starves.
+//! A transaction runs two-phase commit between two leaseholders. Each leaseholder records its part of the transaction
+//! in its own shard's log, so both parts survive the loss of a region. Row locks are granted in request order, so no
+//! transaction starves.
 //!
-//! An overloaded node hands shards to other nodes, and splits a shard that is too hot to move. A log entry names the
-//! split key. All replicas have the same rows when they apply that entry, and create the new shard from them. While a
-//! split is pending, the leaseholder does not modify the rows that will move.
+//! An overloaded node hands shards over to other nodes. If a shard has so much load that moving it would not help, the
+//! node splits it by appending a log entry that contains the split key. Every replica has the same rows when it applies
+//! that entry, so each can create the new shard locally. While a split is pending, the leaseholder does not modify the
+//! rows that will move.
 //!
 //! # Assumptions
 //!
@@ -105,7 +110,8 @@ type Cx = Context<Server>;
 /// The interval over which a node measures its load.
 const LOAD_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A database node, which replicates some shards and holds the lease for some of those.
+/// A database node. It holds replicas of some of the shards, and may be the leaseholder for any shard that it
+/// replicates.
 #[derive(Clone, Debug)]
 pub struct Server {
     me: NodeId,
@@ -113,7 +119,7 @@ pub struct Server {
     config: Config,
     flaw: Option<flaw::Flaw>,
     placement: RegionMap,
-    /// The real region of each node, which the invariants check against. It differs from `placement` only when the
+    /// The region that each node is really in, for use by the invariants. This differs from `placement` only when the
     /// `IgnoresRegions` bug is enabled.
     true_placement: RegionMap,
     replicas: SortedMap<ShardId, Replica>,
@@ -121,7 +127,8 @@ pub struct Server {
     is_restarted: bool,
     /// The write acknowledged in the last step, if any. Used by the invariants.
     acknowledged: Option<(ShardId, Version)>,
-    /// The shard and epoch of the lease under which the last step served a read, if it did. Used by the invariants.
+    /// If the last step served a read under a lease, this holds the shard and epoch of that lease. Used by the
+    /// invariants.
     lease_read: Option<(ShardId, Epoch)>,
     /// The number of requests that this node has served as a leaseholder.
     served: u64,
@@ -144,8 +151,8 @@ impl Server {
         self.replicas.get(&shard).is_some_and(|replica| replica.leaseholder_state.is_some())
     }
 
-    /// Sends a message to the shard's leaseholder. A node that does not replicate the shard does not know the
-    /// leaseholder, so it sends the message to all replicas.
+    /// Sends a message to the shard's leaseholder. If this node has no replica of the shard, it does not know which
+    /// node is the leaseholder, so it sends the message to all of the shard's replicas.
     fn send_to_leaseholder(&mut self, cx: &mut Cx, shard: ShardId, message: Message) {
         match self.replicas.get(&shard) {
             Some(replica) if replica.leaseholder_state.is_some() => {
@@ -277,8 +284,8 @@ impl Protocol for Server {
                 return self.on_promise(cx, from, shard, epoch, part);
             }
         };
-        // Forward client requests for a shard that a split created, because a sender that has not yet learned of the
-        // split still contacts the parent shard's leaseholder.
+        // If the shard was created by a split, forward client requests to its leaseholder. A node that has not learned
+        // of the split yet still sends these requests to the leaseholder of the parent shard.
         let is_new = self.placement.home_region(shard) != shard.0;
         if self.is_leaseholder(shard) {
             self.handle_as_leaseholder(cx, shard, message);

@@ -7,10 +7,11 @@ use sim_protocol_parts::prelude::*;
 #[debug("epoch {_0}")]
 pub struct Epoch(pub u64);
 
-/// The leader and the in-sync replicas, as the controller has registered them.
+/// The controller's record of the current leader and the in-sync replicas (ISR).
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct LeaderAndIsr {
-    /// Starts at 1 and increases with every change. Kafka calls this the partition epoch.
+    /// The version number of this record. It starts at 1 and increases with every change. Kafka calls this the
+    /// partition epoch.
     pub version: u64,
     /// The epoch of the leader.
     pub epoch: Epoch,
@@ -34,11 +35,12 @@ pub struct Record {
     pub value: u64,
 }
 
-/// The end of a log or log prefix. Two logs with the same end are identical.
+/// Identifies the point at which a log, or a prefix of a log, ends. Two logs with the same `LogEnd` have identical
+/// contents.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{offset} ({epoch:?})")]
 pub struct LogEnd {
-    /// The number of records, which is the offset of the next one.
+    /// The number of records in the log. This is also the offset that the next record will get.
     pub offset: u64,
     /// The epoch of the last record.
     pub epoch: Epoch,
@@ -52,7 +54,8 @@ pub enum Message {
     Heartbeat {
         /// The latest version of [`LeaderAndIsr`] that the broker knows.
         version: u64,
-        /// Whether the broker is the leader in that version, but has since restarted.
+        /// Whether the broker is giving up its leadership. It does so if it is the leader according to `version`, but
+        /// has restarted since then.
         resigns: bool,
     },
     /// The controller announces the leader and the in-sync replicas.
@@ -60,7 +63,7 @@ pub enum Message {
     /// The leader asks the controller to change the in-sync replicas.
     #[debug("AlterIsr(version {version}, {isr:?})")]
     AlterIsr {
-        /// The version that the request is based on.
+        /// The version of `LeaderAndIsr` that the leader wants to modify.
         version: u64,
         /// The requested set of in-sync replicas.
         isr: NodeSet,
@@ -85,14 +88,14 @@ pub enum Message {
         /// The leader's high watermark.
         high_watermark: u64,
     },
-    /// The follower's log is not a prefix of the leader's.
+    /// The leader tells a follower that the follower's log is not a prefix of the leader's log.
     #[debug("Diverged({epoch:?}, {after:?}, shared up to {shared:?})")]
     Diverged {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The end of the follower's log, from its fetch.
+        /// The end of the follower's log, as reported in its `Fetch` request.
         after: LogEnd,
-        /// The end of the leader's records from `after.epoch` and earlier.
+        /// The point in the leader's log just after the last record whose epoch is at most `after.epoch`.
         shared: LogEnd,
     },
 }

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, Outcome, Record};
 use super::{NamedSagaNode, Saga, SagaProtocol, Service};
 
-/// Returns the state after `step` if the node is a service.
+/// Returns the state of the node that took `step`, or `None` if that node is not a running service.
 fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
     match step.state.map(P::saga) {
         Some(Saga::Service(service)) => Some(service),
@@ -18,15 +18,15 @@ fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
 struct ReservationTracker {
     /// For each service, its last observed incarnation and the trips that hold a reservation there.
     services: SortedMap<NodeId, (u32, SortedSet<RequestId>)>,
-    /// The services that each trip visits, in order. Trips without an entry visit all services.
+    /// The services that each trip must book, in order. A trip that is not in this map books all services.
     steps: BTreeMap<RequestId, Vec<NodeId>>,
     /// The last seen incarnation of the coordinator.
     coordinator: u32,
 }
 
 impl ReservationTracker {
-    /// Updates the reservations from the step's records, and from the recovered state after a restart. Calls
-    /// `on_change` for each trip whose reservations changed.
+    /// Updates the tracked reservations using the disk records written in `step`. If the node has just restarted, its
+    /// recovered state is used as well. Calls `on_change` for each trip whose reservations changed.
     fn update<P: SagaProtocol>(
         &mut self,
         step: &Step<'_, P>,
@@ -70,7 +70,8 @@ impl ReservationTracker {
         &mut self.services.entry(service).or_default().1
     }
 
-    /// Returns the services that a trip visits, in order, each with whether it holds a reservation for the trip.
+    /// Iterates over the services that a trip must book, in order. Each service is paired with a flag that says whether
+    /// it currently holds a reservation for the trip.
     fn reserved(&self, id: RequestId) -> impl DoubleEndedIterator<Item = (NodeId, bool)> {
         let steps = self.steps.get(&id);
         let defined = steps.into_iter().flatten().map(move |service| {
@@ -87,7 +88,7 @@ impl ReservationTracker {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SagaAtomicity {
     seats: ReservationTracker,
-    /// The trips that have ended, and whether they are booked.
+    /// For each trip whose saga has ended, whether the trip was successfully booked.
     ended: BTreeMap<RequestId, bool>,
     /// A reusable buffer for the trips that changed in the current step.
     changed: Vec<RequestId>,
@@ -173,8 +174,8 @@ impl<P: SagaProtocol> Invariant<P> for ReverseCompensationOrder {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SagaIsolation {
     days: BTreeMap<RequestId, Key>,
-    /// Maps a service and a trip that holds one of its seats to the last trip that the service rejected as sold out for
-    /// the same day.
+    /// Tracks the trips that were rejected while another trip held a seat. The key is a service and the trip that holds
+    /// the seat. The value is the last trip for the same day that the service rejected as sold out.
     rejected_while_held: BTreeMap<(NodeId, RequestId), RequestId>,
 }
 
@@ -207,8 +208,7 @@ impl<P: SagaProtocol> Invariant<P> for SagaIsolation {
     }
 }
 
-/// `settled`: at some moment every trip has a reservation at either all of the services or none of
-/// them.
+/// `settled`: eventually, no trip is partially booked: each has a reservation at every service or at none.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct SagaTermination {
     seats: ReservationTracker,
@@ -289,8 +289,8 @@ mod tests {
         Record::Ended { id: ID, outcome }
     }
 
-    /// Runs invariant `I` on a sequence of steps in which two services start and the given nodes write the given
-    /// records.
+    /// Tests invariant `I` on a synthetic run. Two services start, and then each record in `records` is written by the
+    /// node that it is paired with.
     fn run_check<I: Invariant<Saga> + Default>(records: &[(u32, Record)]) -> Result<(), String> {
         let mut check = I::default();
         let starts = [1, 2].map(|service| (service, None));

@@ -13,10 +13,10 @@ pub enum Outcome {
     /// Every service has reserved a seat.
     #[debug("booked")]
     Booked,
-    /// A service had no seat left, and the trip was compensated.
+    /// A service had no seats left, so the trip's other reservations were cancelled.
     #[debug("sold_out")]
     SoldOut,
-    /// A service did not answer, and the trip was compensated.
+    /// A service did not answer, so the trip's reservations were cancelled.
     #[debug("given_up")]
     GivenUp,
 }
@@ -41,7 +41,7 @@ pub enum Message {
     /// The coordinator asks a service to cancel the trip's reservation.
     #[debug("Undo({_0})")]
     Undo(RequestId),
-    /// The service holds no reservation for the trip, and will never make one.
+    /// The service confirms that it holds no reservation for the trip and will not make one in the future.
     #[debug("Undone({_0})")]
     Undone(RequestId),
 }
@@ -64,7 +64,7 @@ pub enum Record {
         /// The day of the trip.
         day: Key,
     },
-    /// The coordinator has started to compensate a trip.
+    /// A trip has failed, and the coordinator has started to cancel its reservations.
     #[debug("Failed({id}, {outcome:?})")]
     Failed {
         /// The ID of the client request that started the trip.
@@ -88,7 +88,7 @@ pub enum Record {
         /// The day of the trip.
         day: Key,
     },
-    /// A service has undone its step, or will not perform it.
+    /// A service has cancelled its reservation for this trip. If it had not made the reservation yet, it never will.
     #[debug("Undone({_0})")]
     Undone(RequestId),
 }

@@ -66,8 +66,11 @@ const OPERATIONS: OperationsOf<LegacySharedTextSubject> = Operations {
     ..Operations::NONE
 };
 
-/// Generates a random command of the given kind. Each word consists of a letter for the client and the request number,
-/// so that words are distinct. Fewer keys make users type at the same position more often.
+/// Generates a random command of the given kind.
+///
+/// Each typed word is unique, because it consists of a letter that identifies the client followed by the request
+/// number. The position is chosen from `0..scope.keys`, so a scenario with fewer keys has more edits at the same
+/// position.
 fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Command {
     let at = below(scope.keys, draw);
     match OPERATIONS.names[operation] {
@@ -80,7 +83,7 @@ fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut Keye
     }
 }
 
-/// Parses a command in the syntax of scripts.
+/// Parses a command from a scenario's script.
 pub(super) fn command(text: &str) -> Result<Command, String> {
     let help = "write `type hello at 0`, `erase 2 at 5` or `read`";
     let words: Vec<&str> = text.split_whitespace().collect();

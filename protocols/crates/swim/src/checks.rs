@@ -1,4 +1,5 @@
-//! The properties of a failure detector (Chandra and Toueg 1996), and the invariants of SWIM's incarnations.
+//! Checks the standard properties of a failure detector (Chandra and Toueg 1996), and the invariants on SWIM's
+//! incarnation numbers.
 
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
@@ -80,7 +81,8 @@ impl Invariant<Swim> for MonotonicMemberStatus {
 
 /// `time_to_refute`: a member is declared dead only after it has had time to refute the suspicion.
 ///
-/// Each incarnation must have been suspected for the full suspicion timeout.
+/// Before a member is declared dead, the same incarnation of that member must have been under suspicion for the full
+/// timeout.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct MinimumSuspicionPeriod {
     suspicion: Duration,
@@ -156,11 +158,11 @@ impl Invariant<Swim> for NoProbesViaDeadPeers {
 /// `news_is_bounded`: a message carries a bounded number of updates, and a member sends each update
 /// O(log n) times.
 ///
-/// See §4.1 of the SWIM paper. An update about the receiver itself does not count, because it is always included so
-/// that the receiver can refute it.
+/// See §4.1 of the SWIM paper. An update about the message's receiver does not count towards these limits. Such an
+/// update is always included, to give the receiver a chance to refute it.
 #[derive(Clone, Hash, Debug, Described)]
 pub(super) struct BoundedGossip {
-    /// The number of bits in the group size, which approximates its base-2 logarithm.
+    /// The number of bits needed to represent the group size. This serves as an approximation of log₂(n).
     logarithm: u32,
     /// For each sender, its last report about each member and how many times it has sent that report.
     sent: Vec<SortedMap<NodeId, (Report, u32)>>,
@@ -198,8 +200,8 @@ impl Invariant<Swim> for BoundedGossip {
     }
 }
 
-/// Tracks which members are up and whom they believe to be dead. Running totals keep the cost of a step proportional to
-/// what it changes.
+/// Tracks which members are up, and which members each of them believes to be dead. The totals are updated
+/// incrementally, so the cost of observing a step is proportional to the number of changes in that step.
 #[derive(Clone, Default, Hash, Debug)]
 struct BeliefTracker {
     up: NodeSet,
@@ -208,8 +210,8 @@ struct BeliefTracker {
     dead: Vec<NodeSet>,
     /// For each member, the number of running members that believe it to be dead.
     believers: Vec<u64>,
-    /// The number of beliefs that a member is dead when it is actually running. `true_positives` counts those about
-    /// members that really have crashed.
+    /// The number of (observer, member) pairs in which the observer believes that the member is dead, but the member is
+    /// actually running. `true_positives` counts the pairs in which the member really has crashed.
     false_positives: u64,
     true_positives: u64,
 }
@@ -257,7 +259,8 @@ impl BeliefTracker {
         if self.up.contains(member) { &mut self.false_positives } else { &mut self.true_positives }
     }
 
-    /// Returns the number of pairs in which a running member believes a crashed member to be alive.
+    /// Counts undetected crashes, as the number of (observer, member) pairs in which a running observer still believes
+    /// that a crashed member is alive.
     fn missed(&self) -> u64 {
         self.count * (self.dead.len() as u64 - self.count) - self.true_positives
     }

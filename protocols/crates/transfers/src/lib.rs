@@ -8,16 +8,18 @@
 //!
 //! # How it works
 //!
-//! Accounts are assigned to *shards* round-robin, and each opens with a balance of 100. A shard is a Raft group with a
-//! replica on every node. Node `i` is the *preferred leader* of shard `i`, and usually wins its first election.
+//! Accounts are assigned to *shards* round-robin, and each account starts with a balance of 100. A shard is a Raft
+//! group with a replica on every node. Node `i` is the *preferred leader* of shard `i`, and usually wins that shard's
+//! first election.
 //!
 //! A transaction locks its accounts in key order, which prevents deadlock. The first account's shard *prepares*: it
 //! locks the account and sends its balance to the second account's shard. Once the second account is unlocked, that
 //! shard *decides*: it checks the funds, updates its account and returns the outcome. The first shard then updates and
 //! unlocks its account, and replies to the client (`ledger`).
 //!
-//! Each of these three steps is an entry in a shard's log. A new leader therefore inherits all locks and outcomes and
-//! resumes every transaction (`shard`), so losing a region blocks none of them.
+//! Each of these three steps is recorded as an entry in a shard's log. A new leader therefore inherits all locks and
+//! outcomes, and resumes every unfinished transaction (see `shard`). As a result, losing a region does not block any
+//! transaction.
 //!
 //! # Assumptions
 //!
@@ -26,7 +28,8 @@
 //!
 //! # Differences from the paper
 //!
-//! * A transaction has two accounts at most, and its last participant decides, which saves a round of messages.
+//! * A transaction involves at most two accounts. The last participating shard decides the outcome itself, which saves
+//!   a round of messages.
 //! * Spanner prevents deadlock with wound-wait, and serves lock-free reads at a timestamp from its synchronised clocks.
 //!   Here, reads take locks too, and clocks only drive timeouts.
 //! * Leadership does not move back when a shard's preferred leader recovers.
@@ -61,7 +64,7 @@ pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, Shard
 
 sim_protocol_parts::engine!(TransfersSubject);
 
-/// The balance with which each account opens.
+/// The initial balance of every account.
 pub const OPENING_BALANCE: i64 = 100;
 
 /// A node's settings.
@@ -102,7 +105,8 @@ impl BankNode {
         &mut self.replicas[usize::from(shard.0)]
     }
 
-    /// Runs `step` on a shard's replica, and then forwards newly prepared transactions to their second shards.
+    /// Runs `step` on this node's replica of `shard`. Each transaction that becomes prepared as a result is then
+    /// forwarded to the shard that holds its second account.
     fn step(
         &mut self,
         cx: &mut Context<Self>,

@@ -128,7 +128,7 @@ impl Invariant<TwoPhaseCommit> for VoteDurability {
 /// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReplyAccuracy {
-    /// For each transaction, the outcome reported to the client and the outcome at the participants.
+    /// For each transaction, the outcome that was reported to the client and the outcome that the participants applied.
     outcomes: BTreeMap<RequestId, (Option<Outcome>, Option<Outcome>)>,
 }
 
@@ -154,7 +154,7 @@ impl Invariant<TwoPhaseCommit> for ReplyAccuracy {
     }
 }
 
-/// `resolved`: at some point, no participant that is up is in doubt about an outcome.
+/// `resolved`: eventually, no running participant is in doubt about a transaction's outcome.
 ///
 /// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]

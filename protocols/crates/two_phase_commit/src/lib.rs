@@ -15,9 +15,9 @@
 //! if any vote is a no or times out. The decision is final once it is on the coordinator's disk, and is then sent to
 //! all participants. If the decision is overdue, a participant asks for it by repeating its vote.
 //!
-//! Abort is *presumed*: the coordinator logs nothing before it decides, so a crash makes it forget undecided
-//! transactions, and it reports any unknown transaction as aborted. It must therefore remember a commit until every
-//! participant has acknowledged it, but no longer.
+//! With *presumed abort*, the coordinator reports any transaction that it does not know about as aborted. It logs
+//! nothing until it decides, so a crash makes it forget all undecided transactions. It must remember a committed
+//! transaction until every participant has acknowledged the decision, and may then forget it.
 //!
 //! # Assumptions
 //!
@@ -29,8 +29,9 @@
 //! * Aborts are also logged before they are announced. A transaction is identified by its request ID and clients may
 //!   retry, so a coordinator that had forgotten an abort would restart a transaction that some participants had already
 //!   aborted.
-//! * `Prepare` carries the work, so a delayed duplicate could cause it to be done again. A participant therefore also
-//!   logs its no votes, and never forgets a transaction's outcome.
+//! * The `Prepare` message also carries the work to be done, so a delayed duplicate could cause that work to be
+//!   repeated. To prevent this, a participant logs its vote even when it votes no, and never forgets a transaction's
+//!   outcome.
 //! * There is no hierarchy of coordinators, and read-only participants vote like all others.
 //!
 //! # Read first
@@ -66,7 +67,7 @@ pub use self::wire::{Message, Outcome, Record, Request, Timer};
 
 sim_protocol_parts::engine!(TwoPhaseCommitSubject);
 
-/// The coordinator: the first node. All others are participants.
+/// The ID of the coordinator, which is always the first node. All other nodes are participants.
 pub const COORDINATOR: NodeId = NodeId(0);
 
 /// The settings of a node.
@@ -97,7 +98,7 @@ impl Default for Config {
 /// A node: the coordinator or a participant.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum TwoPhaseCommit {
-    /// Decides transactions.
+    /// The node that decides whether each transaction commits or aborts.
     Coordinator(Coordinator),
     /// Votes on transactions.
     Participant(Participant),

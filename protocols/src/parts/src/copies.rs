@@ -4,7 +4,8 @@ use std::fmt::Debug;
 
 use crate::prelude::*;
 
-/// A node whose replica should converge with all others. The replica may change only in steps that write to disk.
+/// A node that holds a replica of some data, where all replicas should eventually become equal. Implementations must
+/// only modify the replica in steps that also write to disk.
 pub trait ConvergentReplica: Protocol {
     /// The part of the state that is compared between replicas.
     type Copy: PartialEq + Debug + 'static;

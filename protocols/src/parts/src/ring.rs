@@ -3,12 +3,13 @@
 
 use crate::prelude::*;
 
-/// The positions of nodes on a hash ring. Each node has several (*virtual nodes*), so that its keys are spread over
-/// many others when it leaves.
+/// The positions of nodes on a hash ring. Each node has several positions, called *virtual nodes*, so that when it
+/// leaves, its keys are spread over many of the remaining nodes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{} places", self.positions.len())]
 pub struct HashRing {
-    /// Sorted by position. If two nodes collide, both entries are kept and the lower node ID comes first.
+    /// The virtual nodes, sorted by position. If two of them hash to the same position, both are kept and the lower
+    /// node ID comes first.
     positions: Vec<(u64, NodeId)>,
 }
 
@@ -43,8 +44,8 @@ impl HashRing {
         self.clockwise(place).next()
     }
 
-    /// Like [`owner`](Self::owner), but does not wrap around at the end of the ring. Protocols use this to simulate
-    /// that common bug.
+    /// Like [`owner`](Self::owner), but does not wrap around at the end of the ring. Forgetting to wrap around is a
+    /// common bug, and protocols use this method to simulate it.
     #[must_use]
     pub fn owner_before_the_end(&self, place: u64) -> Option<NodeId> {
         self.positions.get(self.next(place)).map(|(_, node)| *node)
@@ -108,7 +109,8 @@ mod tests {
         assert_eq!(ring.replicas(6, 5), [1, 2, 0].map(NodeId), "one turn, past the end");
         assert_eq!((ring.owner(10), ring.owner_before_the_end(10)), (Some(NodeId(0)), None));
         assert_eq!(HashRing::default().owner(0), None);
-        // Node 0 owns the arc from 9 around to 5. Node 1 owns an empty arc at 5, and the arc from 5 to 7.
+        // Node 0 owns the range that starts at 9 and wraps around to 5. Node 1 owns the range from 5 to 7, plus an
+        // empty range at 5.
         let owned = [(NodeId(0), 5_u64.wrapping_sub(9)), (NodeId(1), 2), (NodeId(2), 2)];
         assert_eq!(ring.owned(), BTreeMap::from(owned));
     }
@@ -128,7 +130,8 @@ mod tests {
                 affected += new.len();
             }
         }
-        // With 20 virtual nodes each, shares vary by about 20 %. Averaging 40 rings reduces that to about 3 %.
+        // With 20 virtual nodes per node, a node's share of the keys varies by about 20%. Averaging over 40 rings
+        // reduces the variation to about 3%.
         let share = affected as f64 / f64::from(rings * KEYS);
         assert!((share - 3.0 / 6.0).abs() < 0.05, "{share}");
     }

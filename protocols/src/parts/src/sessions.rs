@@ -1,12 +1,14 @@
-//! The client sessions of a replicated state machine: each request is applied once, however often
-//! it is sent (Raft dissertation §6.3).
+//! Client sessions for a replicated state machine. They ensure that each request is applied only once, no matter how
+//! many times it is sent (Raft dissertation §6.3).
 
 use crate::machine::Machine;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// Each client's latest request and its output, replicated along with the state machine. One request per client is
-/// enough, because a client runs one operation at a time and never retries an earlier one.
+/// Stores each client's latest request and its output. This table is replicated along with the state machine.
+///
+/// It is enough to remember one request per client, because a client runs one operation at a time and never retries a
+/// request after it has sent a newer one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Sessions<O> {
     clients: Vec<Option<Session<O>>>,
@@ -32,7 +34,8 @@ impl<O> Sessions<O> {
         self.latest(id).is_some_and(|session| session.number >= id.number)
     }
 
-    /// Returns the cached output of `id` if it is its client's latest applied request.
+    /// Returns the cached output of request `id`, or `None` if `id` is not the most recently applied request from its
+    /// client.
     #[must_use]
     pub fn output(&self, id: RequestId) -> Option<&O> {
         let session = self.latest(id)?;
@@ -54,7 +57,8 @@ impl<O> Sessions<O> {
         Some(output)
     }
 
-    /// Remembers the output of a request, unless its client has sent a later one.
+    /// Caches the output of request `id`. Does nothing if this request, or a later request from the same client, has
+    /// already been recorded.
     pub fn remember(&mut self, id: RequestId, output: O) {
         if self.is_past(id) {
             return;

@@ -1,14 +1,16 @@
 //! The implementation of `sim check`, which reports every assumption behind its verdict.
 //!
-//! [`RecordedHistory::judge`] takes a history at face value, which suits a caller that recorded it and knows that it is
-//! complete. An external file may leave things unspecified: initial values, a bank's total, which reads are final, the
-//! order of events with equal timestamps, or the results of some operations. [`RecordedHistory::check`] resolves each of these
-//! by convention and reports the assumption. If the history only passes under an unconventional assumption, the verdict
-//! is unknown.
+//! [`RecordedHistory::judge`] takes a history at face value. That is fine if the caller recorded the history and knows
+//! that it is complete. A file from another tool, however, may leave things unspecified: initial values, a bank's total
+//! balance, which reads are final, the order of events with equal timestamps, or the results of some operations.
 //!
-//! - `replies`: checks that replies match their requests and that at least one can be checked, and interprets `nil`.
+//! [`RecordedHistory::check`] fills each gap with a conventional assumption, and reports what it assumed. If the
+//! history would pass only under some other assumption, the verdict is unknown.
+//!
+//! - `replies`: checks that each reply matches its request and that the history has at least one checkable reply. It
+//!   also decides what a `nil` result means.
 //! - `registers`: determines the initial values of registers.
-//! - `workloads`: fills in what histories of banks, counters, sets, queues and logs leave unspecified.
+//! - `workloads`: fills in missing details in the histories of the bank, counter, set, queue and log workloads.
 //! - `ties`: orders the operations of one process that have equal timestamps.
 //! - `uncommitted`: checks the read uncommitted isolation level.
 
@@ -35,7 +37,7 @@ use crate::{
 pub enum Guarantee {
     /// One of the standard consistency models, which are listed in [`Consistency`].
     Consistency(Consistency),
-    /// Transactions do not overwrite each other in a cycle (Adya's PL-1).
+    /// Read uncommitted (Adya's PL-1): there is no cycle of write-write dependencies between transactions.
     ReadUncommitted,
 }
 
@@ -66,7 +68,7 @@ impl Guarantee {
         }
     }
 
-    /// Returns the commonly used weaker guarantees, strongest first.
+    /// Returns the commonly used guarantees that are weaker than `self`, from strongest to weakest.
     #[must_use]
     pub fn weaker(self) -> Vec<Self> {
         let Self::Consistency(consistency) = self else { return Vec::new() };
@@ -102,9 +104,9 @@ pub struct CheckSettings {
     pub guarantee: Guarantee,
     /// The initial value of every register or counter, in EDN.
     pub initial: Option<String>,
-    /// Whether to accept any initial values that the first reads of registers imply.
+    /// Whether to infer each register's initial value from the first reads of that register.
     pub infers_initial: bool,
-    /// The amount of money in a bank.
+    /// For the `bank` workload, the total that the account balances must add up to.
     pub total: Option<i64>,
     /// The limit for each search. See [`CheckRequest::budget`].
     pub budget: u64,
@@ -136,9 +138,11 @@ pub struct CheckReport {
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, such as stale reads of an eventually consistent set.
     pub notes: Vec<Explanation>,
-    /// All anomalies in a violating history, if [`CheckSettings::lists_anomalies`] is set.
+    /// If the history violates the guarantee and [`CheckSettings::lists_anomalies`] is set, this lists all of its
+    /// anomalies.
     pub anomalies: Vec<Explanation>,
-    /// Whether the verdict is unknown because the file omits results. Another file from the same test may have them.
+    /// Whether the check was inconclusive because the file does not record the results of operations. Another file from
+    /// the same test may contain those results.
     pub lacks_results: bool,
 }
 
@@ -195,7 +199,9 @@ impl RecordedHistory {
     /// ```
     ///
     /// # Errors
-    /// If the operations do not belong to the model, or the settings do not apply to it.
+    ///
+    /// Returns an error if the history contains operations that the model does not support, or if the settings do not
+    /// apply to the model.
     pub fn check(
         &mut self,
         settings: &CheckSettings,
@@ -258,7 +264,7 @@ impl RecordedHistory {
         }
     }
 
-    /// Calls `run` with the history's calls temporarily replaced by `calls`, if given.
+    /// Runs the closure `run`. If `calls` is `Some`, it replaces the history's calls for the duration of the closure.
     fn with_calls<T>(&mut self, calls: Option<Vec<Call>>, run: impl FnOnce(&mut Self) -> T) -> T {
         let Some(calls) = calls else { return run(self) };
         let recorded = std::mem::replace(&mut self.calls, calls);

@@ -1,9 +1,10 @@
 //! Builds self-contained counterexamples for locks and queues.
 //!
-//! A lock operation only reveals whether the lock was free or held, so the few operations around a violation do not
-//! prove it without the earlier ones. However, a linearizable history stays linearizable if a matching acquire and
-//! release, or all operations on one queue element, are removed. We therefore keep removing such groups while the
-//! remainder is not linearizable, and that remainder proves the violation.
+//! A lock operation only reveals whether the lock was free or held. The few operations around a violation therefore
+//! prove nothing without the operations that came before them. However, certain groups of operations can be removed
+//! from a linearizable history without making it non-linearizable: a matching acquire and release, or all operations on
+//! one queue element. We keep removing such groups for as long as the remaining history is not linearizable. What is
+//! left proves the violation.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +19,8 @@ use super::symbols::Symbol;
 use super::verdict::ShouldContinue;
 use super::{Call, CallResult, Outcome, RecordedHistory};
 
-/// Returns the indexes of a minimal non-linearizable subset of the calls on `object`, and its counterexample.
+/// Finds a minimal subset of the calls on `object` that is not linearizable. Returns the indexes of those calls, along
+/// with a counterexample.
 pub(crate) fn minimal_violation(
     recorded: &RecordedHistory,
     (model, initial): (Model, &InitialValues),
@@ -30,7 +32,8 @@ pub(crate) fn minimal_violation(
         Model::FifoQueue => elements(recorded, object)?,
         _ => return None,
     };
-    // A violation is usually detected soon after its cause, so try the latest groups first.
+    // The cause of a violation is usually close to where it was detected, so sort the groups of calls with the most
+    // recent first.
     let last = |unit: &Vec<usize>| unit.last().map(|index| recorded.calls[*index].invoked);
     units.sort_by_key(|unit| std::cmp::Reverse(last(unit)));
     let find_violation = |units: &[&Vec<usize>]| {
@@ -51,7 +54,8 @@ pub(crate) fn minimal_violation(
     Some((indexes, found))
 }
 
-/// Translates the call indexes in a counterexample from a subset back to the full history.
+/// Converts the call indexes in a counterexample so that they refer to the full history instead of the subset
+/// `indexes`.
 pub(crate) fn with_original_indexes(
     mut found: Counterexample,
     indexes: &[usize],
@@ -63,8 +67,8 @@ pub(crate) fn with_original_indexes(
     found
 }
 
-/// The maximum number of search states when checking a subset of the calls. A subset that needs more is not used as a
-/// counterexample.
+/// The maximum number of search states to visit when checking a subset of the calls. If the check exceeds this budget,
+/// the subset is not used as a counterexample.
 const BUDGET: u64 = 10_000;
 
 /// Groups each acquire with its release. Returns `None` if a process releases a lock that it did not acquire, since the

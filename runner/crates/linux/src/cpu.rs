@@ -1,4 +1,5 @@
-//! Emulates the instructions that would reveal details of the host. They are configured to fault.
+//! Emulates CPU instructions that would reveal details of the host, such as `cpuid` and `rdtsc`. Guest processes are
+//! set up so that these instructions fault, which lets us intercept them.
 
 use crate::abi::field;
 use crate::guest::Guest;
@@ -11,17 +12,17 @@ pub(crate) const BASIC_FEATURES: u32 = 0x078b_fbff;
 
 /// Returns the result of `cpuid` as `[eax, ebx, ecx, edx]`.
 ///
-/// The simulated processor is an Intel Westmere: x86-64-v2 with AES, and without `rdrand`. We do not advertise AVX,
-/// because programs would size their `xsave` areas from `cpuid` while the real processor fills them. See the Intel SDM,
-/// volume 2A, "CPUID".
+/// The simulated processor is an Intel Westmere, which supports x86-64-v2 and AES but not `rdrand`. We do not advertise
+/// AVX. If we did, programs would size their `xsave` areas using our emulated `cpuid`, but the real processor would
+/// decide how much to write to them. See the Intel SDM, volume 2A, "CPUID".
 fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
     let text = |bytes: &[u8], index: usize| field(bytes, 4 * index, 4) as u32;
-    // An 8-way cache with 64-byte lines.
+    // Builds the `cpuid` description of an 8-way set-associative cache with 64-byte lines.
     let cache =
         |kind: u32, level: u32, sets: u32| [0x100 | level << 5 | kind, 7 << 22 | 63, sets - 1, 0];
     match (leaf, subleaf) {
         (0, _) => [4, text(b"Genu", 0), text(b"ntel", 0), text(b"ineI", 0)],
-        // In `ecx`: SSE3, PCLMULQDQ, SSSE3, CMPXCHG16B, SSE4.1, SSE4.2, POPCNT and AES.
+        // The feature bits in `ecx` advertise SSE3, PCLMULQDQ, SSSE3, CMPXCHG16B, SSE4.1, SSE4.2, POPCNT and AES.
         (1, _) => [0x0002_06c2, 0x0001_0800, 0x0298_2203, BASIC_FEATURES],
         // The cache descriptor 0xff tells the program to query leaf 4 for the cache parameters.
         (2, _) => [0x0000_ff01, 0, 0, 0],
@@ -46,7 +47,7 @@ impl Guest {
         let is = |code: &[u8]| self.tracee.read(start, code.len()).is_ok_and(|found| found == code);
         let (is_cpuid, is_rdtsc) = (is(&[0x0f, 0xa2]), is(&[0x0f, 0x31]));
         let is_rdtscp = !is_cpuid && !is_rdtsc && is(&[0x0f, 0x01, 0xf9]);
-        // The time stamp counter runs at 1 GHz.
+        // The simulated time stamp counter runs at 1 GHz, so one tick is one nanosecond.
         let ticks = self.clock.monotonic();
         let registers = &mut self.thread_mut().registers;
         if is_cpuid {

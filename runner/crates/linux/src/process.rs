@@ -16,7 +16,8 @@ use crate::termination::Termination;
 use crate::thread::{Tid, WaitCondition};
 use crate::tracee::Tracee;
 
-/// The parent of all jobs and orphans. This process has no threads and no mapped memory.
+/// The ID of the init process, which is the parent of each job's main process and of all orphaned processes. It has no
+/// threads and no mapped memory.
 pub(crate) const INIT: Tid = 1;
 
 /// The state that the threads of a process share.
@@ -30,7 +31,8 @@ pub(crate) struct Process {
     pub(crate) executable: String,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) memory: Rc<RefCell<AddressSpace>>,
-    /// Whether the process shares its parent's tracee and memory, as after `vfork`.
+    /// Whether the process shares its parent's memory and tracee (the traced host process). This is the case after
+    /// `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: DescriptorTable,
     pub(crate) directory: InodeId,
@@ -146,7 +148,8 @@ impl Guest {
         }
     }
 
-    /// Gives the current process its own tracee, if it has been sharing its parent's since `vfork`.
+    /// After `vfork`, a child runs in its parent's tracee (the traced host process). If the current process is such a
+    /// child, this gives it a tracee of its own.
     pub(crate) fn stop_borrowing_memory(&mut self) -> Result<(), Termination> {
         if std::mem::take(&mut self.process.borrows_memory) {
             self.tracee.loaded.set(None);
@@ -157,8 +160,8 @@ impl Guest {
         Ok(())
     }
 
-    /// Terminates the current process, and its whole job if it is the main process. Returns `end` as an error if it
-    /// terminates the whole guest.
+    /// Terminates the current process. If it is the main process of a job, the rest of the job is terminated too.
+    /// Returns `Err(end)` if `end` is fatal to the whole guest machine.
     pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
         let status = match end {
             Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
@@ -195,8 +198,8 @@ impl Guest {
                 orphan.signals.send(signal, signal_info(signal, libc::SI_USER).u32(pid).u32(USER));
             }
         }
-        // The lookup fails if the parent is `INIT`, which is now the current process. Children of `INIT` therefore
-        // never become zombies.
+        // Return early if the parent is `INIT`, so that its children never become zombies. `INIT` is the current
+        // process at this point, so it is not found in `other_processes`.
         let Some(parent) = self.other_processes.get_mut(&process.parent) else { return };
         let zombie = Zombie { pid, parent: process.parent, group: process.group, status };
         parent.signals.send(libc::SIGCHLD, zombie.info());

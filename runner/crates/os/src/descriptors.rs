@@ -4,16 +4,18 @@ use std::collections::BTreeMap;
 
 use crate::{Errno, FileHandle, LockOwner, Machine, ResourceLimit, Result};
 
-/// Descriptors that do not count towards the limit: the standard streams, and WASI's root directory.
+/// The number of descriptors that do not count towards the open file limit. These are the three standard streams and
+/// WASI's root directory.
 const PREOPENED: u64 = 4;
 
-/// The descriptors of a process. Each holds one reference to its [`FileHandle`].
+/// The file descriptors of a process. Each descriptor holds one reference to its [`FileHandle`].
 #[derive(Default)]
 pub struct DescriptorTable {
     slots: BTreeMap<u32, DescriptorEntry>,
-    /// All descriptors below this one are open, so a search for a free one can start here.
+    /// Every descriptor below this number is in use, so the search for a free descriptor can start here.
     open_below: u32,
-    /// The owning process. Closing a file releases this process's record locks on it.
+    /// The ID of the process that owns the table. It is needed because closing a file releases the process's record
+    /// locks on that file.
     process: u32,
 }
 
@@ -80,7 +82,7 @@ impl DescriptorTable {
         Ok(free)
     }
 
-    /// Duplicates a descriptor onto the lowest free one that is at least `lowest`.
+    /// Duplicates a descriptor. The copy gets the smallest unused number that is greater than or equal to `lowest`.
     pub fn duplicate(
         &mut self,
         machine: &mut Machine,

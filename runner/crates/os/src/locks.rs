@@ -15,9 +15,9 @@ pub enum LockMode {
 /// The owner of a [`RecordLock`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LockOwner {
-    /// A process. Closing any of its descriptors for the file releases the lock.
+    /// The lock belongs to a process. It is released when the process closes any of its descriptors for the file.
     Process(u32),
-    /// An open file description. Closing it releases the lock.
+    /// The lock belongs to an open file description, and is released when that description is closed.
     File(FileHandle),
 }
 
@@ -59,7 +59,8 @@ impl Machine {
             };
         let is_refused = self.descriptions.iter().any(conflicts);
         if let KernelObject::File { lock, .. } = &mut self.description_mut(handle).object {
-            // As flock(2) describes, converting a lock releases the old one even if the new one is refused.
+            // When converting a lock, release the existing lock even if the new lock cannot be granted. This is the
+            // behaviour described in flock(2).
             let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
             self.changes += u64::from(old.is_some());
         }

@@ -26,8 +26,8 @@ use crate::wide;
 pub struct Message {
     /// The message body, as the text of a JSON object.
     body: Rc<str>,
-    /// The `src` field, if it differs from the sender. A node can forward a request unchanged so that the receiver
-    /// replies directly to the client.
+    /// The message's `src` field, if it does not name the node that actually sent the message. This happens when a node
+    /// forwards a request unchanged, so that the receiver replies directly to the client.
     source: Option<Rc<str>>,
 }
 
@@ -50,7 +50,8 @@ impl Message {
         Self { body: body.into(), source: None }
     }
 
-    /// Returns the client's name and the body to deliver for this request, with `msg_id` added.
+    /// Prepares this request for delivery to a program. Returns the name of the client that sent it, and the body with
+    /// a `msg_id` field added.
     pub(crate) fn sent_as(&self, id: RequestId) -> (String, String) {
         let fields = self.body.strip_suffix('}').expect("a request is an object");
         (format!("c{}", id.client.0 + 1), format!("{fields},\"msg_id\":{}}}", id.number))
@@ -87,7 +88,8 @@ impl fmt::Debug for Message {
 pub struct Wake;
 
 impl Wake {
-    /// Sets or cancels the timer if the deadline has changed. `set` tracks the current deadline.
+    /// Updates the timer to fire at `deadline`, or cancels it if `deadline` is `None`. `set` holds the deadline that
+    /// the timer is currently set for, and nothing is done if the two are equal.
     pub(crate) fn reschedule<P: Protocol<Timer = Self>>(
         cx: &mut Context<P>,
         set: &mut Option<Time>,
@@ -113,7 +115,7 @@ pub struct Node {
     handshake: Handshake,
     /// The state that the program last published.
     state: Option<PublishedState>,
-    /// The files recovered after a restart, as the calls that recreate them.
+    /// The file system calls that recreate the files recovered from disk after a restart.
     recovered: Vec<Call>,
     /// The time for which the wake-up timer is currently set, if any.
     wake_time: Option<Time>,
@@ -308,7 +310,7 @@ impl Node {
         Wake::reschedule(cx, &mut self.wake_time, deadline);
     }
 
-    /// Fails the run because the program has terminated, which a node must never do.
+    /// Fails the run because the program has terminated. A node's program is expected to run forever.
     fn end(&mut self, end: &Termination) -> ! {
         if let Termination::Unsupported(why) = end {
             fail_node(format!("sim cannot simulate the program on {}: {why}", self.name()));
@@ -376,7 +378,8 @@ impl Node {
         cx.reply(RequestId { client, number }, Message::from_text(body));
     }
 
-    /// Handles a message to the special node `sim`.
+    /// Handles a message addressed to `sim`. Programs use this special destination to report their state and coverage
+    /// points to the simulator.
     fn publish(&mut self, cx: &mut Context<Self>, body: &str) {
         match SimMessage::read(body) {
             Ok(SimMessage::Reached(point)) => cx.reached(point),

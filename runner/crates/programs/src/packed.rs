@@ -1,5 +1,6 @@
-//! Arguments, environment variables and files embedded in a module's custom sections. They let an interpreter, its
-//! library and a script form one program with one hash.
+//! Reads the arguments, environment variables and files that are embedded in a WebAssembly module's custom sections.
+//! Embedding them allows an interpreter, its library and a script to be packaged as a single program, identified by a
+//! single hash.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -12,7 +13,7 @@ use sim_os::{Errno, ImageEntry, ReadOnlyImage};
 pub(crate) struct PackedFiles(BTreeMap<String, Box<[u8]>>);
 
 impl PackedFiles {
-    /// The paths of the files below a directory, relative to it.
+    /// Iterates over the paths of all files under `directory`. The paths are relative to that directory.
     fn below(&self, directory: &str) -> impl Iterator<Item = &str> {
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
         let paths = self.0.range::<str, _>((Bound::Included(prefix.as_str()), Bound::Unbounded));
@@ -20,7 +21,8 @@ impl PackedFiles {
     }
 }
 
-/// Directories are writable, so a program can create files next to the embedded ones.
+/// Exposes the embedded files as a read-only image. The directories are still writable, so a program can create new
+/// files alongside the embedded files.
 impl ReadOnlyImage for PackedFiles {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         let Some(bytes) = self.0.get(path) else {
@@ -44,7 +46,7 @@ impl ReadOnlyImage for PackedFiles {
 /// The contents of the sections `sim:arg`, `sim:env` and `sim:file:PATH`.
 #[derive(Default)]
 pub(crate) struct PackedSections {
-    /// Command-line arguments, which are passed before those from the node's config.
+    /// The embedded command-line arguments. They are placed before any arguments from the node's config.
     pub(crate) arguments: Vec<String>,
     /// Variables in the form `NAME=value`.
     pub(crate) environment: Vec<String>,

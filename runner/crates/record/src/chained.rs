@@ -9,7 +9,8 @@ use sim_core::id::{ClientId, MachineId};
 use sim_core::rng::Key;
 use sim_core::{DeliveryOutcome, Duration};
 
-/// Combines two deciders, passing each decision of the first to the second as its proposed value.
+/// Combines two deciders into one. Each decision goes to `first`, and its result is then passed to `second`, which can
+/// override it.
 pub(crate) fn chained(
     first: Option<SharedDecider>,
     second: Option<SharedDecider>,

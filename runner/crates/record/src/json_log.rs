@@ -1,4 +1,5 @@
-//! Records a run in the log format that `sim check` accepts from other implementations.
+//! Records a run as a JSON event log, in the same format that `sim check` reads when it checks an external
+//! implementation.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,7 @@ use sim_core::{MachineId, NodeId, Time};
 
 use sim_text::names::Names;
 
-/// Writes the trace of a run, a line of JSON for each event.
+/// Writes the trace of a run as JSON, with one event per line.
 pub(crate) struct JsonLogRecorder {
     tracer: Box<dyn Tracer>,
     names: Names,

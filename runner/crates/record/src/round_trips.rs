@@ -10,15 +10,16 @@ use sim_core::id::{MachineId, NodeId, RequestId};
 /// Counts the round trips of a run.
 #[derive(Default)]
 pub(crate) struct RoundTripRecorder {
-    /// For each step that handled a message, the index of the step that sent it.
+    /// For each step, the index of the step that sent the message being handled, or `None` if the step did not handle a
+    /// message.
     caused_by_step: Vec<Option<usize>>,
     /// The most recent step of each process.
     last: BTreeMap<MachineId, usize>,
     /// The step that sent each message, keyed by sender and content hash.
     sent: BTreeMap<(MachineId, u64), usize>,
-    /// The step count at the time each request was first sent.
+    /// For each request, the number of steps that had been taken when it was first sent.
     requested_at: BTreeMap<RequestId, usize>,
-    /// The number of sequential hops up to each node's latest reply to a request.
+    /// For each request and node, the number of sequential message hops that led to the node's latest reply.
     answers: BTreeMap<(RequestId, NodeId), u64>,
     received: BTreeMap<RequestId, u64>,
     hops: u64,
@@ -26,7 +27,8 @@ pub(crate) struct RoundTripRecorder {
 }
 
 impl RoundTripRecorder {
-    /// The mean number of round trips as a ratio: the total hops over twice the number of replies.
+    /// Returns the mean number of round trips per reply as `(numerator, denominator)`. The numerator is the total
+    /// number of hops, and the denominator is twice the number of replies.
     pub(crate) const fn round_trips(&self) -> (u64, u64) {
         (self.hops, self.answered * 2)
     }
@@ -34,7 +36,8 @@ impl RoundTripRecorder {
     /// Counts the messages on the causal path from a request to this process's reply, including the request and the
     /// reply.
     fn hops_to_reply(&self, id: RequestId, seat: MachineId) -> u64 {
-        // Messages sent before the request are not on its critical path.
+        // Follow the chain of messages back only as far as the request. Messages sent before the request are not on its
+        // critical path.
         let since = self.requested_at.get(&id).copied().unwrap_or(0);
         let back =
             std::iter::successors(self.last.get(&seat).copied(), |step| self.caused_by_step[*step]);

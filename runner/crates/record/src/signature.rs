@@ -1,8 +1,9 @@
 //! Failure signatures, which group failures that probably come from the same bug.
 //!
-//! Most of a run's last steps are unrelated to its violation, so a signature only follows the causal chain: the
-//! violating step, the step that sent the message it handled, and so on. It records each step's input type and the role
-//! in the final step. Times, names and unrelated events are ignored, since they would give one bug many signatures.
+//! Most of the steps just before a violation have nothing to do with it. A signature therefore follows only the causal
+//! chain: the violating step, the step that sent the message that it handled, and so on. The signature records the type
+//! of each step's input, and the node's role in the final step. It leaves out times, names and unrelated events,
+//! because including them would produce many different signatures for the same bug.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,10 +18,11 @@ use sim_text::words::listed;
 /// A key for grouping failures of one property. Failures with equal signatures probably come from the same bug.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum FailureGroupKey {
-    /// A step of a node violated the property. Holds the inputs of the steps that led to it, followed by the role and
-    /// input of the violating step.
+    /// The property was violated during one node's step. The list holds the inputs of the steps that led up to the
+    /// violation. Its last element holds the node's role and input in the violating step.
     Steps(Vec<String>),
-    /// No single step caused the violation. Lists the distinct roles at the end of the run.
+    /// The violation cannot be attributed to a single step. The list holds the distinct roles that the nodes had at the
+    /// end of the run.
     Roles(Vec<&'static str>),
     /// A panic at this source location, such as `runner/examples/lock.rs:80`.
     Panic(String),
@@ -63,7 +65,7 @@ impl FailureGroupKey {
         }
     }
 
-    /// The node's role and the input that it was handling, if a single step violated the property.
+    /// If the violation occurred in a particular step, returns the node's role and the input that it was handling.
     #[doc(hidden)]
     pub fn last_step(&self) -> Option<(&str, &str)> {
         let Self::Steps(steps) = self else { return None };
@@ -83,7 +85,8 @@ impl FailureGroupKey {
     }
 }
 
-/// The maximum number of steps in a signature. Longer signatures would only split one bug into more groups.
+/// The maximum number of steps in a signature. With longer signatures, failures caused by the same bug would just be
+/// spread over more groups.
 const STEPS: usize = 3;
 
 /// Records the causal links between steps.

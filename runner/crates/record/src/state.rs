@@ -1,14 +1,14 @@
 //! Computes a field-by-field diff of a process's state before and after a step.
 //!
-//! States are parsed from their `{:#?}` output, which forms a tree for any type: a line that opens a bracket is the
-//! parent of the indented lines below it.
+//! Each state is parsed from its `{:#?}` output. Whatever the state's type, that output can be read as a tree: a line
+//! that opens a bracket is the parent of the indented lines below it.
 
 use std::borrow::Cow;
 use std::rc::Rc;
 
 use sim_text::words::clipped;
 
-/// The state of a process before a step, and after it.
+/// The state of a process before and after a step.
 #[derive(Clone)]
 pub(crate) struct StateDiff {
     pub(crate) before: Rc<str>,
@@ -16,7 +16,7 @@ pub(crate) struct StateDiff {
 }
 
 impl StateDiff {
-    /// The whole state before the step, one field per line.
+    /// Formats the complete state as it was before the step, with one field per line.
     pub(crate) fn all_before(&self) -> Vec<String> {
         let line = |(path, is): (String, String)| format!("{path} {is}").trim_start().into();
         parts(&self.before).into_iter().map(line).collect()
@@ -49,7 +49,7 @@ pub(crate) fn on_one_line(printed: &str) -> String {
 struct DebugNode<'a> {
     /// The field name or map key, if any.
     name: Cow<'a, str>,
-    /// The text of the value, up to the bracket if it has one.
+    /// The text of the value. For a compound value, this stops after the opening bracket.
     text: &'a str,
     inside: Vec<Self>,
     /// The closing bracket.
@@ -84,7 +84,7 @@ impl<'a> DebugNode<'a> {
             let Some(closing) = closing else { return (item, taken) };
             taken += 1;
             let closing = closing.text.trim_end_matches(',');
-            // A multi-line key ends on the line where its value starts: `): Vote {`.
+            // If the item was a multi-line map key, its closing line also starts the entry's value, as in `): Vote {`.
             let Some((close, value)) = closing.split_once(": ") else {
                 return (Self { close: closing, ..item }, taken);
             };
@@ -104,7 +104,7 @@ impl<'a> DebugNode<'a> {
         Self { name: name.into(), text, inside: Vec::new(), close: "" }
     }
 
-    /// The whole value on one line: `{n0, n2}`, `Progress { next: 4 }`, `none`.
+    /// Formats the whole value on one line, for example as `{n0, n2}`, `Progress { next: 4 }` or `none`.
     fn short(&self) -> String {
         if self.close.is_empty() && self.inside.is_empty() {
             return if self.text == "None" { "none".into() } else { self.text.into() };
@@ -121,8 +121,8 @@ impl<'a> DebugNode<'a> {
         }
     }
 
-    /// Like `short`, but returns `None` if the result would exceed `room` characters, without formatting a huge value
-    /// first.
+    /// Like `short`, but returns `None` if the result would be longer than `room` characters. The length is checked
+    /// first, to avoid formatting a huge value.
     fn short_within(&self, room: usize) -> Option<String> {
         fn is_within(item: &DebugNode<'_>, room: &mut usize) -> bool {
             // Do not count `Some(`, because the one-line form omits it.
@@ -191,7 +191,8 @@ fn diff_by_name(
     lines.extend(before.inside.iter().filter(gone).map(|item| describe_item(path, '-', item)));
 }
 
-/// Compares lists of equal length item by item. Otherwise, reports the items between the common prefix and suffix.
+/// Compares two lists. If they have the same length, they are compared item by item. Otherwise, their common prefix and
+/// suffix are skipped, and the remaining items are reported as removed or added.
 fn diff_by_index(
     path: &str,
     before: &DebugNode<'_>,
@@ -252,7 +253,8 @@ fn is_name(text: &str) -> bool {
     !text.is_empty() && !text.contains(['"', '\'', ' ', '(', '{', '['])
 }
 
-/// A line with its indentation precomputed, because a state can have thousands of lines and is parsed after every step.
+/// A line of `Debug` output and its indentation. The indentation is computed up front for speed, because a state can
+/// have thousands of lines and is parsed after every step.
 struct IndentedLine<'a> {
     indentation: usize,
     text: &'a str,

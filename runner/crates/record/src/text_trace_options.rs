@@ -19,13 +19,13 @@ pub struct TextTraceOptions {
     /// Show only these message types or [kinds of events](WORDS). An empty list shows all. Faults and violations are
     /// always shown.
     pub kinds: Vec<String>,
-    /// Show only this much time before the violation. Without any filter, a failing run shows the last events before
-    /// it.
+    /// Show only the events that occur within this duration before the violation. If no filter is set at all, the trace
+    /// of a failing run shows the last few events before the violation.
     pub around_violation: Option<Duration>,
     /// Show the whole run, even if it has a violation.
     pub everything: bool,
-    /// Show only milestones: faults, crashes, role changes, coverage points, scripted operations and violations. This
-    /// is the default for a passing run without filters.
+    /// Show only the major events: faults, crashes, role changes, coverage points, scripted operations and violations.
+    /// This is the default if the run passes and no filter is set.
     pub plot: bool,
     /// The nodes whose state changes are shown.
     pub states: StateFilter,
@@ -50,7 +50,7 @@ pub enum StateFilter {
     Of(Vec<String>),
 }
 
-/// The event kinds other than message types that [`TextTraceOptions::kinds`] accepts.
+/// The names of the event kinds that [`TextTraceOptions::kinds`] accepts in addition to the protocol's message types.
 pub const WORDS: [&str; 9] =
     ["start", "timer", "disk", "client", "fault", "reached", "note", "role", "violation"];
 

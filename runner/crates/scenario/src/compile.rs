@@ -5,16 +5,18 @@
 //!
 //! Each phase of [`scenario`] uses the results of earlier ones:
 //!
-//! 1. **Expand and parse.** Shorthands rewrite the YAML tree, so later passes see only the long forms.
+//! 1. **Expand and parse.** Shorthands are expanded by rewriting the YAML tree, so later passes see only the long
+//!    forms.
 //! 2. **Nodes and run length.** Most other sections refer to node names, or to times within the run.
 //! 3. **Network and planned faults.** Faults can refer to the network's regions.
-//! 4. **Protocol configuration.** This follows the faults, because each `upgrade` fault adds a configuration.
-//! 5. **Random faults.** The configuration determines how many Byzantine nodes are tolerated. The timeline of planned
-//!    faults is checked last, because random crashes and pauses make a node's state unpredictable.
+//! 4. **Protocol configuration.** This is compiled after the faults, because each `upgrade` fault adds a configuration.
+//! 5. **Random faults.** These depend on the protocol configuration, which determines how many Byzantine nodes are
+//!    tolerated. The timeline of planned faults is validated at the end of this phase, because the validation must know
+//!    whether random crashes or pauses can make a node's state unpredictable.
 //! 6. **Environment and workload.** The results so far are combined into a [`World`].
 //! 7. **Expectations and measurements.** Liveness properties need to know when the last fault ends.
-//! 8. **Whole-scenario checks**, such as whether a quorum survives. They run only if there were no errors, because an
-//!    invalid fault that was skipped would make their results misleading.
+//! 8. **Whole-scenario checks**, such as whether a quorum survives the faults. These run only if there have been no
+//!    errors so far. Earlier phases skip invalid faults, so the checks could otherwise give misleading results.
 //! 9. **Assembly.** The results are combined into a [`CompiledScenario`].
 //!
 //! A pass that finds an error records it and returns a fallback value, so later passes can report their errors too.
@@ -101,7 +103,8 @@ pub(super) fn scenario(
     let topology = Topology::new(&mut diagnostics, vocabulary, &document);
     let run = run::run(&mut diagnostics, &document);
     diagnostics.chaos = run.chaos;
-    // If the run length is invalid, avoid follow-up errors about times that are too late.
+    // If the run length is invalid, treat the run as unbounded. This avoids spurious errors about times that fall after
+    // the end of the run.
     let end = run.end.unwrap_or(Time::MAX);
 
     // 3. Compile the network settings and the planned faults.
@@ -233,8 +236,8 @@ pub(super) fn scenario(
     let spared = topology.spared.clone();
     let names = clients::register_script_data(tree, topology.names, terms);
     let implied = expect::implied(&document, &expect);
-    // Drop warnings about the defaults that `swarm: all` generated, because the author never wrote those values. A
-    // protocol may lower one of them to fit a small cluster.
+    // Drop any warnings about values that `swarm: all` generated, because the scenario's author did not write them.
+    // Such a warning can arise when a protocol lowers a default value to suit a small cluster.
     let defaults = swarm_all::requested(written).map(|word| word.span.clone());
     diagnostics.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
     let warnings =

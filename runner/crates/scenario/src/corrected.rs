@@ -1,4 +1,4 @@
-//! Applies suggested fixes to a scenario, so that tests can verify that they work.
+//! Applies the fixes suggested by error messages to a scenario's text, so that tests can check that each fix works.
 
 use std::ops::Range;
 
@@ -15,8 +15,9 @@ pub fn messages(errors: &ScenarioErrors) -> Vec<String> {
     errors.parts().1.iter().map(ScenarioDiagnostic::text).collect()
 }
 
-/// Returns each error message with the results of applying its fixes, one list per alternative fix. A fix that offers a
-/// choice of names produces one scenario per name.
+/// Applies the suggested fixes for each error. Returns each error's message, together with a list of corrected scenario
+/// texts for each alternative fix. A list normally has one element, but a fix that offers a choice of names produces
+/// one text per name.
 #[must_use]
 pub fn corrected(errors: &ScenarioErrors) -> Vec<(String, Vec<Vec<String>>)> {
     let (text, problems) = errors.parts();
@@ -32,7 +33,7 @@ fn applied(text: &str, problem: &ScenarioDiagnostic, change: &EditSet) -> Vec<St
         let written = names.iter().map(|name| vec![ScenarioEdit::Write(name.clone())]);
         return written.flat_map(|change| applied(text, problem, &change)).collect();
     }
-    // Invalid YAML has no tree, but fixes for syntax errors do not need one.
+    // If the YAML cannot be parsed, use an empty tree. Fixes for syntax errors only need the text.
     let tree =
         yaml::parse(text).unwrap_or(Node { value: Value::Null, span: 0..0, borrowed: false });
     let here = ErrorLocation { text, tree: &tree, span: problem.span.clone().unwrap_or(0..0) };
@@ -43,7 +44,7 @@ fn applied(text: &str, problem: &ScenarioDiagnostic, change: &EditSet) -> Vec<St
     vec![splices.iter().fold(text.to_owned(), |text, splice| splice.applied_to(&text))]
 }
 
-/// The location of an error, against which edits are resolved.
+/// The position of an error in a scenario. The edits in a suggested fix are interpreted relative to this position.
 struct ErrorLocation<'a> {
     text: &'a str,
     tree: &'a Node,
@@ -107,7 +108,8 @@ impl ErrorLocation<'_> {
         splice::set(self.text, self.tree, &path, value).ok()
     }
 
-    /// Appends a name to a list, which may be absent or written as a single bare name.
+    /// Appends a name to a list in the scenario. This also works if the list is missing, or is written as a single name
+    /// without brackets.
     fn append(&self, list: &[String], name: &str) -> Option<TextReplacement> {
         let names = follow(self.tree, list).map(|names| match &names.value {
             Value::List(items) => items.iter().map(sim_yaml::in_brackets).collect(),

@@ -15,7 +15,8 @@ pub struct TimeBudget {
 }
 
 impl TimeBudget {
-    /// How long a sweep may exceed its budget to finish its first seed, without which it has no result.
+    /// How long a sweep may overrun its budget in order to finish its first run. A sweep with no finished runs would
+    /// have nothing to report.
     pub const GRACE: Duration = Duration::from_secs(5);
 
     /// Starts a budget of the given length. `None` means no limit.
@@ -23,8 +24,8 @@ impl TimeBudget {
         Self { clock: Stopwatch::start(), from: Duration::ZERO, until: length }
     }
 
-    /// Returns the next sweep's equal share of the remaining time, given the number of sweeps left. Time that a sweep
-    /// does not use goes to the later ones.
+    /// Returns the budget for the next sweep by dividing the remaining time equally among the `sweeps` that are left.
+    /// Any time that a sweep does not use is available to later sweeps.
     pub fn share(self, sweeps: usize) -> Self {
         let from = self.clock.elapsed();
         let share = |until: Duration| {
@@ -45,8 +46,8 @@ impl TimeBudget {
         self.left().is_some_and(Duration::is_zero)
     }
 
-    /// Whether a sweep must stop, given how many seeds it has finished. If it has finished none, it gets a grace
-    /// period.
+    /// Returns whether a sweep that has finished `seeds` runs is out of time. A sweep that has not finished any runs
+    /// gets an extra grace period.
     pub(crate) fn ends_after(self, seeds: u64) -> bool {
         let grace = if seeds == 0 { Self::GRACE } else { Duration::ZERO };
         Self { until: self.until.map(|until| until.saturating_add(grace)), ..self }.is_over()

@@ -14,11 +14,12 @@ use sim_scenario::{ScenarioErrors, Source};
 pub enum LoadOutcome {
     /// The input was rejected with well-formed errors.
     Refused,
-    /// The input is a valid scenario, and its first seed ran.
+    /// The input is a valid scenario, and it was run with its first seed.
     Ran,
 }
 
-/// Reads bytes as a scenario. If it is valid, runs the first events of its first seed.
+/// Tries to load `bytes` as a scenario. If the scenario is valid, runs it with its first seed for a limited number of
+/// events.
 ///
 /// # Errors
 /// Returns a description of the problem if the loader reports a malformed error, or the run panics.

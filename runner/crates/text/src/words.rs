@@ -61,7 +61,7 @@ pub fn wrapped(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// Packs names into rows of at most `width` columns, separated by two spaces.
+/// Lays out `names` in rows that are at most `width` columns wide, with two spaces between adjacent names.
 pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
     let mut rows: Vec<String> = Vec::new();
     for name in names {
@@ -85,7 +85,8 @@ pub fn clipped(text: &str, width: usize) -> String {
     format!("{}…", kept.trim_end())
 }
 
-/// Shortens a message that may contain huge user values, by truncating each long word and then the whole message.
+/// Shortens a message that may contain very long user-supplied values. Each overlong word is truncated first, and then
+/// the message as a whole.
 pub fn readable(text: &str) -> String {
     const LONGEST_WORD: usize = 60;
     const MAX_LENGTH: usize = 1_000;

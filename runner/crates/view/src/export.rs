@@ -1,7 +1,7 @@
 //! Exports a run for other tools to check or visualise.
 //!
-//! Each format has its own module, which cites its specification. The output depends only on the run, and is identical
-//! on every machine.
+//! Each format is implemented in its own module, whose documentation links to the format's specification. An export
+//! depends only on the run, so it is identical on every machine.
 
 mod edn;
 mod elle;
@@ -71,7 +71,8 @@ impl ExportFormat {
     }
 }
 
-/// An export that is ready to write. Event traces are streamed, because they can take gigabytes.
+/// An export that is ready to be written. Event traces are streamed instead of being built in memory, because they can
+/// be gigabytes in size.
 pub enum PreparedExport<'a> {
     /// An export that has already been rendered to a string.
     Text(String),

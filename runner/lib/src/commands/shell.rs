@@ -17,7 +17,8 @@ pub(super) fn completions(args: &CompletionsArgs, color: ColorMode) -> anyhow::R
     generate(args.shell, &mut Cli::command(), program(), &mut script);
     let mut script = String::from_utf8(script)?;
     if args.shell == Shell::Zsh {
-        // Replace the `*::` that clap generates, which makes zsh stop completing options after the first file argument.
+        // clap generates `*::`, which makes zsh stop completing options after the first file argument. Use `*:`
+        // instead.
         script = script.replace("\n'*::", "\n'*:");
     }
     print(&script, color)
@@ -34,7 +35,7 @@ pub(super) fn man(args: &ManArgs) -> anyhow::Result<u8> {
     Ok(0)
 }
 
-/// The name of this executable, which is not `sim` in a user's own crate.
+/// Returns the name of the running executable. This differs from `sim` when users build the CLI into their own crate.
 fn program() -> String {
     let typed = std::env::args_os().next().unwrap_or_default();
     let name = Path::new(&typed).file_stem().map(|name| name.to_string_lossy().into_owned());

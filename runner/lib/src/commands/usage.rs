@@ -1,4 +1,5 @@
-//! Adds hints to clap's errors, using knowledge of scenarios that clap does not have.
+//! Adds hints to clap's usage errors. The hints draw on information that clap does not have, such as the names of
+//! scenarios.
 
 use std::path::Path;
 
@@ -8,7 +9,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use sim_scenario::BuiltInScenarios;
 use sim_view::invocation::SimCommandLine;
 
-/// The introduction that is printed when there are no arguments.
+/// Returns the introduction that `sim` prints when it is run without arguments.
 pub(crate) fn first_steps(built_in: BuiltInScenarios) -> String {
     let steps = match built_in.names().any(|name| name == "partition") {
         true => [

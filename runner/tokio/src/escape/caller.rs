@@ -1,4 +1,4 @@
-//! Uses a backtrace to identify the crate that made a call that bypasses the simulation.
+//! When a call bypasses the simulation, this module uses a backtrace to find out which crate made the call.
 
 use std::backtrace::Backtrace;
 
@@ -8,7 +8,8 @@ use sim_tokio_system::unobserved;
 const IGNORED_CRATES: [&str; 7] =
     ["std", "core", "alloc", "__rustc", "tokio", "sim_tokio", "sim_tokio_system"];
 
-/// Names the innermost crates on this thread's stack, in a phrase that can start an error message.
+/// Describes the caller by naming the innermost crates on this thread's call stack. The result is worded so that it can
+/// be used at the start of an error message.
 pub(super) fn caller() -> String {
     let backtrace = unobserved(|| Backtrace::force_capture().to_string());
     match crates(&backtrace)[..] {
@@ -18,7 +19,8 @@ pub(super) fn caller() -> String {
     }
 }
 
-/// Lists the crates in the running task's stack frames, innermost first. Stable Rust only exposes backtraces as text.
+/// Returns the crates that appear in the running task's stack frames, innermost first. This has to parse the formatted
+/// backtrace, because stable Rust provides no access to individual frames.
 fn crates(backtrace: &str) -> Vec<&str> {
     let functions = backtrace.lines().filter_map(|line| {
         let (number, function) = line.trim_start().split_once(": ")?;

@@ -18,7 +18,8 @@ pub struct LocalSet {
     open: Rc<ActiveTasks>,
 }
 
-/// Counts the unfinished tasks, and holds the waker of the task that awaits the set.
+/// Tracks how many tasks in a `LocalSet` are unfinished, and holds the waker of the task that is waiting for them to
+/// finish.
 #[derive(Default)]
 struct ActiveTasks {
     count: Cell<usize>,
@@ -94,7 +95,7 @@ impl LocalSet {
 #[derive(Debug)]
 pub struct LocalEnterGuard(());
 
-/// Waits until all tasks have ended.
+/// Awaiting a `LocalSet` waits until all of its tasks have finished.
 impl Future for LocalSet {
     type Output = ();
 

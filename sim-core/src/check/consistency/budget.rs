@@ -1,6 +1,7 @@
 //! Limits the work that the search for a valid order may do.
 
-/// A budget of steps, each taking a few nanoseconds, and a callback that can cancel the search early.
+/// Limits the number of steps that a search may take, where a step is a few nanoseconds of work. It also holds a
+/// callback that can cancel the search early.
 #[derive(Clone, Copy)]
 pub(super) struct WorkBudget<'a> {
     left: u64,
@@ -19,7 +20,8 @@ impl<'a> WorkBudget<'a> {
         Self { left: self.left.min(steps), ..self }
     }
 
-    /// Returns a copy without a step limit, for polynomial-time work. The caller can still cancel it.
+    /// Returns a copy of the budget with no step limit, for use by algorithms that run in polynomial time. The
+    /// `should_continue` callback can still cancel the work.
     pub(super) fn unbounded(self) -> Self {
         Self { left: u64::MAX, ..self }
     }

@@ -1,6 +1,7 @@
 //! Formats an anomaly as a table of transactions followed by an explanation.
 //!
-//! The runner parses these sentences to name the anomaly, including in failures saved by earlier releases.
+//! Take care when changing the wording of these explanations. The runner parses them to identify the anomaly, and it
+//! must also be able to parse failures that were saved by earlier releases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -47,8 +48,8 @@ impl<'a> Counterexample<'a> {
         format!("{text}because\n  {}\n", because.join("\n  "))
     }
 
-    /// Finds a transaction in the cycle that read its own later append, and returns it with the list. That read alone
-    /// is a simpler proof than the cycle that it causes.
+    /// Looks for a transaction in the cycle that read a value which it only appended later. Returns the transaction and
+    /// the list that it read. Such a read proves the violation by itself, and is easier to understand than the cycle.
     fn future_read(&self) -> Option<(u32, &'a Value)> {
         self.found.cycle.iter().find_map(|&Dependency { from, .. }| {
             Some((from, self.appends(from).find(|(list, _)| self.sees(from, from, list))?.0))
@@ -110,9 +111,9 @@ impl<'a> Counterexample<'a> {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
-            // No third transaction read both appends. Their order is still known, because the first appender read the
-            // list and did not see the second append. The next arm explains this better if the cycle has only two
-            // transactions.
+            // No third transaction read both appended values. We still know their order, because the first transaction
+            // read the list and did not see the second transaction's append. Cycles of only two transactions fall
+            // through to the next match arm, which explains them better.
             (DependencyKind::Overwrote, None) if self.found.cycle.len() > 2 => {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }
@@ -126,8 +127,8 @@ impl<'a> Counterexample<'a> {
         }
     }
 
-    /// Explains why there is no valid order even though the dependencies are acyclic, by listing the dependencies and
-    /// the write-write conflicts.
+    /// Explains a violation in which the dependencies have no cycle, but there is still no valid order of the
+    /// transactions. The explanation lists the dependencies and the write-write conflicts.
     fn conflict(&self) -> Vec<String> {
         let among = &self.found.among;
         let mut reasons = Vec::new();
@@ -177,8 +178,8 @@ impl<'a> Counterexample<'a> {
         })
     }
 
-    /// Whether `reader`'s view of the list, excluding its own appends, lacks an append by `writer`. Returns `None` if
-    /// it did not read the list.
+    /// Returns whether transaction `reader` read `list` without seeing a value that `writer` appended to it. The
+    /// reader's own appends are ignored. Returns `None` if `reader` did not read the list.
     fn misses(&self, reader: u32, writer: u32, list: &Value) -> Option<bool> {
         let reader = Some(self.record(reader)).filter(|it| it.fate == CommitStatus::Committed)?;
         let mut own = 0;

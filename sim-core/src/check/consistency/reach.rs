@@ -1,8 +1,8 @@
 //! A reachability index for the dependency graph.
 //!
-//! The vertices are partitioned into *chains*, in which each vertex precedes the next, like the transactions in a
-//! session. A vertex's ancestors form a prefix of each chain, so they can be stored as one length per chain, like a
-//! vector clock.
+//! The vertices are partitioned into *chains*. Within a chain, each vertex precedes the next, as the transactions in a
+//! session do. In any chain, the ancestors of a given vertex form a prefix. The index therefore stores a vertex's
+//! ancestors as one prefix length per chain, much like a vector clock.
 
 use super::budget::WorkBudget;
 use super::graph::{AdjacencyLists, DependencyGraph, DependencyKind, Edge, NONE, Vertex};
@@ -13,12 +13,13 @@ pub(super) struct Reachability {
     /// Each vertex's chain and its position in that chain.
     positions: Vec<(u32, u32)>,
     chains: usize,
-    /// For each vertex and chain, how many vertices in the chain precede or equal that vertex.
+    /// A matrix with a row for each vertex and a column for each chain. Each entry counts the vertex's ancestors in
+    /// that chain, including the vertex itself.
     before: Vec<u32>,
 }
 
-/// The maximum number of entries in the index: 64 MiB without sessions, and 1 GiB with sessions, which keep the number
-/// of chains low.
+/// The maximum number of entries in the index. The first limit (64 MiB) applies to histories without sessions. The
+/// second (1 GiB) applies to histories with sessions, where the number of chains stays low.
 const MAX_ENTRIES: [usize; 2] = [1 << 24, 1 << 28];
 
 impl Reachability {
@@ -34,8 +35,8 @@ impl Reachability {
         let count = all.count as usize;
         let mut positions = vec![(NONE, 0); count];
         let mut lengths: Vec<u32> = Vec::new();
-        // The predecessor whose chain each vertex may extend. If there are sessions, this is its predecessor in the
-        // session.
+        // For each vertex, pick one predecessor. The vertex may later be appended to that predecessor's chain. If the
+        // history has sessions, use the previous vertex in the same session.
         let mut previous = vec![NONE; count];
         let has_sessions = all.edges.iter().any(|edge| edge.kind == Some(DependencyKind::Session));
         let extends_chain = |edge: &Edge| {
@@ -45,7 +46,7 @@ impl Reachability {
                 _ => from == to && !(from && has_sessions),
             }
         };
-        // Skip transactions that did not take effect, since they are unordered.
+        // Skip transactions that did not take effect, because they are not ordered relative to any other transaction.
         let happened = |vertex: &&Vertex| {
             all.transaction(**vertex)
                 .is_none_or(|transaction| versions.happened[transaction as usize])
@@ -102,7 +103,7 @@ impl Reachability {
         one != other && self.before(other)[chain as usize] > position
     }
 
-    /// Returns, for each chain, how many of its vertices precede or equal the given vertex.
+    /// Returns the number of ancestors that `vertex` has in each chain, counting the vertex itself.
     pub(super) fn before(&self, vertex: Vertex) -> &[u32] {
         let own = vertex as usize * self.chains;
         &self.before[own..own + self.chains]

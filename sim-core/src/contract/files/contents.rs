@@ -1,4 +1,4 @@
-//! The contents of a file that can have holes.
+//! In-memory storage for the contents of a sparse file.
 
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
@@ -38,7 +38,7 @@ impl Contents {
         self.length == 0
     }
 
-    /// The length without the pages that were never written.
+    /// Returns the number of allocated bytes. This is the file's length, excluding any pages that were never written.
     #[must_use]
     pub fn allocated(&self) -> usize {
         let last = self.pages.keys().next_back();
@@ -60,7 +60,8 @@ impl Contents {
         bytes
     }
 
-    /// Writes bytes at an offset. The file grows to at least that offset, even if `bytes` is empty.
+    /// Writes `bytes` at offset `at`, extending the file if necessary. The file is extended to `at` even if `bytes` is
+    /// empty.
     pub fn write(&mut self, mut at: usize, mut bytes: &[u8]) {
         self.length = self.length.max(at + bytes.len());
         while !bytes.is_empty() {
@@ -104,7 +105,7 @@ impl Contents {
     }
 }
 
-/// Zeros hash the same whether they were written or are a hole, so that an exploration sees one state.
+/// A hole hashes the same as explicitly written zeros, so that an exhaustive search treats the two as the same state.
 impl Hash for Contents {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         for (number, page) in &self.pages {

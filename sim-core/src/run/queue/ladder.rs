@@ -1,8 +1,10 @@
-//! A priority queue of distinct keys: a ladder queue (Tang, Goh & Thng 2005).
+//! A ladder queue (Tang, Goh & Thng 2005), which is a priority queue designed for simulation events. All keys must be
+//! distinct.
 //!
-//! Only the next few keys are sorted. Later keys are stored in unsorted buckets that each cover an interval of time,
-//! and keys beyond the last bucket are in an unsorted list. When a bucket reaches the front, it is sorted, or split
-//! into narrower buckets if it is too large. Each key is therefore moved only a few times, however many are pending.
+//! Only the few earliest keys are kept sorted. Later keys are stored in unsorted buckets, each covering an interval of
+//! time, and keys beyond the last bucket go in an unsorted list. When a bucket reaches the front of the queue, it is
+//! sorted, or split into narrower buckets if it is too large. Each key is therefore moved only a few times, no matter
+//! how many keys are in the queue.
 
 /// A bucket with more keys than this is split instead of sorted, unless all its keys have the same time.
 const SORTED: usize = 64;
@@ -17,12 +19,13 @@ const BUCKETS: usize = 1024;
 const NONE: u32 = u32::MAX;
 
 pub(super) struct LadderQueue {
-    /// The next keys in descending order, so that the smallest is last.
+    /// The earliest keys in the queue. They are sorted in descending order, so the smallest key can be popped from the
+    /// end.
     near: Vec<u128>,
-    /// Keys before this time belong to `near`.
+    /// Keys whose time is earlier than this are stored in `near`.
     horizon: u64,
-    /// If many events share the next instant, the largest of their keys at the time they were sorted; otherwise 0.
-    /// Smaller keys also belong in `near`.
+    /// Normally 0. When `near` is filled with many keys that all have the same time, this is set to the largest of
+    /// them. Any smaller key that is pushed later must also go into `near`.
     crowded: u128,
     /// The levels of the ladder. Each rung subdivides one bucket of the previous rung. Only the first `used` are
     /// active, and the rest are kept for reuse.
@@ -145,7 +148,7 @@ impl LadderQueue {
         self.far.push(key);
     }
 
-    /// Refills `near`, which is empty, with the next keys.
+    /// Moves the earliest remaining keys into `near`. Only call this when `near` is empty.
     #[inline(never)]
     fn refill(&mut self) {
         self.crowded = 0;
@@ -205,8 +208,8 @@ impl LadderQueue {
         }
     }
 
-    /// Sorts `near` when it holds many keys with the same time. Further keys with that time go into a separate rung, so
-    /// that inserting them does not take linear time.
+    /// Handles the case where `near` holds many keys that all have the same time. Sorts these keys, and sets up a
+    /// separate rung for any further keys with that time, because inserting them into `near` would take linear time.
     fn crowd(&mut self) {
         self.sort_near();
         self.crowded = self.near[0];
@@ -215,7 +218,8 @@ impl LadderQueue {
         self.next_rung().stretch(instant, instant, 1);
     }
 
-    /// Inserts a key when `near` is full. The list may only exceed its limit if all its keys have the same time.
+    /// Inserts a key when `near` has reached its size limit. `near` may only grow beyond that limit if all of its keys
+    /// have the same time.
     #[cold]
     fn insert_crowded(&mut self, key: u128) {
         if self.crowded > 0 {
@@ -231,7 +235,8 @@ impl LadderQueue {
         self.refill();
     }
 
-    /// Inserts a key among many others with the same time. This is only needed when ties are shuffled.
+    /// Inserts a key into the middle of `near` when that list holds many keys with the same time. This only happens if
+    /// simultaneous events are ordered randomly.
     #[cold]
     fn insert_late(&mut self, key: u128) {
         let place = self.near.partition_point(|&other| other > key);
@@ -321,7 +326,8 @@ mod tests {
     use crate::values::rng::Key;
     use std::collections::BTreeSet;
 
-    /// Interleaves pushes and pops with increasing times, and compares the results with a `BTreeSet`.
+    /// Applies the same mix of pushes and pops to a ladder queue and a `BTreeSet`, and asserts that they return the
+    /// same keys. The keys' times increase as the test goes on.
     fn agrees(seed: u64, pending: u64, mut spread: impl FnMut(u64) -> u128) {
         let mut draw = Key::new(seed).draw();
         let (mut ladder, mut tree) = (LadderQueue::new(), BTreeSet::new());
@@ -348,7 +354,7 @@ mod tests {
 
     #[test]
     fn keys_that_crowd_are_spread_again_and_again() {
-        // Half of the keys lie in an interval 2⁶⁰ times shorter than that of the others.
+        // Half of the keys are packed into a range that is 2⁶⁰ times narrower than the range of the other half.
         agrees(1, 5_000, |word| u128::from(word) << if word % 2 == 0 { 60 } else { 0 });
         agrees(2, 5_000, |word| u128::from(word % 7) << 32);
         agrees(3, 5_000, |_| 0);

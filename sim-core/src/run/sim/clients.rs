@@ -22,8 +22,8 @@ use crate::values::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
 use crate::values::rng::{Key, KeyedRng};
 use crate::values::time::{Duration, Time};
 
-/// Added to the positions of a client's messages, so that they get different random numbers from the messages of a
-/// co-located node.
+/// An offset that is added to the position of each client message. A message's random numbers are derived from its
+/// position, so the offset keeps a client from getting the same numbers as a node on the same machine.
 const CLIENT_POSITION: u32 = 1 << 23;
 
 /// The engine's state for one client: its state machine and its tasks.
@@ -35,18 +35,21 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     key: Key,
     /// Tasks that arrived while the client was busy.
     queue: VecDeque<QueuedTask<C::Task>>,
-    /// `Some` while an operation is in progress. The inner value is its script line, if it is scripted.
+    /// `Some` while an operation is in progress. If the operation came from the scenario's script, the inner value
+    /// identifies the script line.
     busy: Option<Option<u32>>,
     /// When the task in progress arrived.
     arrived: Time,
-    /// Idle extra clients that were created to take over this client's requests while it was busy.
+    /// The extra clients that are currently idle. Extra clients are created to send requests that arrive while this
+    /// client is busy.
     extra: Vec<ClientId>,
     /// How many tasks the workload has generated for this client.
     tasks: u32,
     /// How many operations this client has started.
     operations: u64,
     expiry: TimerState,
-    /// Whether the reply deadline applies to the current operation. A script line with its own expectation is exempt.
+    /// Whether the current operation must be answered within the reply deadline. A scripted operation is exempt if its
+    /// script line specifies an expected result.
     counts: bool,
 }
 
@@ -54,14 +57,16 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ClientLocation {
     Own,
-    /// Co-located with the node that a script sends its requests through.
+    /// The client is on the same machine as a node. This is used when a script sends requests through that node.
     Beside(MachineId),
-    /// Shares the links of another client, which was busy when a request arrived.
+    /// The client uses the network links of the given client. It was created to send a request while that client was
+    /// busy.
     With(ClientId),
 }
 
-/// A queued task and its arrival time. Scripted tasks have none, because a script only gives the earliest start, so
-/// their latency is measured from the actual start.
+/// A task that is waiting for its client, and the time at which the task arrived. Scripted tasks have no arrival time,
+/// because a script only specifies the earliest time at which they may start. Their latency is measured from when they
+/// actually start.
 struct QueuedTask<T> {
     task: T,
     line: Option<u32>,
@@ -91,7 +96,7 @@ impl<P: Protocol, C: Client<P>> ClientState<P, C> {
         self.cx.setup.me
     }
 
-    /// Derives this client's future random numbers from a new parent key.
+    /// Reseeds this client, so that its future random numbers are derived from the key `clients`.
     pub(super) fn draw_from(&mut self, clients: Key) {
         self.key = key(clients, self.me());
     }
@@ -152,7 +157,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Schedules a client's next task, a random interval after `after`.
+    /// Schedules the arrival of a client's next task at the time `after` plus a random delay.
     fn plan_arrival(&mut self, client: ClientId, after: Time) {
         if self.workload.is_none() {
             return;
@@ -185,9 +190,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.next_task(taker);
     }
 
-    /// Picks the client that sends an open-loop request: `client` itself, or an extra client at the same location if it
-    /// is busy. Making the request wait would reduce the load exactly when the cluster is slow, and hide the wait from
-    /// the measured latency (Schroeder, Wierman and Harchol-Balter 2006).
+    /// Picks a client to send an open-loop request. This is `client` itself if it is idle, and otherwise an extra
+    /// client at the same location.
+    ///
+    /// Making the request wait for `client` would reduce the load exactly when the cluster is slow, and the waiting
+    /// time would be missing from the measured latency (Schroeder, Wierman and Harchol-Balter 2006).
     fn free_client(&mut self, client: ClientId) -> ClientId {
         let state = &mut self.clients[client.index()];
         if state.busy.is_none() || !C::OVERLAPS || self.state.begins_when_free {
@@ -214,7 +221,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.next_task(me);
     }
 
-    /// Starts the queued tasks of a client, until it is busy.
+    /// Starts a client's queued tasks one by one, until the client is busy or the queue is empty.
     #[inline(always)]
     fn next_task(&mut self, client: ClientId) {
         if !self.clients[client.index()].queue.is_empty() {
@@ -342,7 +349,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for act in acts.drain(..) {
             self.act(client, act);
         }
-        // Put the buffer back. The vector that it replaces is empty and unallocated, so its drop code can be skipped.
+        // Put the action buffer back so that it can be reused. The placeholder vector that it replaces never allocated,
+        // so `forget` leaks nothing and skips the drop code.
         std::mem::forget(std::mem::replace(&mut self.clients[client.index()].cx.acts, acts));
     }
 
@@ -374,7 +382,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_request(&mut self, from: ClientId, to: NodeId, id: RequestId, request: &P::Request) {
         self.emit(|| TraceEvent::Asked { id, request, to });
         let hash = content(request);
-        // A Byzantine twin shares its node's ID, so it receives the request too.
+        // Also send the request to any twins of the node. A twin is a second machine with the same node ID, used to
+        // simulate Byzantine behaviour.
         self.send_request_to_seat(from, MachineId(to.0), id, hash, request);
         for twin in (self.state.world.nodes..).map(MachineId).take(self.state.world.twins.len()) {
             if self.state.world.identity(twin) == to {
@@ -449,9 +458,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Checks the script lines that have not completed by the end of the run. Each violates its expectation, unless it
-    /// was expected to stay unacknowledged. The check is skipped if the run stopped early at a coverage point, because
-    /// the lines then had no chance to complete.
+    /// Checks the scripted operations that are still unfinished at the end of the run. An unfinished operation violates
+    /// its expectation, unless the script expects it to go unacknowledged. The check is skipped if the run stopped
+    /// early at a coverage point, because the operations may not have had time to finish.
     pub(super) fn check_unfinished_script(&mut self) {
         if self
             .state
@@ -521,7 +530,8 @@ impl RunState {
         ask(self.decider.as_ref(), drawn, |decider, drawn| decider.fate(sent, drawn))
     }
 
-    /// Draws when a client gets its next task, unless that would be after the clients have stopped.
+    /// Randomly chooses the time at which a client gets its next task. Returns `None` if that time is after clients are
+    /// configured to stop.
     fn next_arrival(&self, client: ClientId, key: Key, after: Time) -> Option<Time> {
         let drawn = match self.world.clients.pace {
             RequestPacing::Open { every } => Delay::exponential(every).draw(&mut key.draw()),
@@ -538,7 +548,7 @@ impl RunState {
     }
 }
 
-/// The key from which a client's random numbers are derived.
+/// Returns the key that seeds the random numbers of client `me`.
 const fn key(clients: Key, me: ClientId) -> Key {
     clients.about(me.0 as u64)
 }

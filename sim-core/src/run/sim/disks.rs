@@ -16,7 +16,7 @@ use crate::values::time::Duration;
 pub(super) enum FlushStatus {
     /// All writes are already durable.
     Over,
-    /// The process has to wait.
+    /// The process must wait for the disk to finish the flush.
     Waits,
     /// The disk failed.
     Failed,
@@ -81,7 +81,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.notice_persisted(seat);
         let node = &self.nodes[seat.index()];
-        // The disk keeps working while the process is paused, but the step must wait.
+        // Resume the step only if the process is running. A flush can complete while the process is paused, and the
+        // step must then wait for the pause to end.
         if node.status == Status::Up {
             self.resume_step(seat);
         }
@@ -97,20 +98,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !failed {
             node.disk.settle(upto);
         } else if self.forget_unsynced(seat, upto) && self.nodes[seat.index()].suspended.is_some() {
-            // The sync lost writes that a flush waits for, so the flush fails too (rule 3 in the crate docs).
+            // The failed sync lost writes that a pending flush was waiting for, so the flush must fail too (rule 3 in
+            // the crate docs).
             return self.flush_failed(seat);
         }
         self.input(seat, || Input::Disk { done: done(tag, failed) });
     }
 
-    /// Drops some or all of the writes that a failed sync covered. Returns whether it covered any.
+    /// Discards some or all of the writes that a failed sync should have made durable. Returns `true` if there were any
+    /// such writes, whether or not they were discarded.
     #[cold]
     fn forget_unsynced(&mut self, seat: MachineId, upto: u64) -> bool {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
-        // Derive a separate key from the one that a crash uses, so that the two choose their surviving writes
-        // independently.
+        // Use a different random key than crashes do, so that the writes that survive a failed sync are chosen
+        // independently of the writes that survive a crash.
         let mut draw = about.about(0).about(upto).draw();
         let decide = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();

@@ -14,7 +14,8 @@ use crate::values::chance::Delay;
 use crate::values::hash::content;
 use crate::values::id::{Endpoint, MachineId};
 
-/// The fingerprint tags of the common effects. They must match [`Effect::discriminant`].
+/// The tags that identify the most common kinds of effects when they are hashed into the run's fingerprint. They must
+/// match [`Effect::discriminant`].
 pub(super) const SEND: u64 = 1 << 56;
 const SET_TIMER: u64 = 2 << 56;
 const FLUSH: u64 = 7 << 56;
@@ -26,8 +27,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn input(&mut self, seat: MachineId, input: impl FnOnce() -> Input<P>) -> bool {
         let node = &mut self.nodes[seat.index()];
         if node.is_ready() {
-            // A node that becomes ready first handles all its queued inputs, so none are queued
-            // now.
+            // The input can be handled right away without overtaking another. A node drains its input queue as soon as
+            // it becomes ready, so the queue is empty here.
             if self.state.inputs_observed {
                 self.observed_step(seat, input());
             } else {
@@ -50,13 +51,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Executes a step with all hooks. This is correct for any step, but slower.
+    /// Executes a step with all observer hooks enabled. This works for any step, but is slower than the fast path that
+    /// skips the hooks.
     #[inline(never)]
     fn observed_step(&mut self, seat: MachineId, input: Input<P>) {
         self.step::<true>(seat, input);
     }
 
-    // Inlined because the kind of input is known at each call, which removes most branches here.
+    // This function is inlined because each call site knows the kind of input, so the compiler can remove most of the
+    // branches.
     #[inline(always)]
     fn step<const OBSERVED: bool>(&mut self, seat: MachineId, input: Input<P>) {
         let timer = match &input {
@@ -81,7 +84,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.put_back(cx);
     }
 
-    /// Takes the context out for a step; the caller puts it back.
+    /// Moves the `Context` out of `self` for the duration of a step. The caller must return it by calling `put_back`.
     #[inline(always)]
     fn take_context(&mut self) -> Box<Context<P>> {
         self.cx.take().expect("each step returns the context")
@@ -122,7 +125,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Shows the input of a step to the invariants that observe inputs, and to the trace.
+    /// Reports a step's input to the trace, and to each invariant that has asked to observe inputs.
     fn show_input(&mut self, seat: MachineId, input: &Input<P>, timer: Option<P::Timer>) {
         let node = &self.nodes[seat.index()];
         let restarts = matches!(input, Input::Start) && node.incarnation > 0;
@@ -205,8 +208,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Lets adversaries rewrite the effects, and decides after how many effects the process
-    /// crashes, if it does. A process that halts crashes after its last effect.
+    /// Lets any adversaries rewrite the step's effects, and then decides whether the process crashes during this step.
+    /// If it does, returns the number of effects to apply before the crash. A process that has asked to halt crashes
+    /// after its last effect.
     #[inline(never)]
     fn intercept(&mut self, cx: &mut Context<P>, seat: MachineId) -> Option<usize> {
         if !self.nodes[seat.index()].adversaries.is_empty() {
@@ -220,7 +224,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let halts = cx.truncate_at_halt();
         let node = &self.nodes[seat.index()];
         let effects = cx.effects().len();
-        // A step without effects cannot be interrupted, so the crash waits for the next step that has some.
+        // A step with no effects cannot be interrupted, so a pending crash is deferred until a step that has effects.
         let crashes = node.pending_crash.is_some() && effects > 0;
         let crash_after =
             if crashes { self.crash_point(seat, effects) } else { halts.then_some(effects) };
@@ -243,7 +247,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }))
     }
 
-    /// Applies the remaining effects of a step in order, up to a barrier or a crash.
+    /// Applies the remaining effects of a step in order. Stops early if the process has to wait for a flush, or if it
+    /// crashes.
     #[inline(always)]
     fn apply(
         &mut self,
@@ -256,7 +261,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut left = cx.effects()[applied..end].iter();
         while let Some(effect) = left.next() {
             self.emit(move || TraceEvent::Effect { seat, effect });
-            // `running` stays set here, because a panic in a message's `Hash` or `Clone` is the protocol's fault too.
+            // Leave `running` set while applying the effect, so that a panic in a message's `Hash` or `Clone`
+            // implementation is also attributed to the protocol.
             let barrier = self.perform(seat, effect);
             if !matches!(barrier, FlushStatus::Over) {
                 let applied = end - left.len() - 1;
@@ -275,7 +281,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         cx.effects_mut().clear();
     }
 
-    /// Applies the remaining effects of a step, off the fast path.
+    /// Applies the remaining effects of a step. This variant is for callers that are not on the fast path.
     #[inline(never)]
     fn apply_rest(
         &mut self,
@@ -313,8 +319,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.running = Some(seat);
             let mut cx = self.take_context();
             self.spare.push(std::mem::replace(cx.effects_mut(), step.effects));
-            // The flush only counts as applied now, because an earlier crash would have interrupted it (rule 13 in the
-            // crate docs).
+            // Add one to count the flush itself as applied. It could not be counted before it completed, because a
+            // crash could still have interrupted it (rule 13 in the crate docs).
             self.apply_rest(&mut cx, seat, step.applied + 1, step.crash_after);
             self.put_back(cx);
         }

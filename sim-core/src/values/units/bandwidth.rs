@@ -25,7 +25,7 @@ impl Bandwidth {
     ///
     /// # Panics
     ///
-    /// If `bytes` is zero.
+    /// Panics if `bytes` is zero.
     #[must_use]
     pub const fn bytes_per_second(bytes: u64) -> Self {
         assert!(bytes > 0, "a bandwidth cannot be zero: cut the link instead");

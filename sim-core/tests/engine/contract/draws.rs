@@ -19,12 +19,12 @@ use sim_core::{Context, MachineId, NodeId, Simulation};
 use crate::common::*;
 
 thread_local! {
-    /// The message that `random_sender` leaves out.
+    /// A message that `random_sender` should skip instead of sending.
     static UNSENT: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Sends to a random node whenever the timer fires. Messages are ignored, so the nodes act independently. Each message
-/// encodes its sender and sequence number.
+/// A handler that sends a message to a random node each time its timer fires. Incoming messages are ignored, so the
+/// nodes do not influence each other. Each message encodes its sender and a sequence number.
 fn random_sender(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(4) }),
@@ -122,7 +122,7 @@ fn rule_6_taking_a_message_away_changes_none_of_the_same_step() {
 
 #[test]
 fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
-    // The events between n0 and n1 do not depend on n2.
+    // Compare only the events that involve just n0 and n1, since faults on n2 should not affect them.
     let between = |facts: BTreeSet<(u64, String)>| -> BTreeSet<(u64, String)> {
         facts.into_iter().filter(|(_, line)| !line.contains("s2")).collect()
     };
@@ -202,7 +202,7 @@ fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
         }
     }
     let log = log_of(1, &with_fault(unreliable_world(), 95, 96, crash(0)), handler);
-    // The timers of the restarted process are left out.
+    // Consider only timers that fired before the crash, so as to exclude those of the restarted process.
     let first = |&time: &u64| time < ms(95).as_nanos();
     let fired: BTreeSet<u64> = (0..3)
         .flat_map(|seat| log.timed(&format!("s{seat} timer")))
@@ -230,7 +230,8 @@ fn rule_6_an_absent_fault_draws_nothing() {
     assert!(all.is_subset(&copied) && all.len() < copied.len(), "the originals keep their times");
     let late = arrivals(LinkSettings { reorder: some, ..calm });
     let on_time = all.intersection(&late).count();
-    // 20% of the messages are delayed, some beyond the end of the run. The rest keep their arrival times.
+    // About 20% of the messages are delayed, and some of these do not arrive before the run ends. All other messages
+    // must arrive at their original times.
     assert!(on_time * 10 > all.len() * 8 && on_time < all.len(), "{on_time} of {}", all.len());
 }
 

@@ -1,4 +1,4 @@
-//! Election safety: at most one leader per term, because a node has one vote per term.
+//! Invariants for election safety. Each node votes at most once per term, so each term has at most one leader.
 
 use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
@@ -44,7 +44,7 @@ impl OneLeaderPerTerm {
     }
 }
 
-/// Returns the term if `effect` sends a message that only leaders send.
+/// If `effect` sends a kind of message that only a leader sends, returns the term in that message.
 fn leader_term<N: RaftNode>(effect: &Effect<N>) -> Option<Term> {
     match effect {
         Effect::Send { message, .. } => match N::claimed_by(message)? {
@@ -97,7 +97,7 @@ impl OneVotePerTerm {
     }
 }
 
-/// Returns the term and candidate if `effect` sends a message showing how `voter` voted.
+/// If `effect` sends a message that reveals who `voter` voted for, returns the term of the vote and the candidate.
 fn voted_for<N: RaftNode>(voter: NodeId, effect: &Effect<N>) -> Option<(Term, NodeId)> {
     let Effect::Send { to, message } = effect else { return None };
     match (N::claimed_by(message)?, to) {

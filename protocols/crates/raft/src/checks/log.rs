@@ -63,14 +63,16 @@ impl LeaderAppendOnly {
 ///
 /// If two logs have an entry with the same index and term, they are identical up to it (Raft §5.3).
 ///
-/// Comparing last entries is enough, because every entry is the last one when its leader appends it. Every entry is
-/// therefore recorded, along with the digest of the log up to that point.
+/// It is enough to check the last entry of each log, because every entry is at the end of the leader's log when it is
+/// first appended. The checker therefore sees every entry, and records it along with a digest of the log up to that
+/// point.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
     seen: Unhashed<ObservationTable<u64>>,
-    /// The term and prefix digest of the first entry seen at each index.
+    /// For each index, the term of the first entry that was seen there, and the digest of the log up to that entry.
     first: Vec<Option<(Term, u64)>>,
-    /// The prefix digests of entries whose index was first seen with a different term.
+    /// The digests for entries that are not in `first`, because an entry with a different term was seen earlier at the
+    /// same index.
     others: BTreeMap<EntryId, u64>,
 }
 
@@ -102,8 +104,8 @@ impl LogMatching {
         }
     }
 
-    /// Returns the digest of the first log that was seen to end at `last`, recording `digest` if this log is the first.
-    /// For an empty log, returns `digest` unchanged.
+    /// Returns the recorded digest for logs that end with entry `last`. If no such log has been seen before, records
+    /// `digest` and returns it. For an empty log, simply returns `digest`.
     #[inline]
     fn recorded(&mut self, last: EntryId, digest: u64) -> u64 {
         let Some(row) = last.index.row() else { return digest };

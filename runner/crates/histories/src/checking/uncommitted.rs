@@ -1,8 +1,11 @@
-//! Read uncommitted (Adya's PL-1): committed transactions do not overwrite each other in a cycle (G0).
+//! Checks the read uncommitted isolation level (Adya's PL-1). This level forbids cycles of write-write dependencies
+//! between committed transactions (anomaly G0).
 //!
-//! A read may see any write, even one that is later aborted or overwritten, but not a value that nobody wrote, nor an element
-//! more often than it was appended. The order of writes follows from the lists that were read and, for registers, from
-//! transactions that read a value and then overwrite it, as with Elle's `:wfr-keys?`.
+//! A read may see any write, even a write that is later aborted or overwritten. However, it must not return a value
+//! that was never written, or contain an element more times than it was appended.
+//!
+//! For lists, the order of writes is inferred from the contents that reads return. For registers, it is inferred from
+//! transactions that read a value and then overwrite it, as with Elle's `:wfr-keys?` option.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +15,8 @@ use crate::{
     Access, AccessKind, DependencyEdge, Explanation, HistoryError, Model, RecordedHistory, Verdict,
 };
 
-/// Maps each transaction to the transactions that it overwrote. Each edge records the key, and the transaction whose
-/// read revealed the order.
+/// Maps each transaction to the transactions whose writes it overwrote. Each edge records the key that was written, and
+/// the transaction whose read revealed the order of the two writes.
 type WriteGraph = BTreeMap<usize, BTreeMap<usize, (Symbol, usize)>>;
 
 pub(super) fn check(

@@ -7,7 +7,8 @@ use sim_os::{FileHandle, Machine, Readiness};
 use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
 use crate::termination::{SyscallResult, fail, unsupported};
 
-/// The largest supported `MSG_WAITALL` read. All its bytes must fit in the socket's buffer at once.
+/// The maximum length of a read with `MSG_WAITALL`. The limit exists because all the requested bytes must fit in the
+/// socket's buffer at once.
 const LONGEST_WAIT_FOR_ALL: usize = 32 << 10;
 
 impl SocketTable {
@@ -27,8 +28,8 @@ impl SocketTable {
                 while sent < bytes.len() && self.network.connection(stream).can_write() {
                     sent += self.network.write(stream, &bytes[sent..])?;
                 }
-                // Record now that the buffer may be full, so that edge-triggered pollers are notified when a local peer
-                // drains it.
+                // The send may have filled the buffer, so update the socket's readiness right away. Otherwise,
+                // edge-triggered pollers would not be notified when a peer on the same machine drains the buffer.
                 machine.set_readiness(handle, self.readiness(self.get(handle)?), Readiness::NONE);
                 Ok(sent)
             }
@@ -76,8 +77,8 @@ impl SocketTable {
                 if !is_shut {
                     self.network.read(stream, max_len, |part| bytes.extend(part))?;
                 }
-                // Keep reading, because the simulated stack may return a short read, whereas programs rely on Linux
-                // returning all buffered data.
+                // Keep reading until we have all the buffered data that fits. The simulated network stack may return a
+                // short read, but Linux does not, and programs rely on that.
                 while bytes.len() < max_len && self.network.connection(stream).unread() > 0 {
                     self.network.read(stream, max_len - bytes.len(), |part| bytes.extend(part))?;
                 }
@@ -112,7 +113,7 @@ impl SocketTable {
         self.peer(handle).and(fail(libc::EAGAIN))
     }
 
-    /// The sender and the length of the datagram that a UDP socket would receive.
+    /// Returns the sender and length of the next datagram queued on a UDP socket, without consuming the datagram.
     pub(crate) fn next_datagram(&mut self, handle: FileHandle) -> Option<(SocketAddress, u64)> {
         match self.open.get(&handle)?.state {
             SocketState::Datagram(binding) if !self.network.has_udp_error(binding) => {
@@ -123,7 +124,8 @@ impl SocketTable {
         }
     }
 
-    /// The number of bytes that can be read from any open file without waiting.
+    /// Returns the number of bytes that can be read from `handle` without blocking. The handle does not have to be a
+    /// socket.
     pub(crate) fn available(&mut self, machine: &Machine, handle: FileHandle) -> u64 {
         match self.open.get(&handle).map(|socket| &socket.state) {
             Some(SocketState::Stream(stream)) => self.network.connection(*stream).unread() as u64,
@@ -151,7 +153,8 @@ impl SocketTable {
                 }
                 Ok(())
             }
-            // Servers shut down a listening socket to wake a thread that is blocked in `accept`.
+            // Stop listening. Servers call `shutdown` on a listening socket in order to wake a thread that is blocked
+            // in `accept`.
             SocketState::Listener(_) if reading => self.set_state(handle, SocketState::Unconnected),
             SocketState::Listener(_) => Ok(()),
             SocketState::Unconnected => fail(libc::ENOTCONN),
@@ -161,7 +164,7 @@ impl SocketTable {
         }
     }
 
-    /// Fails with the pending error of a socket, and clears it.
+    /// If the socket has a pending error, clears the error and returns it as `Err`.
     pub(super) fn take_error(&mut self, handle: FileHandle) -> SyscallResult<()> {
         Ok(match self.change(handle)?.state {
             SocketState::Stream(stream) => {

@@ -13,21 +13,22 @@ use nix::unistd::{Pid, getpid, getppid, setpgid};
 
 use super::Registers;
 
-/// The register set of `XSAVE`, from `elf.h`.
+/// The `ptrace` register set ID for the `XSAVE` state, as defined in `elf.h`.
 const NT_X86_XSTATE: usize = 0x202;
 
 /// An upper bound on the size of the `XSAVE` area. With AMX, it is 11,008 bytes.
 const LARGEST_STATE: usize = 1 << 14;
 
-/// Starts our own executable as a tracee of this thread. It stops before its first instruction, and
-/// the caller must reap it.
+/// Starts a new copy of our own executable as a child process traced by this thread. The child stops before its first
+/// instruction. The caller is responsible for reaping it.
 pub(super) fn spawn_traced() -> io::Result<Pid> {
     let parent = getpid();
     let mut command = Command::new("/proc/self/exe");
     command.arg0("sim-guest").env_clear();
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     let prepare = move || {
-        // Kill the child if `sim` dies before it has set `PTRACE_O_EXITKILL`.
+        // Have the kernel kill the child if `sim` dies. This covers the period before `sim` has set
+        // `PTRACE_O_EXITKILL`.
         prctl::set_pdeathsig(Signal::SIGKILL)?;
         if getppid() != parent {
             return Err(Errno::ESRCH.into());

@@ -1,7 +1,8 @@
-//! Kills a guest process that computes forever or uses too much of the host's memory.
+//! Kills a guest process that runs for too long without making a system call, or that uses too much of the host's
+//! memory.
 //!
-//! CPU time and memory use cannot be measured deterministically, so these limits depend on the host. Exceeding one is
-//! therefore reported as a run that could not be simulated, rather than as a failure of the program.
+//! CPU time and memory use cannot be measured deterministically, so whether a program hits these limits depends on the
+//! host. If it does, we report that the run could not be simulated, and do not count it as a failure of the program.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -26,7 +27,7 @@ const MAX_MEMORY_MIB: u64 = 2_048;
 
 pub(super) struct Watchdog {
     has_stopped: Arc<AtomicBool>,
-    /// Dropping the sender ends the thread.
+    /// The watchdog's background thread. Dropping the `Sender` tells the thread to exit.
     thread: Option<(Sender<()>, JoinHandle<Option<String>>)>,
 }
 
@@ -47,7 +48,8 @@ impl Watchdog {
         Ok(Self { has_stopped, thread: Some((sender, thread)) })
     }
 
-    /// Records that the guest has stopped, at a system call for example.
+    /// Tells the watchdog that the guest has returned control to the simulator, for example by making a system call.
+    /// This resets the guest's CPU time allowance.
     pub(super) fn feed(&self) {
         self.has_stopped.store(true, Ordering::Relaxed);
     }

@@ -1,5 +1,5 @@
-//! Tests how files are stored on the disk and recovered after a restart. The conformance tests of `sim-linux` compare
-//! the behaviour that programs see with the real kernel.
+//! Tests how files are stored on the disk and recovered after a restart. Behaviour that is visible to programs is
+//! tested separately, by the conformance tests in `sim-linux`, which compare it with a real kernel.
 
 use sim_core::files::Files;
 use sim_core::rng::Key;

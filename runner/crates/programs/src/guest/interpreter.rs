@@ -1,5 +1,5 @@
-//! The interpreting runtime, wasmi. A system call that blocks raises a resumable trap, and is later resumed with its
-//! result.
+//! Runs programs with the wasmi interpreter. A blocking system call suspends the program by raising a resumable trap.
+//! The program is resumed once the call's result is available.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -14,7 +14,7 @@ use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedWasiState, Trap};
 use crate::limits::MemoryUsage;
 use crate::wasi::{self, FUNCTIONS, Termination};
 
-/// All programs use one engine, so that they can share a linker.
+/// The wasmi engine. All programs use the same engine so that they can share a linker.
 static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     let mut config = Config::default();
     // Fuel metering stops an infinite loop at the same instruction in every run.
@@ -29,19 +29,21 @@ static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     // Reject modules with a WebAssembly start function, which would run during instantiation and could not be
     // suspended.
     config.allow_start_fn(false);
-    // Raise the recursion limit, because the default of 1,000 is too low for CPython and Go. This allows at least the
-    // depth of compiled code, whose frames take 16 bytes or more.
+    // Raise the recursion limit, because the default of 1,000 is too low for CPython and Go. A stack frame in compiled
+    // code takes at least 16 bytes, so the new limit lets programs recurse at least as deeply as they can when
+    // compiled.
     config.set_max_recursion_depth(MAX_STACK / 16).set_max_stack_height(8 * MAX_STACK);
     Engine::new(&config)
 });
 
-/// The fuel that a program may use before it blocks. One unit pays for a call, an `if` branch or a loop iteration,
-/// which corresponds to about 25 instructions in CPython and Go. Starting CPython and importing asyncio uses a seventh
-/// of this amount.
+/// The maximum amount of fuel that a program may use without blocking. Each call, `if` branch or loop iteration costs
+/// one unit, which works out at about 25 instructions per unit for CPython and Go. For scale, starting CPython and
+/// importing asyncio uses a seventh of this amount.
 const FUEL: u64 = MAX_INSTRUCTIONS / 25;
 
-/// Makes the common instructions free. wasmi charges each loop iteration for the whole body, including skipped `switch`
-/// cases, so CPython's main loop or a long Go function would otherwise run out of fuel in a fraction of a second.
+/// Returns a cost table in which common instructions use no fuel. On every loop iteration, wasmi charges for the whole
+/// loop body, including `switch` cases that are skipped. With the default costs, CPython's main loop or a long Go
+/// function would run out of fuel in a fraction of a second.
 fn costs() -> OperatorCost {
     macro_rules! free {
         ($($name:ident)*) => { OperatorCost { $($name: 0,)* ..OperatorCost::default() } };
@@ -125,7 +127,7 @@ impl ResourceLimiter for HostState {
         1
     }
 
-    // Only the total size of tables and memories is limited, not their number.
+    // Allow any number of tables and memories. Only their total size is limited.
     fn tables(&self) -> usize {
         usize::MAX
     }

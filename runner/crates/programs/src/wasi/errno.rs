@@ -11,7 +11,7 @@ pub(crate) const INVAL: Errno = number(sim_os::Errno::Inval);
 pub(crate) const NOTDIR: Errno = number(sim_os::Errno::NotDir);
 pub(crate) const NOTSUP: Errno = 58;
 
-/// Converts an error of the simulated operating system to its WASI number.
+/// Converts an error from the simulated operating system to the corresponding WASI error number.
 pub(crate) const fn number(errno: sim_os::Errno) -> Errno {
     use sim_os::Errno::*;
     match errno {

@@ -1,9 +1,10 @@
 //! The panic hook, which distinguishes panics inside a run from bugs in the simulator.
 //!
-//! A panic inside a run is not printed. It becomes a violation of `no_panic`, whose message gives the source location
-//! and says whether it came from a handler, the surrounding run (an invariant, a workload or the engine) or a history
-//! checker. Any other panic is a bug in the simulator, and is printed as usual, along with a command to replay the
-//! seed.
+//! A panic inside a run is not printed, but is reported as a violation of the `no_panic` property. The violation
+//! message gives the source location. It also says whether the panic came from a handler, from another part of the run
+//! (an invariant, a workload or the engine), or from a history checker.
+//!
+//! Any other panic is a bug in the simulator. It is printed as usual, along with a command to replay the seed.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
@@ -25,10 +26,11 @@ static HINT: Mutex<Option<ReplayCommandFn>> = Mutex::new(None);
 /// A function to call before a panic is printed. The terminal debugger uses it to restore the screen.
 static BEFORE_PRINTING: OnceLock<fn()> = OnceLock::new();
 
-/// A function that returns the command line that replays a seed.
+/// A function that takes a seed and returns the command line for replaying it.
 type ReplayCommandFn = Box<dyn Fn(u64) -> String + Send + Sync>;
 
-/// Installs a panic hook that silences panics inside a run, and adds a replay command to all others.
+/// Installs the panic hook. The hook suppresses the output of panics inside a run. It prints any other panic, followed
+/// by a command to replay the seed.
 pub fn install() {
     let usual = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
@@ -45,19 +47,21 @@ pub fn install() {
     }));
 }
 
-/// Sets the function that builds the replay command printed after an internal panic.
+/// Registers a function that builds the replay command for a seed. The command is printed if the simulator itself
+/// panics.
 pub fn hint_with(hint: impl Fn(u64) -> String + Send + Sync + 'static) {
     *HINT.lock().unwrap_or_else(PoisonError::into_inner) = Some(Box::new(hint));
 }
 
 /// Registers a function to call before an internal panic is printed.
 pub fn before_printing(what: fn()) {
-    // Ignore repeated calls, because they all register the same function, which restores the terminal.
+    // It is safe to ignore calls after the first, because every caller registers the same function for restoring the
+    // terminal.
     let _ = BEFORE_PRINTING.set(what);
 }
 
-/// Suppresses panic output while running a closure that catches its own panics. Returns the result and the location of
-/// the last panic.
+/// Runs a closure with panic output suppressed. The closure must catch its own panics. Returns the closure's result,
+/// and the source location of the last panic if there was one.
 pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
     PLACE.set(None);
     QUIET.set(true);
@@ -97,7 +101,7 @@ fn add_hint() {
     );
 }
 
-/// The message of a panic.
+/// Extracts the message from a panic payload.
 pub fn payload_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message")

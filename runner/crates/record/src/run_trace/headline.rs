@@ -54,14 +54,14 @@ impl RunTrace {
         }
     }
 
-    /// The name of the node or client where an event happened, or `(world)` for a global event.
+    /// Returns the name of the node or client on which an event happened, or `(world)` for a global event.
     #[must_use]
     pub fn whose(&self, id: EventId) -> String {
         self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
     }
 
-    /// Converts the name of an event's location into a display label, replacing the placeholder `(world)` with
-    /// `global`.
+    /// Returns the label to display for a node or client name. The placeholder `(world)` is displayed as `global`, and
+    /// all other names are unchanged.
     #[doc(hidden)]
     #[must_use]
     pub fn place_label(whose: &str) -> &str {
@@ -96,7 +96,7 @@ const fn arrow(message: &Message) -> &'static str {
 }
 
 impl DeliveryStatus {
-    /// Why the message did not arrive, in a few words; `None` if it did.
+    /// Returns a short description of why the message did not arrive, or `None` if it was delivered.
     #[must_use]
     pub const fn trouble(self) -> Option<&'static str> {
         match self {

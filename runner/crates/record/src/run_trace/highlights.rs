@@ -48,11 +48,13 @@ impl DisplayedState {
     }
 }
 
-/// Receives a node's displayed fields and log entries, and collects those that differ from the previous step.
+/// Receives the fields and log entries that a protocol reports for display, and collects the changes since the previous
+/// step.
 struct StateChangeCollector<'a> {
     known: &'a mut DisplayedState,
     environment: &'a NamedEnvironment,
-    /// The previous values that this update has not reported yet. Any that remain at the end have been removed.
+    /// The values from the previous step that the protocol has not yet reported in this update. A value that is still
+    /// here when the update ends no longer exists in the node's state.
     unreported: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<StateFieldChange>,
 }
@@ -121,9 +123,9 @@ impl Highlights for StateChangeCollector<'_> {
                     .map(|(term, content)| format!("{term} {}", self.environment.print(content)));
                 self.set_entry(index, text);
             } else if Some(index) <= self.known.committed {
-                // Stop at the first unchanged committed entry, because comparing the whole log after every step would
-                // take quadratic time. If a bug overwrites committed entries, it also replaces all later ones, so this
-                // loop still reaches them.
+                // We scan backwards and stop at the first committed entry that is unchanged, because comparing the
+                // whole log after every step would take quadratic time. This does not hide bugs that overwrite a
+                // committed entry: all later entries are replaced as well, so the scan still reaches it.
                 break;
             }
         }
@@ -131,14 +133,15 @@ impl Highlights for StateChangeCollector<'_> {
     }
 }
 
-/// The maximum number of log entries to compare per step. A Byzantine node can make a log end at an arbitrary index.
+/// The maximum number of log entries to compare in one step. The limit is needed because a Byzantine node can make a
+/// log's last index arbitrarily large.
 const MAX_COMPARED: usize = 10_000;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Sets the log to entries with these terms, and returns the resulting changes.
+    /// Reports a log whose entries have the given terms, and returns the changes that are detected.
     fn step(known: &mut DisplayedState, terms: &[u64], committed: u64) -> Vec<String> {
         let environment = NamedEnvironment::anonymous();
         let mut update = StateChangeCollector::of(known, &environment);

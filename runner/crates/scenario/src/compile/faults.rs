@@ -30,13 +30,13 @@ pub(super) struct FaultPlan {
     pub(super) traps: Vec<Trap>,
     /// For each triggered fault in `traps`, the scenario entry that defined it.
     pub(super) entries: Vec<TriggeredFaultSource>,
-    /// The config changes. An upgrade fault refers to one of them by its index.
+    /// The configuration changes made by `upgrade` faults. Each such fault stores an index into this list.
     pub(super) upgrades: Vec<PlannedUpgrade>,
-    /// Node names that shadow a role or a placeholder.
+    /// The node names that are ambiguous because a role or a placeholder has the same name.
     pub(super) ambiguous: Vec<AmbiguousName>,
 }
 
-/// The location and display name of a triggered fault.
+/// Where an event-triggered fault is defined in the scenario file, and the name to display for it.
 pub(super) struct TriggeredFaultSource {
     pub(super) line: usize,
     /// The entry's index in `faults`.
@@ -137,7 +137,7 @@ pub(super) fn faults(
     plan
 }
 
-/// The source range that covers all of a fault's target names.
+/// Returns the span of the scenario text that lists a fault's target nodes.
 fn names_at(named: &FaultClause) -> Range<usize> {
     let OperandValue::Nodes(list) = &named.value else { return named.span.clone() };
     match section(list).map_or(&[][..], |list| &list.0) {
@@ -147,14 +147,16 @@ fn names_at(named: &FaultClause) -> Range<usize> {
     }
 }
 
-/// Returns an entry's fault type, and reports an error unless it has exactly one.
+/// Returns the fault type that an entry specifies. Reports an error if the entry specifies no type or more than one
+/// type.
 fn only_kind<'k>(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     (at, kinds): (&Spanned<FaultSpec>, &'k [FaultClause]),
     extent: &Range<usize>,
 ) -> Option<&'k FaultClause> {
-    // Stay silent if the entry already has an error, because a misspelt fault type is reported as an unknown key.
+    // Do not report a missing fault type if the entry already has an error. The type may just be misspelt, in which
+    // case it has already been reported as an unknown key.
     if kinds.is_empty() && !diagnostics.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
         let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
@@ -173,7 +175,7 @@ fn only_kind<'k>(
     Some(first)
 }
 
-/// Rejects keys that belong to another kind of fault.
+/// Reports an error for each key in the entry that is only valid for a different kind of fault.
 fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
@@ -193,13 +195,14 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultDefinition, w
     if kind.family.outage().is_none() {
         reject("regardless", "it only applies to faults that stop or start a process");
     }
-    // Skip faults that act on one message. They require `when`, whose own check already rejects `until`.
+    // Skip faults that tamper with a single message. These faults must have a `when` key, and the validation of `when`
+    // already rejects `until`.
     if !kind.family.has_an_end() && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
 }
 
-/// Rejects fault types and keys that are only valid with `when`.
+/// Validates an entry that has no `when` trigger, rejecting any fault type or key that requires one.
 fn check_is_timed(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,

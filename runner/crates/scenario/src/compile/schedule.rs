@@ -49,17 +49,17 @@ pub(super) fn schedule(
     decisions
 }
 
-/// A schedule entry, together with the names that it can refer to.
+/// A schedule entry that is being compiled, together with the context needed to resolve the names in it.
 struct ScheduleEntry<'a> {
     topology: &'a Topology,
     vocabulary: &'a ProtocolVocabulary,
     spec: &'a DecisionSpec,
-    /// The source position of `word`, which identifies the decision.
+    /// The position of `word` in the scenario text. `word` is the value that says which decision the entry applies to.
     at: &'a Range<usize>,
     word: Token<'a>,
 }
 
-/// Returns the key and value that identify an entry's decision.
+/// Returns the key and value that say which decision a schedule entry applies to, such as `message: A -> B Vote#3`.
 fn key<'s>(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<DecisionSpec>,
@@ -337,8 +337,10 @@ fn step(
     Some((step_name(diagnostics, vocabulary, &name, &[])?, nth))
 }
 
-/// Looks up a step by name. `others` are extra candidates for spelling suggestions. If a message and a timer share a
-/// name, the bare name refers to the message and `timer NAME` to the timer.
+/// Looks up a kind of step by name. If the name is unknown, the names in `others` are also considered for the spelling
+/// suggestion.
+///
+/// If a message and a timer have the same name, `NAME` refers to the message and `timer NAME` refers to the timer.
 pub(super) fn step_name(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
@@ -500,14 +502,14 @@ fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool 
     }
 }
 
-/// The name of a decision in reports: `message: A -> B AppendEntries#3`.
+/// Formats the name by which reports refer to a scheduled decision, such as `message: A -> B AppendEntries#3`.
 fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
     let step = section(&spec.when).and_then(|when| section(&when.step));
     let step = step.map(|step| format!(" in {step}")).unwrap_or_default();
     format!("{key}: {value}{step}")
 }
 
-/// Suggests an example of a valid message reference.
+/// Builds a suggested fix that shows an example of how to refer to a message in a schedule.
 fn suggest_message(topology: &Topology, vocabulary: &ProtocolVocabulary) -> SuggestedFix {
     let mut names = topology.names.iter();
     let (from, to) = (names.next().unwrap_or("A"), names.next().unwrap_or("B"));

@@ -1,15 +1,16 @@
-//! Removes entries of a list: faults, requests or decisions. It tries halves, quarters, eighths, down to single entries
-//! (the greedy form of delta debugging: Zeller and Hildebrandt, 2002, `ddmin`).
+//! Shrinks a scenario by removing entries from its lists of faults, requests and decisions. It first tries to remove
+//! half of a list at a time, then a quarter, and so on down to single entries. This is the greedy form of delta
+//! debugging (`ddmin`; Zeller and Hildebrandt, 2002).
 
 use super::crash_steps::MidStepCrashes;
 use super::search::Shrinker;
 
-/// Removes entries from a list of the scenario; returns whether any could be removed.
+/// Tries to remove entries from the scenario's list named `key`. Returns whether any entries were removed.
 pub(super) fn drop_entries(search: &mut Shrinker<'_>, key: &str) -> bool {
     drop_ranges(search, key) | drop_pairs(search, key)
 }
 
-/// Removes ranges of consecutive entries, the longest first.
+/// Tries to remove ranges of consecutive entries, starting with the longest ranges.
 pub(super) fn drop_ranges(search: &mut Shrinker<'_>, key: &str) -> bool {
     let mut size = search.best.list(key).len();
     let mut changed = false;
@@ -57,9 +58,10 @@ fn drop_chunks(search: &mut Shrinker<'_>, key: &str, size: usize) -> bool {
     }
 }
 
-/// Tries to remove pairs of entries, because some, such as a crash and its restart, can only be removed together.
+/// Tries to remove entries two at a time. Some entries can only be removed together, such as a crash and the matching
+/// restart.
 fn drop_pairs(search: &mut Shrinker<'_>, key: &str) -> bool {
-    /// The longest list for which all pairs are tried.
+    /// Lists longer than this are skipped, because they have too many pairs to try.
     const MAX_ENTRIES: usize = 12;
     let mut changed = false;
     loop {

@@ -1,5 +1,5 @@
-//! Replaces individually dropped messages with an equivalent partition or cut link. A fault is easier to read, and
-//! still applies when the protocol's messages change.
+//! Replaces a schedule's individual message drops with an equivalent partition or cut link. A single fault is easier to
+//! understand than a list of drops, and it keeps working if the protocol's messages change.
 
 use sim_core::decide::TrafficHeader;
 use sim_core::id::Endpoint;
@@ -12,12 +12,12 @@ use sim_scenario::schedule_entry::as_node;
 use super::draft::CandidateScenario;
 use super::search::Shrinker;
 
-/// The minimum number of lost messages worth replacing with a fault.
+/// A fault is only introduced if it replaces at least this many message drops.
 const MIN_LOSSES: usize = 3;
 /// The largest cluster for which all possible partitions are tried.
 const MAX_NODES: usize = 7;
 
-/// A message between two nodes that the schedule drops.
+/// A node-to-node message that is dropped by an entry in the scenario's schedule.
 struct LostMessage {
     /// The index of the schedule entry that drops the message.
     entry: usize,
@@ -31,7 +31,8 @@ pub(super) fn replace_by_fault(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let (losses, nodes) = (losses(search, &best), best.nodes());
     let mut candidates = Vec::new();
-    // Enumerate the partitions as bit masks. The last node is always on the second side, so that none is tried twice.
+    // Enumerate the ways to split the nodes into two groups, using a bit mask for the first group. The last node is
+    // always in the second group, so that no split is tried twice.
     let sides = if nodes.len() <= MAX_NODES { 1_usize << nodes.len().saturating_sub(1) } else { 0 };
     for side in 1..sides {
         let is_inside = |name: &str| {
@@ -83,8 +84,8 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
     losses.collect()
 }
 
-/// Returns a copy of the scenario in which `fault` replaces the message drops that it would cause. Returns `None` if
-/// there are too few of them.
+/// Returns a copy of the scenario with `fault` added, and without the scheduled message drops that the fault makes
+/// redundant. Returns `None` if the fault would replace too few drops.
 fn replaced(
     draft: &CandidateScenario,
     losses: &[LostMessage],

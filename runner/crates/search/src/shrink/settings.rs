@@ -1,4 +1,4 @@
-//! Removes settings, and replaces the random ranges in the remaining ones with constants.
+//! Shrinking passes that remove unnecessary settings from a scenario, and replace random ranges with constant values.
 
 use sim_core::Duration;
 use sim_core::chance::Delay;
@@ -9,7 +9,7 @@ use super::preconditions::Preconditions;
 use super::search::Shrinker;
 use super::times::{round_down, rounder};
 
-/// Removes settings that the scenario does not need in order to fail.
+/// Removes the settings that are not needed to reproduce the failure.
 pub(super) fn drop_settings(search: &mut Shrinker<'_>) -> bool {
     let drawn = search.drawn.clone();
     let (stays, preconditions) = (search.oracle.must_recover(), search.oracle.preconditions);
@@ -71,8 +71,8 @@ pub(super) fn round_lengths(search: &mut Shrinker<'_>) -> bool {
     })
 }
 
-/// Returns a copy with durations and probabilities rounded down to two significant digits, except for those that
-/// `preconditions` protects.
+/// Returns a copy of the scenario with its durations and probabilities rounded down to two significant digits. Values
+/// that `preconditions` does not allow to change are left alone.
 pub(super) fn with_short_quantities(
     draft: &CandidateScenario,
     preconditions: &Preconditions<'_>,
@@ -97,7 +97,7 @@ pub(super) fn with_short_quantities(
     changed
 }
 
-/// Returns the scalars that may be rounded, excluding points in time.
+/// Returns the path and text of each value in the scenario that may be rounded. Points in time are not included.
 fn quantities(
     draft: &CandidateScenario,
     preconditions: &Preconditions<'_>,
@@ -115,7 +115,8 @@ fn ppm(text: &str) -> Option<u64> {
     text.strip_suffix("ppm")?.parse().ok()
 }
 
-/// Formats parts per million. An unsigned value is a probability, and is written as a percentage if that is exact.
+/// Formats a value given in parts per million. If `sign` is empty, the value is a probability, and it is written as a
+/// percentage if it is a whole number of percent.
 fn share(sign: &str, ppm: u64) -> String {
     const PERCENT: u64 = 10_000;
     match sign.is_empty() && ppm.is_multiple_of(PERCENT) {
@@ -124,8 +125,9 @@ fn share(sign: &str, ppm: u64) -> String {
     }
 }
 
-/// Returns rounder alternatives for a duration, a clock error or the upper end of a range. `only_down` excludes larger
-/// values, which may exceed what the system tolerates.
+/// Returns rounded alternatives for `text`, which is a duration, a clock error or a range. For a range, only the upper
+/// bound is rounded. If `only_down` is set, values are never rounded up, because a larger value might be more than the
+/// system can tolerate.
 fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
     if let Some((from, to)) = text.split_once("..") {
         return rounder_text(to, only_down).iter().map(|to| format!("{from}..{to}")).collect();
@@ -143,7 +145,7 @@ fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
     better.map(|length| format!("{sign}{length}")).collect()
 }
 
-/// A setting with its new value, or `None` to remove it.
+/// An edit to a scenario: the path of a setting, and either its new value or `None` to remove the setting.
 type SettingEdit = (YamlPath, Option<String>);
 
 /// Tries the edits in order, and keeps each one that preserves the failure.
@@ -184,7 +186,7 @@ fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     for section in ["network", "disk", "config", "clients"] {
         for (name, value) in draft.get(section).map_or(&[][..], Node::entries) {
             let name = name.text().unwrap_or_default();
-            // These keys define the network latency, the flaw and the workload, so they must stay.
+            // Never try to remove these keys, because they define the network latency, the flaw and the workload.
             if !["latency", "flaw", "count", "rate", "think"].contains(&name) {
                 add(vec![key(section), key(name)], value);
             }
@@ -235,13 +237,14 @@ fn delay(node: &Node) -> Option<Delay> {
     }
 }
 
-/// How many of the constants from [`lengths()`] may replace a random range. If the preconditions are enforced, only the
-/// shortest may, because a correct system might time out forever if every message took the longest time.
+/// Returns how many of the candidate values from [`lengths()`] may be tried in place of a random range. If the
+/// preconditions are enforced, only the shortest duration is allowed. With the longest delay on every message, even a
+/// correct system might keep timing out.
 pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
     if preconditions.are_enforced { 1 } else { 3 }
 }
 
-/// Returns the constants that may replace a distribution, starting with the shortest.
+/// Returns the fixed durations to try in place of a random delay, starting with the shortest.
 pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
     match delay {
         Delay::Fixed(length) => vec![length],
@@ -261,7 +264,8 @@ fn is_a_time(path: &YamlPath) -> bool {
 }
 
 /// Returns a copy of the scenario without randomness:
-/// - Each range that may be changed becomes the constant at index `which` of [`lengths()`].
+/// - Each random range is replaced by a constant, if the preconditions allow it. `which` selects the constant from the
+///   list returned by [`lengths()`].
 /// - No message is randomly lost, duplicated or reordered.
 /// - A crash loses all unsynced writes.
 pub(super) fn without_randomness(
@@ -285,7 +289,8 @@ pub(super) fn without_randomness(
                     [PathSegment::Key(section), _] if section != "faults" => {
                         fixed.with_at(&path, None)
                     }
-                    // This may be the only setting of a link or fault, so set it to zero instead of removing it.
+                    // Set the probability to zero instead of removing the key, because it may be the only setting in
+                    // its link or fault entry.
                     _ => fixed.with_text(&path, "0%"),
                 };
             }

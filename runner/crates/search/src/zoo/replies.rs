@@ -1,6 +1,6 @@
-//! Tests that properties really check replies. In each run, one reply is swapped for an earlier reply to the same kind
-//! of request, and a property should detect that. A swapped reply may happen to be valid, so a kind of request counts
-//! as checked if at least one swap is detected.
+//! Tests that a protocol's properties really do check its replies. In each run, one reply is swapped for an earlier
+//! reply to the same kind of request, and some property should then fail. The substituted reply may be valid by
+//! coincidence, so we only require that at least one swap is detected for each kind of request.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,7 +17,7 @@ use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 
-/// A protocol and the scenario in which its replies are swapped.
+/// A protocol to test, and the scenario to run while swapping its replies.
 pub struct ReplySwapTarget {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
@@ -32,7 +32,7 @@ pub struct ReplySwapResult {
     pub protocol: &'static str,
     /// The kind of request, such as `Get`.
     pub kind: String,
-    /// The number of runs in which such a reply was swapped.
+    /// The number of runs in which a reply to this kind of request was swapped.
     pub runs: u64,
     /// The number of runs in which a property detected the swap.
     pub noticed: u64,
@@ -42,7 +42,7 @@ pub struct ReplySwapResult {
     pub excuse: Option<&'static str>,
 }
 
-/// The minimum number of undetected swaps needed to conclude that replies are unchecked.
+/// If no swaps are detected, we only conclude that the replies are unchecked if at least this many swaps were made.
 const MIN_SWAPS: u64 = 5;
 
 /// Compiles the `swarm` scenario of each named protocol, or of all protocols if `names` is empty. Protocols without
@@ -72,7 +72,8 @@ pub fn swaps(
     Ok(swaps)
 }
 
-/// Swaps a reply in each of `runs` runs per protocol. A protocol whose runs were interrupted has no results.
+/// Runs each target's scenario `runs` times, swapping one reply in each run. No results are returned for a protocol
+/// whose runs were interrupted.
 pub fn swap(
     swaps: &[ReplySwapTarget],
     runs: u64,
@@ -116,14 +117,16 @@ impl ReplySwapTarget {
 }
 
 impl ReplySwapResult {
-    /// Describes the problem, if the result is unexpected.
+    /// Returns an error message if the result is unexpected: either no property checks these replies, or a property
+    /// checks replies that the protocol claims cannot be checked.
     pub fn wrong(&self) -> Option<String> {
         let Self { protocol, kind, runs, noticed, excuse, .. } = self;
         match (excuse, noticed) {
             (None, 0) if *runs >= MIN_SWAPS => Some(format!(
                 "no property of {protocol} checks the replies to `{kind}`: {runs} were replaced with wrong ones, and none was detected"
             )),
-            // A client that merely panics on a wrong reply does not count as a check.
+            // Ignore swaps that were detected only by `no_panic`. A client panicking on a wrong reply does not mean
+            // that a property checks the reply.
             (Some(_), 1..) if self.by != Some(NO_PANIC) => Some(format!(
                 "{protocol} declares that the replies to `{kind}` cannot be checked, but a property does check them"
             )),

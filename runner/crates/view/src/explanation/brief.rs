@@ -1,5 +1,5 @@
-//! The one-screen explanation: the violation, the most relevant steps with their source locations, and a change that
-//! prevents it.
+//! Formats a short explanation of a failure that fits on one screen. It shows the violation, the most relevant steps
+//! with their source locations, and a change to the run that would prevent the violation.
 
 use super::abridged::MessageFields;
 use super::arrows::with_verbs;
@@ -7,7 +7,7 @@ use super::{BAD, DOUBTFUL, ExplanationContext, INDENT, outcome, time, with_short
 use sim_search::explain::{Counterfactual, EvidenceStep, Explanation};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
-/// The target height of the output. A long violation message can exceed it.
+/// The number of lines that the output should fit in. The output can be longer if the violation message is long.
 const MAX_LINES: usize = 20;
 /// The number of blank lines that surround the list of steps.
 const BLANK_LINES: usize = 2;
@@ -21,7 +21,7 @@ const MAX_REASONS: usize = 3;
 /// The steps to display, each with its formatted lines.
 type FormattedSteps<'a> = Vec<(&'a EvidenceStep, Vec<String>)>;
 
-/// The short explanation that `sim explain` prints by default.
+/// Formats the short explanation that `sim explain` prints by default.
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let rows = rows(explanation, about);
     let legend = has_mark(&rows)
@@ -58,13 +58,13 @@ fn has_mark(rows: &FormattedSteps<'_>) -> bool {
     rows.iter().any(|(step, _)| step.is_only_here)
 }
 
-/// Formats the violation, omitting operations that its message only mentions for comparison.
+/// Formats the violation. Operations that the violation message mentions only for comparison are left out.
 fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let Explanation { property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![about.title(explanation)];
     let message = with_short_durations(message);
-    // If the violation was only detected later, its message may describe a later anomaly, so label the time as "first
-    // seen".
+    // If the checker detected the violation some time after it first occurred, the message may describe a later
+    // anomaly. In that case, label the time as "first seen".
     let at = if seen_ns == broken_ns { " at" } else { ", first seen at" };
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
@@ -84,8 +84,8 @@ fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
     lines
 }
 
-/// Formats the highest-ranked steps that fit in `room` lines, in chronological order:
-/// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
+/// Selects as many of the most relevant steps as fit in `room` lines, and formats them in chronological order. A
+/// typical line is `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
 fn evidence(steps: &[EvidenceStep], room: usize) -> FormattedSteps<'_> {
     let best = || steps.iter().filter(|step| step.rank < room);
     let at = best().map(|step| step.time().to_string().len()).max().unwrap_or_default();
@@ -105,7 +105,7 @@ fn evidence(steps: &[EvidenceStep], room: usize) -> FormattedSteps<'_> {
             format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()
         };
         let fields = MessageFields::of(&with_short_durations(&step.what), &step.weights);
-        // Leave room for replacing the arrow with a longer verb, such as "sends to".
+        // The arrow in the text will be replaced by words such as "sends to", so reserve room for the extra characters.
         let verb = with_verbs(&step.what).len().saturating_sub(step.what.len());
         let free = width.saturating_sub(verb);
         let mut row = vec![line(&fields.abridged(free))];
@@ -156,7 +156,8 @@ fn code(step: &EvidenceStep) -> String {
     }
 }
 
-/// Joins as many state fields as fit in `width`. The first is always included, and is shortened according to `weights`.
+/// Joins as many state fields as fit in `width` columns. The first field is always included. If it is too long, it is
+/// shortened, and `weights` determines which of its values are kept.
 fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
     let parts: Vec<String> = parts.iter().map(|part| with_short_durations(part)).collect();
     let Some((first, others)) = parts.split_first() else { return String::new() };
@@ -166,9 +167,10 @@ fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
     })
 }
 
-/// The number of top-ranked steps whose state changes are shown.
+/// State changes are shown only for the most relevant steps. This is the number of such steps.
 const WITH_CHANGES: usize = 2;
-/// The maximum number of steps that may wrap onto a second line so that their most relevant values are shown.
+/// A step may wrap onto a second line if its most relevant values would otherwise be cut off. This is the maximum
+/// number of steps that may do so.
 const MAX_WRAPPED: usize = 2;
 /// The maximum widths of a node name and a source location.
 const NAME: usize = 11;

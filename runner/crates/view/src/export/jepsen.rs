@@ -4,10 +4,11 @@
 //! - Knossos's registers (`knossos.model`) take plain values, so the key goes in a separate `:key` field.
 //!   `jepsen.independent` expects a Clojure `MapEntry`, which EDN cannot express, so users must build its tuples from
 //!   `:key` and `:value` after parsing.
-//! - Knossos treats a read of `nil` as an unknown result that matches anything. An empty register therefore has the
-//!   value `:absent`, which is written at the start and by every deletion.
-//! - A Jepsen process stops after an operation with an unknown outcome. Our clients continue, so they get a new process
-//!   number.
+//! - Knossos treats a read of `nil` as an unknown result that matches anything, so we represent an empty register as
+//!   `:absent` instead. The export starts by writing `:absent` to each register, and each deletion becomes a write of
+//!   `:absent`.
+//! - In Jepsen, a process stops after an operation whose outcome is unknown. Our clients keep going, so a client gets a
+//!   new process number after each such operation.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -34,7 +35,8 @@ pub(super) fn text(history: &[Operation]) -> String {
     lines.text
 }
 
-/// Whether a history has both transactions and single operations. No checker reads such a mix.
+/// Returns whether a history contains both transactions and non-transactional operations. No checker supports that
+/// combination.
 pub(super) fn mixes_kinds(history: &[Operation]) -> bool {
     let readings = || history.iter().filter_map(|operation| operation.reading.as_ref());
     readings().any(is_transaction) && !readings().all(is_transaction)
@@ -47,7 +49,8 @@ pub(super) const fn is_transaction(reading: &GenericOperation) -> bool {
 /// The value of an empty register.
 pub(super) const ABSENT: &str = "absent";
 
-/// An operation in Jepsen's terms: a function, and its value at invocation and at completion.
+/// An operation as Jepsen represents it: a function name, the `:value` of the invocation, and the `:value` of the
+/// completion.
 pub(super) struct JepsenOperation {
     pub(super) function: String,
     /// The key, if the operation accesses exactly one.
@@ -142,8 +145,8 @@ fn is_of_a_register(reading: &GenericOperation) -> bool {
 
 fn to_jepsen(operation: &Operation) -> JepsenOperation {
     let Some(reading) = &operation.reading else {
-        // If the protocol does not translate an operation, export its printed form and use the first word as the
-        // function. Only a custom model can check it.
+        // The protocol provides no generic form of this operation, so export its printed text and use the first word as
+        // the function name. Such an operation can only be checked with a custom model.
         let name = operation.asked.split_whitespace().next().unwrap_or_default();
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
         let invoked = EdnValue::Text(operation.asked.clone());
@@ -175,8 +178,9 @@ struct HistoryEvent<'a> {
     operation: &'a Operation,
 }
 
-/// Lists invocations and completions in order. Operations still pending at the end are completed as unknown, because
-/// Elle ignores a write that never completes and would then reject reads of its value.
+/// Lists the invocations and completions in order. An operation that is still pending at the end of the run gets a
+/// completion with an unknown outcome. Without this, Elle would ignore a pending write, and then reject any read of the
+/// written value.
 fn events(history: &[Operation]) -> Vec<HistoryEvent<'_>> {
     let clients = history.iter().map(|operation| operation.client().index() + 1).max();
     let clients = clients.unwrap_or(0);

@@ -32,7 +32,8 @@ pub(super) struct TimelineData<'a> {
     /// The number of events that the simulator processed in the whole run, as reported in the terminal. This differs
     /// from the length of `events`, because one simulator event may produce several timeline entries, or none.
     event_count: u64,
-    /// The names of all message types. Each gets a colour, even if it does not occur in this run.
+    /// The names of all the protocol's message types. Each type is assigned a colour, even if no message of that type
+    /// is sent in this run.
     kinds: &'static [&'static str],
     places: Vec<Participant>,
     events: EventColumns,
@@ -54,7 +55,7 @@ struct Participant {
     client: bool,
 }
 
-/// Columns with one entry per event.
+/// The run's events in columnar form. Each vector has one element per event.
 #[derive(Default, Serialize)]
 struct EventColumns {
     /// Nanoseconds since the previous event.
@@ -62,39 +63,43 @@ struct EventColumns {
     /// The index of the node or client, or -1 for a global event.
     place: Vec<i64>,
     what: Vec<u8>,
-    /// The index of the string, message or operation that the event refers to, depending on its kind, or -1 if there is
-    /// none.
+    /// The index of the item that the event refers to, or -1 if there is none. Depending on the kind of event, the item
+    /// is a string, a message or an operation.
     about: Vec<i64>,
-    /// How many events earlier this event's cause occurred, or 0 if its only cause is the previous event on the same
-    /// node or client.
+    /// The index of this event minus the index of the event that caused it. This is 0 if the only cause is the previous
+    /// event on the same node or client.
     cause: Vec<usize>,
     /// The node's role at this event, as an index into the string table.
     role: Vec<usize>,
-    /// Flattened pairs of an effect kind and the index of its string, message or operation.
+    /// The effects of each event, as a flat list with two numbers per effect: the kind of effect, and the index of the
+    /// string, message or operation that it refers to.
     effects: Vec<Vec<usize>>,
-    /// Flattened pairs of string indices for each changed field's path and value. A value of -1 means that it was
-    /// removed.
+    /// The state changes of each event, as a flat list with two string table indices per change: the field's path and
+    /// its new value. A value of -1 means that the field was removed.
     changed: Vec<Vec<i64>>,
 }
 
-/// Columns with one entry per message.
+/// The run's messages in columnar form. Except for `copies` and `lies`, each vector has one element per message.
 #[derive(Default, Serialize)]
 struct MessageColumns {
-    /// The string index of the message type.
+    /// The message type, as an index into the string table.
     kind: Vec<usize>,
     text: Vec<usize>,
     from: Vec<i64>,
     to: Vec<i64>,
-    /// The index of the sending event, relative to that of the previous message.
+    /// The index of the event that sent the message. It is delta-encoded, as the difference from the previous message's
+    /// sending event.
     sent: Vec<usize>,
     /// The latency in nanoseconds, or -1 if the message was dropped when it was sent.
     latency: Vec<i64>,
     end: Vec<u8>,
-    /// The index of the receiving event, or the time at which delivery failed, or -1.
+    /// If the message was received, the index of the receiving event. If it was dropped or held up in transit, the time
+    /// at which that happened. Otherwise -1.
     at: Vec<i64>,
     /// The indices of the duplicated messages.
     copies: Vec<usize>,
-    /// The index of each forged message, and the string index of the honest message that it replaces.
+    /// One pair for each forged message: its index, and the string table index of the text that an honest node would
+    /// have sent instead.
     lies: Vec<[usize; 2]>,
 }
 
@@ -110,7 +115,7 @@ struct OperationData {
     blamed: bool,
 }
 
-/// The causal chain that led to an event, the oldest event first.
+/// The chain of events that caused a given event, in chronological order.
 #[derive(Serialize)]
 struct CausalChainData {
     to: String,
@@ -217,10 +222,10 @@ impl EventColumns {
     }
 }
 
-/// The index of each operation.
+/// Maps each request ID to the index of its operation.
 type OperationIndices = BTreeMap<RequestId, usize>;
 
-/// Encodes an event as its kind and the index of its string, message or operation.
+/// Encodes an event as two numbers: its kind, and the index of the string, message or operation that it refers to.
 fn encode_event(
     known: &OperationIndices,
     event: &Event,
@@ -342,8 +347,8 @@ mod tests {
     use super::*;
     use crate::page::origin::RunOrigin;
 
-    /// Uses a scenario with open-loop load, which adds clients during the run, so the client count cannot come from the
-    /// config.
+    /// This test uses a scenario with open-loop load. That creates extra clients during the run, so the number of
+    /// clients cannot simply be read from the config.
     #[test]
     fn the_timeline_and_the_trace_count_the_same_events_and_clients() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/partition.yaml");

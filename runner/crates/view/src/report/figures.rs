@@ -10,8 +10,8 @@ use sim_record::measure::QuantityKind;
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
-/// A serializable estimate. Fractions are between 0 and 1, and durations are in seconds. The distribution of a plain
-/// number, such as a hop count, is encoded as durations with one second per unit.
+/// An estimate in serializable form. Fractions are between 0 and 1, and durations are in seconds. Distributions are
+/// always stored as durations, so a plain number is encoded as that many seconds: for example, 3 hops is stored as 3 s.
 #[derive(Clone, Serialize)]
 pub struct EstimateReport {
     pub(crate) name: &'static str,
@@ -93,14 +93,15 @@ impl EstimateReport {
         ]
     }
 
-    /// Formats the value, confidence interval and prediction with a precision that matches the error.
+    /// Formats the value, confidence interval and prediction. The number of digits shown depends on the margin of
+    /// error.
     pub(crate) fn shown(&self) -> FormattedEstimate {
         let none = || String::from("–");
         let scale = DisplayUnit::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
-        // Clamp the confidence interval, because with few runs the normal approximation can extend beyond the possible
-        // values.
+        // Clamp the confidence interval to the range of possible values. It is based on a normal approximation, which
+        // can fall outside that range when there are few runs.
         let is_share =
             self.sort == QuantityKind::Share && self.value.is_some_and(|value| value <= 1.0);
         let most = if is_share { 1.0 } else { f64::INFINITY };
@@ -116,7 +117,7 @@ impl EstimateReport {
             lengths: self.lengths_ns.map(|lengths| {
                 let known = [lengths.p50, lengths.p99, lengths.max].map(Duration::from_nanos);
                 known.map(|length| match self.sort {
-                    // Plain numbers are encoded as seconds.
+                    // A plain number is stored as that many seconds, so convert it back.
                     QuantityKind::Number => grouped(length.as_nanos() / 1_000_000_000),
                     QuantityKind::Point | QuantityKind::Share | QuantityKind::Lengths => {
                         rough(length)
@@ -130,7 +131,7 @@ impl EstimateReport {
 /// An estimate formatted for display.
 pub(crate) struct FormattedEstimate {
     pub(crate) value: String,
-    /// The 95 % confidence interval; `None` if it is unknown or all runs agree.
+    /// The 95% confidence interval, or `None` if it is unknown or every run produced the same value.
     pub(crate) interval: Option<String>,
     pub(crate) law: Option<String>,
     pub(crate) sigmas: Option<String>,

@@ -33,7 +33,7 @@ pub struct MatrixRow<'a> {
 }
 
 impl MatrixRow<'_> {
-    /// The estimate of a quantity, if the cell measures it.
+    /// Returns this cell's estimate of the quantity named `measure`, or `None` if it was not measured.
     pub(crate) fn of(&self, measure: &str) -> Option<&EstimateReport> {
         self.figures.iter().find(|figures| figures.name == measure)
     }
@@ -50,14 +50,15 @@ pub fn measures(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
     names
 }
 
-/// The results subfolder for a cell, named after its position and values.
+/// Returns the subfolder in which a matrix cell's results are stored. Its name is built from the cell's position and
+/// parameter values.
 pub fn folder(scenario: &str, place: usize, cell: &MatrixCell) -> String {
     let label = cell.labels.join("-");
     let plain = label.replace(|c: char| !c.is_ascii_alphanumeric() && !"._%".contains(c), "-");
     format!("{scenario}/{:03}-{}", place + 1, plain.trim_matches('-'))
 }
 
-/// The distinct coverage points across all cells.
+/// Returns the names of the coverage points that appear in any row, sorted and without duplicates.
 fn points(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
     let mut points: Vec<&str> = rows.iter().flat_map(|row| row.reached.keys().copied()).collect();
     points.sort_unstable();
@@ -65,7 +66,7 @@ fn points(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
     points
 }
 
-/// The column headings: axes, then metrics, then coverage points.
+/// Returns the column headings: first the matrix axes, then the metrics, and finally the coverage points.
 fn names<'a>(
     matrix: &'a Matrix,
     figures: [&'static str; 5],
@@ -75,7 +76,8 @@ fn names<'a>(
     axes.chain(figures).chain(points.iter().copied()).collect()
 }
 
-/// The values in a row. Each coverage point shows the percentage of seeds that reached it.
+/// Formats the values for one row of the table. The value for a coverage point is the percentage of seeds that reached
+/// it.
 fn values(row: &MatrixRow<'_>, points: &[&'static str]) -> Vec<String> {
     let share = |point: &&'static str| {
         let seeds = row.reached.get(point).copied()?;
@@ -144,7 +146,7 @@ fn table(
     let mut before: &[String] = &[];
     for row in rows {
         let mut cells = values(row);
-        // Values that are the same as in the row above are left out.
+        // Leave leading parameter values blank if they are the same as in the row above.
         let same = before.iter().zip(&row.cell.labels).take_while(|(above, here)| above == here);
         cells.iter_mut().take(same.count()).for_each(String::clear);
         before = &row.cell.labels;

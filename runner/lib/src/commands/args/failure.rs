@@ -37,7 +37,8 @@ impl ControlArgs {
     /// Chooses the correct implementation to compare against, given the scenario's source.
     pub(crate) fn of(&self, scenario: &str) -> ReferenceImplementation {
         let program = self.control_program.iter().map(|file| {
-            // JSON strings are valid YAML, so this quotes any file name safely.
+            // Quote the file name as a JSON string. That is also valid YAML, no matter which characters the name
+            // contains.
             format!("config.program={}", serde_json::Value::from(file.as_str()))
         });
         let overrides: Vec<String> = program.chain(self.control_set.iter().cloned()).collect();

@@ -26,14 +26,14 @@ pub(crate) enum OutputFormat {
 /// The seeds to run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum SeedSelection {
-    /// A number of seeds, starting at the scenario's first seed.
+    /// Run this many seeds, starting from the scenario's first seed.
     Count(u64),
     /// An explicit range.
     Range(Range<u64>),
 }
 
 impl SeedSelection {
-    /// Resolves the selection, given the scenario's first seed.
+    /// Returns the range of seeds to run. `first` is the scenario's first seed.
     pub(crate) fn starting_at(&self, first: u64) -> Range<u64> {
         match self {
             Self::Count(count) => first..first.saturating_add(*count),

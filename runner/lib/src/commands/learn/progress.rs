@@ -30,7 +30,7 @@ pub(super) struct LearnerProgress {
     /// field.
     #[serde(default)]
     solution: Option<(Language, String)>,
-    /// The scenarios whose latest result is a pass, each with the hash of the program that passed.
+    /// The scenarios that passed the last time they were run. Each maps to the hash of the program that passed it.
     passed: BTreeMap<String, String>,
     /// The most recent failure. `hints` counts the hints shown for it.
     failure: Option<SolutionFailure>,
@@ -71,8 +71,9 @@ impl LearnerProgress {
         files::write_atomically(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
     }
 
-    /// Starts testing the program with this hash, and returns the scenarios to run. Unsolved ones come first, followed
-    /// by those that only an earlier version passed.
+    /// Starts testing the program whose hash is `program`, and returns the scenarios to run. Unsolved scenarios come
+    /// first. They are followed by the scenarios that an earlier version of the program passed, which must now be
+    /// rechecked.
     pub(super) fn begin<'a>(&mut self, exercise: &'a Exercise, program: String) -> Vec<&'a str> {
         self.program = program;
         let mut open: Vec<&str> = self.open(exercise).collect();
@@ -100,7 +101,8 @@ impl LearnerProgress {
         }
     }
 
-    /// Returns the index of the next hint, wrapping around after the last one.
+    /// Returns the index of the next hint to show, out of a total of `of` hints. After the last hint, it starts again
+    /// from the first.
     pub(super) const fn next_hint(&mut self, of: usize) -> usize {
         let next = self.hints % of;
         self.hints = next + 1;

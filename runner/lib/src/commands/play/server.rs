@@ -13,7 +13,7 @@ use sim_view::page::query::PageQuery;
 
 type HttpResponse = Response<Cursor<Vec<u8>>>;
 
-/// Handles one request. Errors from a client that has disconnected are ignored.
+/// Handles one HTTP request. If the response cannot be sent because the client has disconnected, the error is ignored.
 pub(super) fn answer(stage: &TimelineEditor<'_>, guard: &AccessGuard, request: Request) {
     let value = |name: &'static str| {
         let header = request.headers().iter().find(|header| header.field.equiv(name));
@@ -39,7 +39,8 @@ fn route(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpRespon
     answer.unwrap_or_else(|error| text(500, format!("{error:#}")))
 }
 
-/// Saves the run that `query` describes as a scenario in the current folder. Returns the query string to redirect to.
+/// Saves the run described by `query` as a scenario file in the current folder. Returns the query string of the page
+/// that the browser should be redirected to.
 fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
     let changed = stage.change(&PageQuery::read(query))?;
     let file = unused_path(&changed.stem());

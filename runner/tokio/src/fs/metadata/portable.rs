@@ -47,8 +47,8 @@ impl Metadata {
         FileType { is_directory: self.is_dir() }
     }
 
-    /// Returns the modification time on the node's wall clock. Files recovered after a crash have the time of the
-    /// restart.
+    /// Returns the modification time according to the node's wall clock. For a file that was recovered after a crash,
+    /// this is the time at which the node restarted.
     ///
     /// # Errors
     /// Never fails.

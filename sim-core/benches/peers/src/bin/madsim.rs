@@ -1,10 +1,10 @@
-//! madsim 0.2: an async runtime with simulated time and network.
+//! Runs the benchmark workloads on madsim 0.2, an async runtime with simulated time and networking.
 //!
-//! Messages are datagrams of `net::Endpoint`. By design each send first
-//! sleeps (at least 1 ms), the network then adds its latency, and each receive
-//! sleeps again (at least 1 ms): three timer events per message. Since a
-//! receive takes 1 ms, W2 gives every node four receiving tasks.
-//! Random numbers: the runtime's own generator (xoshiro256++).
+//! Messages are sent as datagrams through `net::Endpoint`. By design, madsim sleeps for at least 1 ms on each send,
+//! then adds the network latency, and sleeps for at least 1 ms again on each receive. Each message therefore costs
+//! three timer events. Because a receive takes 1 ms, workload W2 gives every node four receiving tasks.
+//!
+//! Random numbers come from the runtime's own generator (xoshiro256++).
 
 #![expect(clippy::disallowed_methods, reason = "madsim makes `Instant::now` return simulated time")]
 

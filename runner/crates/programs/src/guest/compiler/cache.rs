@@ -1,7 +1,8 @@
 //! Caches compiled modules on disk, because compiling a Go program takes many seconds.
 //!
-//! Wasmtime's own cache stores no checksum, so it can execute a damaged entry. Here each entry starts with a digest of its
-//! key and its machine code. Any problem with the cache is treated as a miss, and so cannot change a run.
+//! We do not use Wasmtime's own cache, because it has no checksums and could execute a corrupted entry. In this cache,
+//! each entry starts with a digest computed over its key and its machine code. Any problem with the cache is treated as
+//! a cache miss, so it cannot affect the outcome of a run.
 
 use std::env::var_os;
 use std::fs::{self, DirBuilder};
@@ -12,11 +13,11 @@ use sha2::{Digest as _, Sha256};
 use sim_core::hash::content;
 use wasmtime::{Engine, Error, Module};
 
-/// The size of the smallest module that is cached. Smaller ones compile quickly, and would only evict more valuable
-/// entries.
+/// Modules smaller than this are not cached. They compile quickly, and caching them would evict more valuable entries.
 const MIN_MODULE_BYTES: usize = 64 << 10;
 
-/// The maximum number of cached modules. Every rebuild of a program adds one, so the oldest are deleted.
+/// The maximum number of cached modules. Every rebuild of a program adds a new entry, so the oldest entries are deleted
+/// when this limit is reached.
 const MAX_ENTRIES: usize = 16;
 
 const SUFFIX: &str = ".sim-module";
@@ -44,7 +45,8 @@ struct ModuleCache {
 }
 
 impl ModuleCache {
-    /// Opens or creates a cache. A directory that other users can write to is not used, because entries are executed.
+    /// Opens or creates the cache in `directory`. Returns `None` if other users can write to the directory, because the
+    /// cache holds machine code that we will execute.
     fn open(directory: PathBuf) -> Option<Self> {
         let mut builder = DirBuilder::new();
         #[cfg(unix)]
@@ -63,7 +65,7 @@ impl ModuleCache {
             return Ok(module);
         }
         let module = Module::from_binary(engine, wasm)?;
-        // If the entry cannot be written, the next command compiles the module again.
+        // Ignore a failure to write the cache entry. The module will simply be compiled again next time.
         let _ = self.store(&name, &module);
         Ok(module)
     }
@@ -84,7 +86,8 @@ impl ModuleCache {
     fn store(&self, name: &str, module: &Module) -> Result<(), Error> {
         let code = module.serialize()?;
         self.make_room()?;
-        // With this suffix, a temporary file that a killed command left behind is eventually evicted too.
+        // Give the temporary file the same suffix as a cache entry. If the process is killed and leaves the file
+        // behind, normal eviction will eventually delete it.
         let mut file = tempfile::Builder::new().suffix(SUFFIX).tempfile_in(&self.directory)?;
         file.write_all(&digest(name.as_bytes(), &code))?;
         file.write_all(&code)?;

@@ -56,7 +56,8 @@ impl PreparedScenario for RunnableScenario {
         let cluster = self.scenario.configs.cluster(world.nodes);
         let cluster = cluster.with_regions(&world.network.regions.of);
         let mut roles = None;
-        // Ignore a panic at startup here. It will be reported as a violation on every seed.
+        // If a node panics while starting, ignore the panic here. Every run of the scenario will report it as a
+        // violation.
         panics::quietly(|| {
             let start = || sim_scenario::InitialRoles::of(&*self.terms, &cluster);
             roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
@@ -180,7 +181,8 @@ impl PreparedScenario for RunnableScenario {
         let tape = tape.borrow();
         let (changed, mut entries) = (tape.changed(), tape.entries().to_vec());
         if self.draws_task_delays() && !entries.is_empty() {
-            // A schedule disables all task delays that it does not list, so include the unchanged ones too.
+            // Add all of the recorded task delays, even if they did not change. Once a scenario has a schedule, any
+            // task delay that is not listed in it is disabled.
             entries.extend_from_slice(tape.task_delays());
         }
         Ok(ReplayResult { outcome, departure, changed, entries })
@@ -275,8 +277,8 @@ impl PreparedScenario for RunnableScenario {
         }
         let (mut history, scripted) = (self.history(seed, None), self.scripted_clients());
         history.retain(|operation| scripted.contains(&operation.client().0));
-        // Each node that receives scripted requests has a local client. These are numbered after the workload's
-        // clients, in node order.
+        // Each node that receives scripted requests has its own local client. Local clients get their IDs in node
+        // order, starting after the workload's clients.
         let beside: Vec<_> = self.nodes_with_local_client().into_iter().collect();
         let sender = |operation: &Operation| {
             let place = operation.client().0.checked_sub(self.outline().world.clients.count);
@@ -324,8 +326,8 @@ impl PreparedScenario for RunnableScenario {
             .checked_properties(PropertyKind::EachStep)
             .chain(self.checked_properties(PropertyKind::History))
             .collect();
-        // Leave out the early-warning invariants. They inspect each step's input, which an exhaustive search does not
-        // provide.
+        // Leave out the early-warning invariants. They need to see the input of each step, and the exhaustive search
+        // does not provide that.
         properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
         let inapplicable = self.inapplicable();
         properties.retain(|property| !inapplicable.contains(property));
@@ -350,7 +352,7 @@ impl PreparedScenario for RunnableScenario {
     }
 }
 
-/// Records a structured trace of the run that `begin` starts.
+/// Starts a run by calling `begin`, and records a structured trace of it.
 fn record_trace(
     runs: &RunnableScenario,
     seed: u64,

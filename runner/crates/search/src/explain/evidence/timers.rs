@@ -1,5 +1,5 @@
-//! Finds timers that stopped. Retries and repairs run on timers, so a liveness violation often means that a handler or
-//! a restarted node did not set a timer again.
+//! Finds timers that stopped firing because they were never set again. Timers drive retries and repairs, so a liveness
+//! violation often means that a handler or a restarted node forgot to set a timer.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -14,20 +14,22 @@ use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, R
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;
 
-/// The state of a node's timer since it was last set.
+/// Records where a node's timer was last set, and what has happened to it since.
 struct TimerState {
     line: Option<SourceLocation>,
     /// The node's role when it set the timer.
     role: &'static str,
-    /// The event in which the timer fired, or its process crashed.
+    /// The event that ended the timer, if any. Either the timer fired, or its process crashed.
     ended: Option<EventId>,
 }
 
-/// The final state and the firing counts of a run's timers. Cancelled timers have no final state.
+/// Records how often each timer fired during a run, and its state at the end of the run. No state is kept for a timer
+/// that was cancelled.
 #[derive(Default)]
 struct TimerHistory<'a> {
     settings: BTreeMap<(Endpoint, &'a str), TimerState>,
-    /// For each timer name: how often the timer fired, and how often it was immediately set again.
+    /// Maps each timer name to two counts: how many times the timer fired, and how many of those times it was
+    /// immediately set again.
     firings: BTreeMap<&'a str, (u32, u32)>,
     /// The last role of each node.
     roles: BTreeMap<Endpoint, &'static str>,
@@ -71,8 +73,8 @@ impl<'a> TimerHistory<'a> {
         timers
     }
 
-    /// Whether a timer is usually set again when it fires. A timer with an argument belongs to a single task, so it
-    /// does not count as periodic.
+    /// Returns whether the named timer is periodic, meaning that it is usually set again when it fires. A timer whose
+    /// name includes an argument belongs to a single task, and is never considered periodic.
     fn is_periodic(&self, name: &str) -> bool {
         let (fired, again) = self.firings.get(name).copied().unwrap_or_default();
         !name.contains('(') && again > fired / 2
@@ -80,16 +82,17 @@ impl<'a> TimerHistory<'a> {
 }
 
 impl EvidenceSelector<'_> {
-    /// If the run failed to make progress, returns the timers that were never set again although their node is still up
-    /// and in the same role. Only periodic timers, and those whose name contains a value from the violation message,
-    /// are considered.
+    /// If the run failed to make progress, returns the timers that may be to blame. These are timers that were never
+    /// set again, even though their node is still up and has not changed role. A timer is only considered if it is
+    /// periodic, or if its name contains a value from the violation message.
     pub(super) fn stopped_timers(&mut self, lines: &EffectSourceLocations) -> Vec<EvidenceRow> {
         if !self.focus.lacks_progress {
             return Vec::new();
         }
         let (run, terms) = (self.run, &mut self.terms);
         let timers = TimerHistory::of(run, lines);
-        // If a timer stopped at several nodes, prefer the node that the violation names, and otherwise the latest stop.
+        // If the same timer stopped on several nodes, report only one node. Prefer the node mentioned in the violation,
+        // and otherwise the node on which the timer stopped last.
         let mut stopped: BTreeMap<&str, (f64, EvidenceRow)> = BTreeMap::new();
         for (&(node, name), setting) in &timers.settings {
             let Some(ended) = setting.ended else { continue };

@@ -51,8 +51,8 @@ pub(super) fn coverage(summary: &Summary) -> Vec<String> {
     lines
 }
 
-/// Lists the conditions that never occurred in a scenario with randomly generated faults (a swarm). Other scenarios are
-/// skipped, because they are deliberately narrow.
+/// Lists the conditions that no run exercised. This is only done for swarm scenarios, which generate their faults at
+/// random. Other scenarios deliberately test one narrow situation, so gaps are expected.
 pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
     if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
         return Vec::new();
@@ -62,7 +62,8 @@ pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
     lines
 }
 
-/// Formats non-empty lists of names under one label, starting each on a new line: `messages: Ping, Pong`.
+/// Formats several categories of names under a single label. Each category starts on a new line, as in
+/// `messages: Ping, Pong`. Empty categories are omitted.
 fn by_category(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
     let mut lines = Vec::new();
     for (sort, words) in sorts {

@@ -9,11 +9,11 @@ use sim_record::property_results::groups;
 use sim_record::summary::{FailingSeeds, Failure, FailureGroup};
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 
-/// The number of failing seeds that are listed.
+/// The maximum number of failing seeds to list.
 const SEEDS: usize = 8;
 /// The maximum number of failure groups to show per property. `summary.json` lists them all.
 const MAX_GROUPS: usize = 5;
-/// The maximum number of lines to show from a violation message. A replay shows the rest.
+/// The maximum number of lines to show from a violation message. `sim replay` prints the full message.
 const MESSAGE_LINES: usize = 12;
 
 /// Formats each violated property, with an example and the command that replays it.
@@ -41,7 +41,8 @@ pub(super) fn failures(report: &SweepReport<'_>, session: &ExecutionDetails<'_>)
     lines
 }
 
-/// Lists the failure groups, with the message from the shortest run in the largest group.
+/// Formats the list of failure groups. For the largest group, it also shows the violation message from that group's
+/// shortest run.
 fn failure_groups(by_cause: &[(String, &FailureGroup)]) -> Vec<String> {
     let mut lines = Vec::new();
     let shown_count = by_cause.len().min(MAX_GROUPS);
@@ -80,8 +81,9 @@ pub(in crate::report) fn example(failure: &Failure) -> Vec<String> {
     lines
 }
 
-/// Shortens a violation message. The offending operations may be buried in a long list, so priority goes to the
-/// operations that a later sentence mentions, and then to the sentences themselves.
+/// Shortens a violation message that has too many lines. Such a message can list many operations, of which only a few
+/// matter. We first keep the operations that the message's explanatory sentences refer to, and then the sentences
+/// themselves.
 fn abridged(message: Vec<String>) -> Vec<String> {
     if message.len() <= MESSAGE_LINES {
         return message;
@@ -111,7 +113,8 @@ fn abridged(message: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// Lists as many of the lowest failing seeds as fit: `12 seeds: 48, 213 (+10 more)`.
+/// Lists the failing seeds in ascending order, showing as many as fit in `room` columns. For example:
+/// `12 seeds: 48, 213 (+10 more)`.
 fn seeds(failures: &FailingSeeds, room: usize) -> String {
     let lowest: Vec<String> =
         failures.lowest.iter().take(SEEDS).map(|failure| failure.seed.to_string()).collect();

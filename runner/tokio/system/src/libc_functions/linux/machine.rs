@@ -1,4 +1,4 @@
-//! The processor count, `time` and `gettimeofday`.
+//! Overrides `time`, `gettimeofday`, and the functions that report the number of processors.
 
 use std::ffi::{c_int, c_long, c_void};
 
@@ -6,7 +6,8 @@ use libc::{c_ulong, pid_t, time_t, timeval};
 
 use crate::{Clock, with_system};
 
-/// Libraries size their shards and pools by this number, so it must be the same on every machine.
+/// The number of processors that simulated code sees. It must be the same on every host, because libraries use it to
+/// size their shards and pools.
 const PROCESSORS: c_long = 4;
 
 replace! {
@@ -15,9 +16,9 @@ replace! {
     }
     fn sched_getaffinity(process: pid_t, size: usize, set: *mut c_ulong) -> c_int {
         (!set.is_null() && size >= size_of::<c_ulong>()).then(|| {
-            // SAFETY: sched_getaffinity(2) requires a set of this size.
+            // SAFETY: sched_getaffinity(2) requires `set` to point to `size` writable bytes.
             unsafe { set.cast::<u8>().write_bytes(0, size) };
-            // SAFETY: a set is an array of words, and this one has at least one.
+            // SAFETY: a CPU set is an array of `c_ulong`, and we checked above that `size` covers at least one element.
             unsafe { set.write((1 << PROCESSORS) - 1) };
             0
         })
