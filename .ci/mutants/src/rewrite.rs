@@ -1,6 +1,8 @@
-//! Instruments a protocol's crate with a run-time switch for each mutation of its state machine.
+//! Rewrites a protocol's crate for mutation testing. All mutations of its state machine are compiled in, and each can
+//! be switched on at run time.
 //!
-//! The state machine consists of the handlers and every function that they may call. Calls are resolved by name only.
+//! The state machine consists of the protocol's handlers and every function that they may call. Calls are matched to
+//! functions by name alone, without type information.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -10,7 +12,7 @@ use syn::{Block, ImplItem, Item, Signature, Stmt};
 use crate::changes::MutationFinder;
 use crate::correct::{self, Constants};
 
-/// The modules that are not part of a correct node, and so are not mutated.
+/// The modules that are not mutated, because they do not implement the behaviour of a correct node.
 #[rustfmt::skip]
 const EXCLUDED: [&str; 23] = [
     // Modules that check properties.
@@ -31,13 +33,14 @@ pub struct Mutant {
     pub number: usize,
     pub file: String,
     pub line: usize,
-    /// The function name and a description of the mutation, which stay the same when other lines are edited.
+    /// The name of the mutated function and a description of the mutation. This text is not affected by edits to other
+    /// lines.
     pub change: String,
 }
 
 impl Mutant {
-    /// Returns a name that survives unrelated source edits. It is used for sampling, and in the lists of mutants that
-    /// are known to go undetected.
+    /// Returns a name for the mutant that does not change when unrelated code is edited. The name is used to sample
+    /// mutants, and to list the mutants that are known to go undetected.
     pub fn name(&self) -> String {
         format!("{}/{} {}", self.protocol, self.file, self.change)
     }
@@ -125,8 +128,8 @@ fn is_node_code(file: &str) -> bool {
         .is_some_and(|path| !path.split('/').any(|part| EXCLUDED.contains(&part)))
 }
 
-/// Collects a file's free functions and methods. Trait methods are only included if they are handlers, which excludes
-/// `Debug` and `Hash`.
+/// Collects a file's free functions and methods. A trait method is included only if it is a protocol handler, so
+/// implementations of traits such as `Debug` and `Hash` are skipped.
 fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<ParsedFunction<'a>> {
     let mut found = Vec::new();
     for item in &syntax.items {
@@ -168,7 +171,8 @@ fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<ParsedFunction<'a>
     found
 }
 
-/// Finds the functions that only test whether a flaw is enabled.
+/// Finds the functions that do nothing but test whether a flaw is enabled. In a correct node, their results are
+/// constant.
 fn constants(functions: &[ParsedFunction<'_>]) -> Constants {
     let constant = |function: &ParsedFunction<'_>| {
         let [Stmt::Expr(only, None)] = &function.body.stmts[..] else { return None };
@@ -194,8 +198,8 @@ fn reachable(functions: &[ParsedFunction<'_>], changes: &[MutationFinder<'_>]) -
     reachable
 }
 
-/// Returns the indices of the `const fn`s that contain a mutation or call such a function. They must lose their
-/// `const`, because mutations are enabled at run time.
+/// Returns the indices of the `const fn`s that contain a mutation or call a function that does. Their `const` qualifier
+/// has to be removed, because mutations are enabled at run time.
 fn no_longer_const(
     functions: &[ParsedFunction<'_>],
     changes: &[MutationFinder<'_>],

@@ -9,7 +9,7 @@ pub(crate) const TICK: Duration = Duration::from_millis(10);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct Tick;
 
-/// Converts a duration to ticks, with a minimum of one.
+/// Converts a duration to a number of ticks. The result is always at least 1.
 pub(crate) fn ticks(length: Duration) -> u64 {
     (length.as_nanos() / TICK.as_nanos()).max(1)
 }

@@ -1,4 +1,4 @@
-//! The properties of the protocol, and every name that a scenario can use.
+//! Defines the properties of the protocol, and declares the names that scenarios can use.
 
 use std::collections::BTreeSet;
 
@@ -47,8 +47,8 @@ impl Subject for PaymentsSubject {
 /// An invariant, checked after every step: the receiver never credits a payment twice.
 #[derive(Clone, Default, Hash)]
 struct NoDuplicateCredits {
-    /// Identifies the receiver's current process. After a restart, it reloads its payments from disk, so `seen` starts
-    /// over.
+    /// The receiver's restart count. `seen` is cleared when this changes, because a restarted receiver reloads its
+    /// payments from disk.
     incarnation: u32,
     seen: BTreeSet<RequestId>,
 }

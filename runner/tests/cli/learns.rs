@@ -142,7 +142,7 @@ fn an_option_that_would_have_no_effect_is_refused() {
 #[test]
 fn only_the_passes_of_the_present_solution_count() {
     let sandbox = Sandbox::new();
-    // A progress file in the format of release f659712, which has no hash of the solution.
+    // Use a progress file in the old format of release f659712, which did not store a hash of the solution.
     let mut progress = json!({
         "schema": 1, "exercise": "same-id", "program": "new", "failure": null, "hints": 0,
         "passed": { "1-no-crash": "old", "2-crash": "new" },

@@ -28,7 +28,8 @@ fn a_flaw_that_is_not_found_is_reported_and_exits_with_1() {
     assert!(hunt().assert_code(2).err.starts_with(why));
     sandbox.write("scenarios/my_ring.yaml", RING);
     let _ = hunt().assert_code(0);
-    // The bug only occurs when a node passes the token for the twentieth time, so make the run too short for that.
+    // Shorten the run so that the bug cannot be found. The bug occurs only when a node passes the token for the
+    // twentieth time.
     sandbox.write("scenarios/my_ring.yaml", &RING.replace("for: 3s", "for: 10ms"));
     let output = hunt().assert_code(1);
     let why = "keeps_a_copy was not found by my_ring in 10000 seeds starting at 0";

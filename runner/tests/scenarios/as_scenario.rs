@@ -1,4 +1,5 @@
-//! Checks that writing a run out as an explicit scenario reproduces the same run.
+//! Tests that a run can be exported as a scenario that lists its faults and settings explicitly, and that the exported
+//! scenario reproduces the run.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
@@ -18,7 +19,8 @@ fn read(path: &str, overrides: &[&str]) -> Source {
     source.unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-/// Checks that a seed and its explicit scenario give the same run, and returns that scenario.
+/// Exports the run with the given seed as an explicit scenario, and checks that this scenario produces the same run.
+/// Returns the exported scenario's text.
 #[track_caller]
 pub(super) fn check(source: &Source, seed: u64) -> String {
     let scenario = prepare(source);
@@ -31,7 +33,7 @@ pub(super) fn check(source: &Source, seed: u64) -> String {
     // Ignore the measurements, because the generated scenario has no `measure` section.
     one.readings.clear();
     assert_eq!(format!("{one:?}"), format!("{other:?}"), "seed {seed}\n{text}");
-    // Writing out the explicit scenario again does not change it.
+    // Exporting the exported scenario again must produce the same text.
     assert_eq!(same.as_scenario(&text, seed, None), text);
     text
 }

@@ -1,7 +1,9 @@
 //! Tests the repository's scenarios and their golden files.
 //!
-//! `BLESS=1 cargo test --workspace --test scenarios MODULE` regenerates a module's golden files; review the diff
-//! afterwards. The modules share one test binary, because each binary has to link the whole simulator.
+//! To regenerate a module's golden files, run `BLESS=1 cargo test --workspace --test scenarios MODULE`, and then review
+//! the diff.
+//!
+//! All modules are built into a single test binary, so that the simulator only has to be linked once.
 
 mod as_scenario;
 mod controls;

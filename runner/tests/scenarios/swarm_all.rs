@@ -20,7 +20,7 @@ fn sweep(source: &Source, seeds: u64) -> Summary {
     run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
-/// Returns the explicit scenario that each of the first `seeds` seeds generates, without running it.
+/// Returns the text of the concrete scenario that is generated for each seed in `0..seeds`. The scenarios are not run.
 fn written(source: &Source, seeds: u64) -> Vec<String> {
     let prepared = Catalogue::standard().prepare(source);
     let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
@@ -50,8 +50,8 @@ fn every_fault_model_names_what_its_protocol_has() {
         assert!(model.unanswered.iter().all(|it| facts.operations.contains(it)), "{name}");
         let is_property = |it: &&str| facts.properties.iter().any(|known| known.name == *it);
         assert!(model.unguaranteed.iter().all(|it| *it == "reply" || is_property(it)), "{name}");
-        // Run one seed, because the fault model's settings are only validated when a scenario is compiled. Skip
-        // `maelstrom`, which needs an external program.
+        // Run the scenario with one seed, because the fault model's settings are not validated until a scenario is
+        // compiled. Skip `maelstrom`, which needs an external program.
         if name != "maelstrom" {
             assert!(!sweep(&source(name, &[]), 1).has_failed(), "{name}");
         }
@@ -62,7 +62,8 @@ fn every_fault_model_names_what_its_protocol_has() {
 fn raft_passes_and_its_flaws_are_found() {
     let correct = sweep(&source("raft", &[]), 40);
     assert_eq!(correct.verdict(), SweepVerdict::Held, "{:?}", correct.failures);
-    // The second flaw needs an even number of nodes, and the third needs a setting that only the fault model varies.
+    // The second flaw shows up only with an even number of nodes. The third needs a non-default config setting, which
+    // the scenario gets only because the fault model varies that setting.
     for flaw in ["no_up_to_date_check", "half_quorum_of_even", "snapshot_without_sessions"] {
         let flawed = source("raft", &[&format!("config.flaw={flaw}")]);
         assert!(sweep(&flawed, 2_000).has_failed(), "{flaw}");

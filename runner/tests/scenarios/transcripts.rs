@@ -1,8 +1,10 @@
-//! Reads the golden files of invalid scenarios, with their expected errors and the results of the suggested fixes.
+//! Reads the golden files that test invalid scenarios. For each scenario, they record the expected errors and the
+//! result of applying each suggested fix.
 //!
-//! Each file in `bad/` covers one section of the scenario language, and begins with a base scenario. Each case lists
-//! the sections that differ from the base, or `(no SECTION)`. The errors and the sections changed by each fix follow,
-//! separated by lines of dashes. `BLESS=1` regenerates everything after a case's first line of dashes.
+//! Each file in `bad/` covers one section of the scenario language. It begins with a base scenario, followed by test
+//! cases. A case lists the sections that differ from the base scenario, and uses `(no SECTION)` to remove a section. It
+//! then lists the expected errors and the sections that each fix changes, separated by lines of dashes. `BLESS=1`
+//! regenerates everything after a case's first line of dashes.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -82,8 +84,8 @@ fn key(section: &str) -> &str {
 /// The prefix of a line that specifies overrides.
 pub(crate) const SET: &str = "# set: ";
 
-/// Applies a case's changes to the base scenario. New sections are inserted after the first one. A case that starts
-/// with `(alone)` replaces the base entirely.
+/// Applies a test case's changes to the base scenario. Sections that the base does not have are inserted after its
+/// first section. A case that starts with `(alone)` replaces the base entirely.
 fn changed(base: &str, change: &str) -> String {
     if let Some(alone) = change.strip_prefix("(alone)\n") {
         return alone.into();

@@ -52,7 +52,8 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     })
 }
 
-/// Returns a flaw's name and its row in the table. `swarm` is the enum's default, which the variant can override.
+/// Returns a flaw's name and the code for its entry in the table of flaws. `swarm` is the value of the `swarm` option
+/// on the enum, which applies unless the variant sets its own.
 fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStream)> {
     let missing = |what: &str| Error::new_spanned(&variant.ident, what);
     let mut name = snake_case(&variant.ident.to_string());

@@ -5,10 +5,11 @@ use std::panic::resume_unwind;
 /// The payload with which [`fail_node`] unwinds.
 pub(crate) struct NodeFailure(pub(crate) String);
 
-/// Ends the run with a violation of [`no_panic`](super::builtin::NO_PANIC) that has exactly this message.
+/// Ends the run with a violation of the [`no_panic`](super::builtin::NO_PANIC) property. `message` is reported
+/// verbatim.
 ///
-/// Use this in a handler that hosts other code, such as an external program. A `panic!` would attribute that code's
-/// failure to the handler and its source line.
+/// Use this when a handler runs other code, such as an external program, and that code fails. Using `panic!` instead
+/// would make the report blame the handler and point to its source line.
 ///
 /// ```
 /// use sim_core::check::fail_node;

@@ -1,8 +1,8 @@
 //! Clients, which turn tasks into requests and record the outcome of each operation.
 //!
-//! A client is a pure state machine, as a node is, and uses the same faulty network. The history
-//! records its *operations*. An operation may be one request, the same request to every node, or
-//! many requests.
+//! Like a node, a client is a pure state machine and communicates over the unreliable simulated network. The history
+//! records each client's *operations*. An operation may consist of a single request, the same request sent to every
+//! node, or a series of requests.
 
 mod settings;
 
@@ -90,16 +90,18 @@ pub trait Client<P: Protocol>: Sized + 'static {
     /// The result that the history records.
     type Told: Clone + fmt::Debug + Hash + PartialEq;
 
-    /// Whether operations are independent and may overlap. If so, an open-loop request that arrives while this client
-    /// is busy is sent by an extra client. Otherwise the request waits, and the wait counts towards its latency. This
-    /// must be `false` if a client holds something between operations, such as a lock or a transaction.
+    /// Whether a client's operations are independent of each other and may overlap.
+    ///
+    /// This matters when an open-loop workload issues a request while the client is busy. If `true`, an additional
+    /// client sends the request. If `false`, the request waits, and the waiting time counts towards its latency. This
+    /// must be `false` if the client holds something between operations, such as a lock or a transaction.
     const OVERLAPS: bool = false;
 
     /// Creates a client in its initial state.
     fn new(setup: &ClientSetup) -> Self;
 
-    /// Starts a task. Called only after the last operation was completed. Calls
-    /// [`invoke`](ClientContext::invoke) when the operation begins.
+    /// Starts a task. This is called only after the previous operation has completed. The implementation must call
+    /// [`invoke`](ClientContext::invoke) when the new operation begins.
     fn next(&mut self, cx: &mut ClientContext<P, Self>, task: Self::Task);
 
     /// Called when a node answers a request.
@@ -168,8 +170,8 @@ pub struct ClientSetup {
 pub enum Answer<R> {
     /// The node executed the request and returned this result.
     Reply(R),
-    /// A redirect: this node did not execute the request and never will. It may name the node to
-    /// ask instead.
+    /// The node has not executed the request and never will. The value, if present, is the node that the client should
+    /// try instead.
     Redirect(Option<NodeId>),
 }
 
@@ -264,7 +266,8 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
         NodeId(u32::try_from(node).expect("the result is less than a u32"))
     }
 
-    /// Records the start of an operation, which may take effect from now on.
+    /// Records the start of an operation in the history. Checkers assume that the operation can take effect at any time
+    /// after this call.
     #[track_caller]
     pub fn invoke(&mut self, id: RequestId, asked: C::Asked) {
         self.record(|| ClientAction::Invoke { id, asked });
@@ -353,10 +356,10 @@ struct PendingRequest<P: Protocol> {
     id: RequestId,
     request: P::Request,
     gives_up: Time,
-    /// The number of attempts without an answer: each may still take effect.
+    /// The number of attempts that have not been answered. Any of them may still take effect.
     unanswered: u32,
-    /// The number of redirects followed since the last backoff. It is limited because two nodes may redirect to each
-    /// other.
+    /// The number of redirects followed since the last backoff. The client limits this number, because two nodes could
+    /// otherwise redirect it back and forth forever.
     hops: u32,
     /// Whether the client is backing off before a retry, rather than waiting for an answer.
     pausing: bool,
@@ -403,7 +406,8 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for SingleReplyClient<P> {
                 cx.cancel_timer();
                 cx.complete(Outcome::Ok(reply));
             }
-            // A late redirect shows that an attempt which timed out had no effect.
+            // This redirect answers an earlier attempt that timed out. That attempt had no effect, so stop counting it
+            // as unanswered.
             Answer::Redirect(_) if from != self.target || waiting.pausing => {
                 waiting.unanswered = waiting.unanswered.saturating_sub(1);
             }
@@ -522,8 +526,8 @@ impl<P: Protocol> Client<P> for NoClient {
 pub struct ScriptedTask<T, R> {
     /// When the task is submitted.
     pub at: Time,
-    /// The node that the client is co-located with. The client reaches it directly, and other nodes over that node's
-    /// links.
+    /// The node that the client is co-located with. The client talks to this node directly, and uses this node's
+    /// network links to reach all other nodes.
     pub through: NodeId,
     /// The task that the client performs.
     pub task: T,

@@ -33,19 +33,20 @@ pub struct ProtocolMetadata {
     pub roles: &'static [&'static str],
     /// The operations that clients can request.
     pub operations: &'static [&'static str],
-    /// How many of `operations`, counted from the start, clients use when the scenario has no `mix`.
+    /// The number of operations that clients use by default. If the scenario specifies no `mix`, clients choose from
+    /// the first `usual_operations` entries of `operations`.
     pub usual_operations: usize,
     /// The protocol's coverage points.
     pub points: &'static [Point],
     /// The protocol's [`buggify`](crate::Context::buggify) sites.
     pub sites: &'static [Point],
-    /// Whether all runs of a small cluster can be searched exhaustively.
+    /// Whether the protocol supports exhaustively exploring every possible run of a small cluster.
     pub is_explorable: bool,
     /// The conditions under which the protocol keeps its guarantees.
     pub fault_model: FaultModel,
     /// The known bugs that can be switched on.
     pub flaws: &'static [Flaw],
-    /// The kinds of requests whose replies no property can check, each with the reason.
+    /// The request kinds whose replies cannot be checked by any property, each with an explanation of why not.
     pub unjudged: &'static [Point],
     /// The properties that can be checked.
     pub properties: Vec<PropertyMetadata>,
@@ -125,8 +126,8 @@ pub struct QuantityMetadata {
     pub about: &'static str,
     /// Whether the quantity is a ratio or a set of durations.
     pub unit: Unit,
-    /// Whether the quantity is really a plain number, with 1 encoded as one second or as 100%. See
-    /// [`Subject::NUMBERS`].
+    /// Whether the quantity is a plain number that is only stored as a duration or a ratio. In that case, the number 1
+    /// is stored as one second or as 100%. See [`Subject::NUMBERS`].
     pub is_number: bool,
 }
 

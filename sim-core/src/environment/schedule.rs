@@ -1,8 +1,8 @@
 //! Schedules, which override individual random decisions in a run.
 //!
 //! Each override applies to the nth occurrence of some event, such as `A -> B AppendEntries #3`. All other decisions
-//! stay random, and are unaffected (rule 6 in the crate docs). An override goes unused if its event never occurs or
-//! leaves nothing to decide, which [`Schedule::taken`] reports.
+//! stay random, and are unaffected (rule 6 in the crate docs). An override is not applied if its event never occurs, or
+//! if the event turns out not to involve a decision. [`Schedule::taken`] reports which overrides were applied.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -88,8 +88,8 @@ pub enum ScheduledDecision {
     Left {
         /// The machine that the disk belongs to.
         seat: MachineId,
-        /// Which possible loss of data to override. Each part of a file that can be lost independently counts
-        /// separately.
+        /// The override applies the nth time that the disk could lose unsynced writes. Each part of a file that can be
+        /// lost independently counts as a separate occurrence.
         nth: u64,
         /// The writes that survive.
         is: SurvivingWrites,
@@ -111,12 +111,14 @@ pub enum ScheduledDecision {
         client: ClientId,
         /// Which of the client's tasks to override.
         nth: u64,
-        /// The time since the previous task arrived or, in a closed loop, was completed.
+        /// The delay before the task arrives. It is measured from the previous task's arrival in an open-loop workload,
+        /// and from the previous task's completion in a closed-loop workload.
         is: Duration,
     },
 }
 
-/// What a schedule does with a message, request or reply. It cannot deliver anything over a cut link.
+/// The delivery outcome that a schedule specifies for a message, request or reply. A schedule cannot force delivery
+/// over a link that a fault has cut.
 ///
 /// ```
 /// use sim_core::decide::{TrafficKind, TrafficHeader};
@@ -143,10 +145,10 @@ pub enum ScheduledDelivery {
     Lost,
     /// The message is delivered.
     Arrives {
-        /// The latency, or `None` to keep the random one.
+        /// The message's latency, or `None` to keep the randomly chosen latency.
         after: Option<Duration>,
-        /// The latency of a duplicate, or `None` to leave duplication to chance. If the original happens to be lost,
-        /// only the duplicate arrives.
+        /// If set, a duplicate of the message arrives with this latency. If `None`, the network decides at random
+        /// whether to duplicate the message. If the original happens to be lost, only the duplicate arrives.
         copy: Option<Duration>,
     },
 }
@@ -214,7 +216,7 @@ pub struct Schedule {
     taken: Vec<bool>,
     /// Buffer for printing the names of timers.
     name: String,
-    /// Whether tasks are only delayed where the schedule says so.
+    /// Whether random delays of async tasks are disabled, so that only the delays listed in the schedule occur.
     fixes_task_delays: bool,
 }
 
@@ -222,7 +224,7 @@ pub struct Schedule {
 #[derive(Clone, Debug)]
 struct Overrides<T> {
     seen: u64,
-    /// Maps an occurrence to the index and value of its override.
+    /// The overrides, keyed by occurrence number. Each holds its index in the schedule and the value to use.
     chosen: SmallMap<u64, (usize, T)>,
 }
 
@@ -240,7 +242,8 @@ impl<T: Copy> Overrides<T> {
     }
 }
 
-/// Registers an override, given as (index, value), for the nth occurrence of an event.
+/// Registers an override for the nth occurrence of an event. `chosen` holds the override's index in the schedule and
+/// the value to use.
 fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Overrides<T>>, lane: K, nth: u64, chosen: (usize, T)) {
     lanes.get_or_default(lane).chosen.insert(nth, chosen);
 }
@@ -287,8 +290,8 @@ impl Schedule {
         self.fixes_task_delays = true;
     }
 
-    /// Returns whether each decision was applied, in the order given to [`new`](Self::new). A decision goes unused if
-    /// its event never occurs or leaves nothing to decide.
+    /// Returns whether each decision was applied, in the order given to [`new`](Self::new). A decision is not applied
+    /// if its event never occurs, or if the event turns out not to involve a choice.
     #[must_use]
     pub fn taken(&self) -> &[bool] {
         &self.taken

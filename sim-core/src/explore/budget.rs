@@ -1,7 +1,7 @@
 //! Bounds that keep the number of states finite.
 
-/// Bounds that keep the state space finite. Message loss and delay need no bound, because such messages simply stay in
-/// flight.
+/// Limits that keep the explored state space finite. Message loss and delay need no limit, because a lost or delayed
+/// message is modelled as a message that is still in flight.
 ///
 /// ```
 /// use sim_core::explore::Budget;
@@ -22,7 +22,8 @@ pub struct Budget {
     pub timers: Vec<(String, u8)>,
 }
 
-/// The remaining budget is packed into a `u64` with one byte per counter. The top bit of each byte detects underflow.
+/// A mask of the top bit of each byte. The remaining budget is packed into a `u64` with one byte per counter, and these
+/// bits are used to detect when a counter underflows.
 const GUARDS: u64 = 0x8080_8080_8080_8080;
 
 const fn one(thing: usize) -> u64 {
@@ -49,15 +50,16 @@ impl Budget {
         parts.sum()
     }
 
-    /// The cost of a crash, if crashes are allowed.
+    /// Returns the amount that a crash subtracts from the packed budget, or `None` if crashes are not allowed.
     pub(super) fn crash(&self) -> Option<u64> {
         (self.crashes > 0).then_some(one(0))
     }
 
-    /// The cost of a duplicated message.
+    /// The amount that duplicating a message subtracts from the packed budget.
     pub(super) const COPY: u64 = one(1);
 
-    /// Returns the cost of firing the timer with this `Debug` output, or `None` if it may not fire.
+    /// Returns the amount that firing a timer subtracts from the packed budget, or `None` if the timer is not allowed
+    /// to fire. `printed` is the timer's `Debug` output.
     pub(super) fn timer(&self, printed: &str) -> Option<u64> {
         let is_it = |name: &str| {
             let rest = printed.strip_prefix(name);

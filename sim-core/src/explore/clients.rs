@@ -1,7 +1,8 @@
-//! Checks what the clients observe on each path: properties of the history, and the expected results of the script.
+//! Checks the results that clients receive on each explored execution path. The results must satisfy the history
+//! properties and match the expectations in the script.
 //!
-//! The history so far is part of the global state, just like an invariant's state. It is checked whenever an operation
-//! completes, because a run can end at any moment.
+//! The history recorded so far is part of the explored global state, just as the state of each invariant is. The
+//! history is checked whenever an operation completes, because a run could end at any point.
 
 use std::fmt::Debug;
 
@@ -34,14 +35,15 @@ pub(super) struct ScriptLine<R> {
     pub(super) expect: Option<ExpectedOutcome<R>>,
 }
 
-/// What the clients have observed on a path.
+/// What the clients have observed so far on one execution path.
 #[derive(Clone, Hash)]
 pub(super) struct ClientObservations<O, R> {
     /// The invocations and completions, if a checker needs them.
     history: Vec<ClientEvent<O, R>>,
     /// The progress of each line of the script, if its expectations are checked.
     lines: Vec<LineStatus>,
-    /// Whether a line started before another line that has an earlier time in the script.
+    /// Whether the script ran out of order on this path, meaning that some line started before a line that is scheduled
+    /// earlier.
     is_reordered: bool,
 }
 
@@ -52,12 +54,12 @@ enum LineStatus {
     Done,
 }
 
-/// The checks on client results, and a record of what they have covered so far.
+/// Checks the results that clients receive, and tracks which of those checks the search has actually exercised.
 pub(super) struct ClientChecks<O, R> {
     script: Vec<ScriptLine<R>>,
     checkers: HistoryCheckers<O, R>,
     checks_script: bool,
-    /// For each checker, the reason why it could not decide a history.
+    /// For each checker, the reason why it could not reach a verdict on some history, or `None` if it always could.
     undecided: Vec<Option<String>>,
     /// Whether a request was answered on any path.
     has_reply: bool,
@@ -111,9 +113,11 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         Ok(())
     }
 
-    /// Compares a result with the script's expectation. The search starts requests in any order, but an expectation may
-    /// rely on the script's order. It is therefore only checked on paths that a simulation could also take, where a
-    /// line overtakes an earlier line only if that line's client is still busy.
+    /// Compares a result with the result that the script expects.
+    ///
+    /// The search starts requests in every possible order, but an expectation may depend on the order in the script.
+    /// Expectations are therefore checked only on paths that an ordinary simulation could also take. On those paths, a
+    /// line can start before an earlier line only if the earlier line's client is still busy.
     fn follow_script(
         &mut self,
         observed: &mut ClientObservations<O, R>,
@@ -197,8 +201,9 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
 }
 
 impl<O: Clone, R: Clone> ClientObservations<O, R> {
-    /// Adds an event to the history. Neighbouring invocations are sorted by client, and so are neighbouring completions:
-    /// their order does not change which operations overlap, and it would multiply the number of states.
+    /// Adds an event to the history. Consecutive invocations are kept sorted by client, as are consecutive completions.
+    /// Their order does not affect which operations overlap, and treating each order as distinct would multiply the
+    /// number of states.
     fn record(&mut self, event: &ClientEvent<O, R>) {
         let Some((is_invocation, client)) = event.sort_key() else { return };
         let comes_later = |other: &&ClientEvent<O, R>| {
@@ -210,7 +215,8 @@ impl<O: Clone, R: Clone> ClientObservations<O, R> {
 }
 
 impl<O, R> ClientEvent<O, R> {
-    /// Returns (is an invocation, client), or `None` if the event is not part of the history.
+    /// Returns whether the event is an invocation, together with the client that it belongs to. Returns `None` if the
+    /// event is not part of the history.
     const fn sort_key(&self) -> Option<(bool, ClientId)> {
         match self {
             Self::Begin(_) => None,

@@ -31,19 +31,19 @@ pub(super) trait DynStepper {
     /// Returns the properties that the search has not been able to check, each with the reason.
     fn unchecked(&self) -> Vec<(&'static str, String)>;
 
-    /// Returns the IDs of the initial states of the invariants and of the nodes.
+    /// Creates the initial states. Returns two lists of state IDs: one for the invariants and one for the nodes.
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
 
-    /// Computes a missing entry and adds it to the cache.
+    /// Handles a cache miss by computing the missing result and storing it in `memo`.
     fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), ExplorationError>;
 
-    /// The coverage points that a handler reached.
+    /// Returns the coverage points that were reached during the given handler call.
     fn points(&self, call: u32) -> Vec<&'static str>;
 
     /// Re-executes a path, passing each step to `builder`.
     fn replay(&self, route: &[Transition], builder: &mut CounterexampleBuilder);
 
-    /// The violated property, and the explanation.
+    /// Looks up a violation by ID, and returns the name of the violated property and an explanation.
     fn violation(&self, violation: u32) -> (&'static str, String);
 }
 
@@ -73,14 +73,14 @@ impl<T> Interner<T> {
     }
 }
 
-/// The inputs that produced an outcome, kept so that the step can be replayed.
+/// The inputs that led to one particular outcome of a step. They are kept so that the step can be replayed.
 struct StepInputs<P: Protocol, C: Client<P>> {
     local: u32,
     input: Input<P, C>,
     environment: StepDecisions,
 }
 
-/// The state of a checker on one path.
+/// The state of a checker on one explored execution path.
 enum CheckerState<P: Protocol, C: Client<P>> {
     Invariant(&'static str, Box<dyn ExplorableInvariant<P>>),
     Clients(ClientObservations<C::Asked, C::Told>),
@@ -109,7 +109,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     client_checks: ClientChecks<C::Asked, C::Told>,
     sources: Vec<StepInputs<P, C>>,
     violations: Vec<(&'static str, String)>,
-    /// The invariants before the first step.
+    /// The invariant checkers in their initial state, before they have observed any step.
     fresh: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
 }
 
@@ -177,7 +177,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         self.envelopes.number(hash, || envelope)
     }
 
-    /// Returns the node's possible inputs other than messages, with their costs.
+    /// Returns the inputs other than messages that the node could handle next. Each is paired with the amount that it
+    /// uses of the search budget.
     fn inputs(&self, local: &NodeState<P, C>) -> Vec<(Input<P, C>, u64)> {
         if local.process.is_none() {
             return if local.starts() { vec![(Input::Start, 0)] } else { Vec::new() };
@@ -202,8 +203,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         inputs
     }
 
-    /// Finds all outcomes of an input: every combination of choices, and every mid-step crash that
-    /// makes a difference.
+    /// Finds every possible outcome of handling an input. This covers every combination of the handler's random
+    /// choices, and every mid-step crash that leads to a different result.
     fn explore(
         &mut self,
         local: u32,
@@ -229,7 +230,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
     }
 
-    /// Adds one outcome for each state in which the step, if it crashes, could leave the disk.
+    /// Records the outcomes of a step. If the node crashes during the step, there is a separate outcome for each state
+    /// that its disk could be left in.
     fn add_all(
         &mut self,
         local: u32,
@@ -272,7 +274,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         if let Some(choice) = result.choices.iter().find(|choice| choice.of > MAX_CHOICES) {
             return Err(ExplorationError::Chooses { node: local.me, of: choice.of });
         }
-        // The search does not model time. Detect a dependency on the clock by repeating the step at a later time.
+        // The search does not model time, so a step must not depend on the clock. Check this by repeating the step at a
+        // later time and comparing the results.
         let later = Time::ZERO + Duration::from_secs(1_000_000);
         let again = execute(&StepDecisions { clock: later, ..environment.clone() });
         let is_same = again.is_ok_and(|again| {
@@ -445,7 +448,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
     }
 }
 
-/// Runs a checker, and turns its panic into a violation.
+/// Runs a checker. If the checker panics, the panic is reported as a violation.
 fn without_panic(
     checker: &str,
     check: &mut dyn FnMut() -> Result<(), Violation>,
@@ -455,7 +458,8 @@ fn without_panic(
     })
 }
 
-/// Returns a value's contribution to a state's hash under each renaming. Empty if there is no symmetry.
+/// For each permutation of the node IDs, returns what a value contributes to the hash of the global state. Returns an
+/// empty slice if no nodes are interchangeable.
 fn terms(names: &[NodePermutation], hash: &dyn Fn(&NodePermutation) -> u64) -> Box<[u64]> {
     let names = if names.len() > 1 { names } else { &[] };
     names.iter().map(|names| mix(hash(names))).collect()
@@ -469,9 +473,9 @@ fn next(choices: &[Choice]) -> Option<Vec<u64>> {
     Some(picks)
 }
 
-/// Returns the positions at which a mid-step crash is worth exploring: after any non-final effect that sends something
-/// or makes data durable. With files, this also includes the position just before a flush, where the most unsynced
-/// writes are at risk.
+/// Returns the positions in `effects` at which a mid-step crash is worth exploring. There is one after each effect that
+/// sends something or makes data durable, except for the last effect. If the protocol uses files, there is also one
+/// just before each flush, when the most unsynced writes could be lost.
 fn cuts<P: Protocol>(effects: &[Effect<P>]) -> Vec<usize> {
     let matters = |effect: &Effect<P>| {
         matches!(

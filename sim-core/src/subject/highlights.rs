@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use crate::observe::events::Payload;
 
-/// Receives the parts of a state that the HTML view shows for all nodes side by side. See
+/// Collects the parts of a node's state to display in the HTML view, which shows all nodes side by side. See
 /// [`Subject::highlight`](super::Subject::highlight).
 ///
 /// ```
@@ -27,16 +27,18 @@ use crate::observe::events::Payload;
 /// }
 /// ```
 pub trait Highlights {
-    /// Shows a value under this name. Fields appear in the order of the calls.
+    /// Displays `value` with the label `name`. Fields are displayed in the order in which they are added.
     fn field(&mut self, name: &str, value: &dyn Debug);
 
-    /// Shows a replicated log, aligned by index with those of the other nodes. A process has at
-    /// most one.
+    /// Displays the node's replicated log. The logs of all nodes are aligned by index. Each process can display at most
+    /// one log.
     ///
-    /// `indexes` is the part of the log that the process still holds, and `committed` is the last
-    /// index that it knows to be final, if the protocol has such an index. `entry` returns the
-    /// term, view or ballot of an entry and its content, or `None` for a gap. Zero stands for no
-    /// term. Two entries agree if their contents print the same.
+    /// `indexes` is the range of entries that the process still holds. `committed` is the last index that the process
+    /// knows to be final, if the protocol tracks that.
+    ///
+    /// `entry` takes an index and returns that entry's term (or view or ballot) and its content, or `None` if the log
+    /// has a gap there. A term of zero means that the entry has no term. Two entries are considered equal if their
+    /// contents have the same `Debug` output.
     fn log<'a>(
         &mut self,
         indexes: RangeInclusive<u64>,

@@ -19,7 +19,8 @@ fn with_clock(drift_ppm: i32, offset_nanos: i64) -> World {
     world
 }
 
-/// The times at which the timer fired, each with the readings of `now` and `wall`, in microseconds.
+/// Runs the simulation and returns a tuple for each time that the node read its clocks: the true simulated time, the
+/// value of `now` and the value of `wall`. All three are in microseconds.
 fn readings(world: &World) -> Vec<(u64, u64, u64)> {
     let (run, log) = simulate(test_setup(1, world, records_clocks));
     let times = std::iter::once(0).chain(log.when_nanos("s0 timer 1"));
@@ -40,7 +41,8 @@ fn a_clock_without_error_shows_the_time() {
 #[test]
 fn timers_fire_early_on_a_fast_clock_and_late_on_a_slow_one() {
     let fast = readings(&with_clock(100_000, 0));
-    // The clock shows 100 ms after 90.909 ms. Each timer is rounded up to a whole nanosecond.
+    // The clock runs 10% fast, so it shows 100 ms after 90.909 ms of simulated time. Each timer's duration is rounded
+    // up to a whole nanosecond.
     assert_eq!(fast[1], (90_909, 100_000, 100_000));
     assert_eq!((fast[10].0, fast.len()), (909_090, 12));
     let slow = readings(&with_clock(-100_000, 0));
@@ -143,7 +145,8 @@ fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
         "{drawn:?}"
     );
     let ahead = drawn.iter().filter(|(skew, _)| *skew > 0).count();
-    // Half of the 50 clocks should be ahead, with σ = 3.5. Allow 4σ.
+    // About half of the 50 clocks should be ahead, with a standard deviation of 3.5. Allow four standard deviations
+    // either way.
     assert!((11..=39).contains(&ahead), "{ahead} of 50 are ahead");
     assert_eq!(drawn, errors(1));
     assert_ne!(drawn, errors(2));

@@ -1,7 +1,7 @@
 //! Tests of the engine with small protocols. They share one executable, so that the generic engine is compiled once for
 //! each protocol.
 
-// Tells Clippy that the helper functions are test code too, in which `unwrap` is allowed.
+// This attribute tells Clippy that the helper functions are test code too, so that they may use `unwrap`.
 #![cfg(test)]
 
 mod byzantine;

@@ -197,9 +197,10 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     );
 }
 
-/// Records the decisions that it sees, and replaces some by constants: a crash comes after all
-/// effects of its step, keeps one unsynced write and tears the next; an fsync takes 7 ms; a client
-/// waits 40 ms.
+/// A decider that records every decision that it is asked about, and overrides some of them with fixed values:
+/// - A crash happens after all the effects of its step. One unsynced write survives, and the next is torn.
+/// - An fsync takes 7 ms.
+/// - A client waits 40 ms between tasks.
 #[derive(Default)]
 struct FixedDecider {
     seen: Vec<String>,

@@ -19,8 +19,8 @@ impl<M: Model> Clone for OperationInterval<'_, M> {
 
 pub(crate) type StateByKey<M> = BTreeMap<<M as Model>::Key, <M as Model>::State>;
 
-/// The definition of linearizability: whether all completed operations, plus any subset of the pending ones, can be
-/// ordered consistently with the model and with real time.
+/// Checks linearizability directly from its definition. Returns whether all completed operations, together with some
+/// subset of the pending operations, can be put in an order that is consistent with both the model and real time.
 pub(crate) fn orderable<M: Model>(
     rest: &mut Vec<OperationInterval<'_, M>>,
     states: &StateByKey<M>,
@@ -64,8 +64,9 @@ pub(crate) fn linearizable<M: Model>(history: &History<M::Operation, M::Result>)
     orderable(&mut items, &BTreeMap::new())
 }
 
-/// Whether the operations at the indexes in `window` cannot be linearized, even with all others relaxed as described
-/// for `Counterexample::window`.
+/// Returns whether the operations at the indexes in `window` are enough to prove a violation. That is the case if they
+/// cannot be linearized even when the constraints on all other operations are relaxed, as described for
+/// `Counterexample::window`.
 pub(crate) fn contradictory<M: Model>(
     history: &History<M::Operation, M::Result>,
     key: &M::Key,

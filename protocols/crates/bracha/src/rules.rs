@@ -16,8 +16,9 @@ impl Bracha {
         from == id.origin || self.flaw == Some(Flaw::SenderNotChecked)
     }
 
-    /// Returns the echo quorum, which is more than (n + f) / 2. Only one value can reach it, because any two quorums
-    /// share more than f nodes, including an honest node that echoes only once.
+    /// Returns how many echoes form a quorum: more than (n + f) / 2, for n nodes of which up to f are Byzantine. Any
+    /// two quorums share more than f nodes, so they share an honest node. An honest node echoes only once, so at most
+    /// one value can reach a quorum.
     pub(super) fn echo_quorum(&self) -> usize {
         let byzantine = tolerated(self.nodes);
         let quorum = (self.nodes + byzantine) / 2 + 1;
@@ -29,15 +30,17 @@ impl Bracha {
         }
     }
 
-    /// Returns f + 1, the number of `Ready` messages after which a node sends its own even without an echo quorum. At
-    /// least one of them is from an honest node.
+    /// Returns how many `Ready` messages a node must receive before it sends its own `Ready` without having seen an
+    /// echo quorum. With up to f Byzantine nodes, the threshold is f + 1, so at least one of the messages comes from an
+    /// honest node.
     pub(super) fn amplification_threshold(&self) -> usize {
         let one_honest = tolerated(self.nodes) + 1;
         if self.flaw == Some(Flaw::NoAmplification) { usize::MAX } else { one_honest }
     }
 }
 
-/// Counts each node once, even if its echo is duplicated. Returns whether the echo is new.
+/// Records an echo from node `from`, and returns whether the echo is new. Each node must be counted only once, even if
+/// its message is duplicated.
 pub(super) fn count(echoes: &mut NodeSet, from: NodeId, nodes: usize, flaw: Option<Flaw>) -> bool {
     let is_new = echoes.insert(from);
     if !is_new && flaw == Some(Flaw::DuplicateEchoesCounted) {

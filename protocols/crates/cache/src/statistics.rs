@@ -1,4 +1,4 @@
-//! Cache statistics, which each node collects from the time it last started.
+//! Per-node cache statistics. They are reset when the node restarts.
 
 use sim_protocol_parts::prelude::*;
 
@@ -11,9 +11,9 @@ pub(super) struct CacheStatistics {
     pub(super) reads: u64,
     /// The number of reads served without querying the database.
     pub(super) hits: u64,
-    /// The number of entries filled.
+    /// The number of cache entries that have been filled with a row from the database.
     pub(super) filled: u64,
-    /// The number of filled entries evicted because the cache was full.
+    /// The number of cached rows that were evicted because the cache was full.
     pub(super) evicted: u64,
 }
 
@@ -82,12 +82,13 @@ fn nodes(run: &RunOf<DistributedCache>) -> impl Iterator<Item = &CacheNode> {
     })
 }
 
-/// Returns the number of filled entries on `node`.
+/// Returns the number of cache entries on `node` that currently hold a row.
 fn copies(node: &CacheNode) -> u64 {
     node.entries.values().filter(|entry| entry.row.is_some()).count() as u64
 }
 
-/// Sums a numerator and a denominator over all cache nodes.
+/// Computes a cluster-wide ratio. `share` returns one node's numerator and denominator, and each of them is summed over
+/// all cache nodes.
 fn sum(run: &RunOf<DistributedCache>, share: impl Fn(&CacheNode) -> (u64, u64)) -> (u64, u64) {
     nodes(run).map(share).fold((0, 0), |sum, share| (sum.0 + share.0, sum.1 + share.1))
 }

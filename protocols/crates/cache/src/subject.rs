@@ -13,7 +13,7 @@ use super::{
     NoInvalidatedReads, NoUncommittedReads,
 };
 
-/// Registers the distributed cache with the simulator, as `protocol: cache`.
+/// Makes the distributed cache available to scenarios as `protocol: cache`.
 #[derive(Clone, Copy, Debug)]
 pub struct DistributedCache;
 

@@ -1,7 +1,8 @@
 //! Checks the history for causal consistency and the four session guarantees, using [`sim_core::check::consistency`].
 //!
-//! That checker supports only registers, so a read that returns siblings is treated as a read of the newest one. This
-//! is sound because every write has a later timestamp than its dependencies.
+//! That checker supports only single-valued registers. A read that returns several concurrent values is therefore
+//! treated as if it had returned only the newest value. This is sound because every write has a later timestamp than
+//! its dependencies.
 
 use sim_core::check::consistency::{
     Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict,
@@ -40,7 +41,7 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
                 Outcome::Unknown => (CommitStatus::Unknown, None),
             };
             let access = command.key().map(|key| match command.is_read() {
-                // Give every write a unique value, including deletions.
+                // Use the operation's index as the written value, so that every write and deletion has a unique value.
                 false => Access::Write { object: key.0, value: index },
                 true => {
                     let newest = result.and_then(|result| result.newest);
@@ -153,7 +154,8 @@ mod tests {
         (invariant_result, checker_for(ConsistencyModel::Causal).judge(&history))
     }
 
-    /// Counts the runs in which a violation is found by the invariant, by the history checker, and by both.
+    /// Returns three counts: the runs in which the invariant finds a violation, the runs in which the history checker
+    /// does, and the runs in which both do.
     fn found(runs: u64, flaw: Option<Flaw>) -> [usize; 3] {
         let runs: Vec<_> = (0..runs).map(|seed| check_run(seed, flaw)).collect();
         let found = runs.iter().map(|(invariant_result, history)| {
@@ -168,7 +170,8 @@ mod tests {
         assert_eq!(found(200, None), [0; 3]);
         let [_, noticed, both] = found(200, Some(Flaw::ShowsAtOnce));
         assert!(noticed > 5 && both == noticed, "{noticed} runs, {both} of them found");
-        // Clients never observe this flaw, because a client that has read a write waits for that write's dependencies.
+        // Only the invariant detects this flaw. It never shows up in the history, because a client that has seen a
+        // write waits for that write's dependencies.
         let [found_by_invariant, noticed, _] = found(200, Some(Flaw::OrdersEachNode));
         assert!(found_by_invariant > 5 && noticed == 0, "{found_by_invariant}, {noticed}");
         // The invariant misses this flaw, because it trusts the dependencies that a write declares.

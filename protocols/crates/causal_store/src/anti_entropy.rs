@@ -116,7 +116,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::kv::Command;
 
-    /// Runs an exchange from the first node to completion, and returns the names of the messages sent.
+    /// Runs a complete anti-entropy exchange, initiated by the first node. Returns the names of the messages that were
+    /// sent.
     fn compare(nodes: &mut [Node; 2]) -> Vec<&'static str> {
         let mut effects = Vec::new();
         let (mut from, mut to) = (0, 1);
@@ -153,7 +154,7 @@ mod tests {
         assert_eq!(nodes[0].copies(), nodes[1].copies());
         assert_eq!(format!("{:?}", nodes[0].copies()), "{x: 1 (1/n0), 2 (1/n1)}");
         assert_eq!(compare(&mut nodes), ["Hashes"]);
-        // The nodes agree on two hundred keys. Then three writes each reach only one node.
+        // Give both nodes the same two hundred keys. Then make three writes, each of which reaches only one node.
         let keys: BTreeMap<Key, Siblings> =
             (1..200).map(|key| (Key(key), nodes[0].copy_of(Key(0)))).collect();
         for node in &mut nodes {
@@ -168,8 +169,8 @@ mod tests {
         compare(&mut nodes);
         assert_eq!(nodes[0].copies(), nodes[1].copies());
         let after = nodes.each_ref().map(|node| node.metrics.sent());
-        // Four entries are sent: the three new ones, and one stale entry from the node that first reached that key's
-        // leaf.
+        // Four entries are sent. Three are the new writes. The fourth is an outdated entry, which is sent because the
+        // node that holds it reaches that key's leaf in the Merkle tree first.
         assert_eq!(after.iter().sum::<u64>() - before.iter().sum::<u64>(), 4);
     }
 

@@ -25,8 +25,8 @@ impl CausalStore {
         is_duplicate && self.flaw != Some(Flaw::WritesAgain)
     }
 
-    /// Returns the writes that a new write replaces: those that its client had seen. All others are concurrent, and
-    /// remain as siblings.
+    /// Returns the set of earlier writes that a new write supersedes, which are the writes that its client had seen.
+    /// Any other write is concurrent with the new write, so its value is kept as a sibling.
     pub(super) fn replaced(&self, local: &Siblings, seen: &VersionVector) -> VersionVector {
         if self.flaw != Some(Flaw::OverwritesUnseen) { seen.clone() } else { local.seen.clone() }
     }
@@ -53,7 +53,8 @@ impl CausalStore {
         }
     }
 
-    /// Updates the Merkle tree after a client's write. Anti-entropy finds only the differences that are in the tree.
+    /// Updates the Merkle tree after a client's write. Anti-entropy compares only the trees, so it would not notice a
+    /// write that is missing from the tree.
     pub(super) fn update_tree_after_write(&mut self, key: Key) {
         if self.flaw != Some(Flaw::TreeNotFed) {
             self.update_tree(key);
@@ -66,7 +67,8 @@ impl CausalStore {
         if self.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
     }
 
-    /// Merges two replicas of a key, keeping the values that neither side knows to be overwritten.
+    /// Merges the local copy of a key with a peer's copy. A value is kept unless either copy shows that it has been
+    /// overwritten.
     #[track_caller]
     pub(super) fn merge(
         &self,

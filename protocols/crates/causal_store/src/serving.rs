@@ -26,7 +26,8 @@ impl CausalStore {
         }
     }
 
-    /// Replies with the key's siblings as soon as this node has every write that the client has seen.
+    /// Replies with all concurrent values (siblings) of the key. The reply is delayed until this node has every write
+    /// that the client has already seen.
     fn read(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, seen: &VersionVector) {
         let local = self.copy_of(key);
         if !local.seen.covers(seen) {
@@ -39,7 +40,7 @@ impl CausalStore {
         cx.broadcast(self.root());
     }
 
-    /// Replies to the waiting reads for which this node has now caught up.
+    /// Answers each delayed read if this node has now received all the writes that the read's client had seen.
     pub(super) fn reply_to_waiting_reads(&mut self, cx: &mut Context<Self>) {
         let copies = &self.copies;
         self.waiting.retain(|&id, (key, seen)| {

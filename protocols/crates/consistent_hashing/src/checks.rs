@@ -7,7 +7,8 @@ use super::ring::{HashRing, SharedServerName};
 use super::wire::{Record, Reply, Request};
 use super::{KEEPER, RingManager};
 
-/// Returns the hash ring after `step`, if the step ran on the node that stores it and the ring differs from `last`.
+/// Returns the hash ring as it is after `step`, if it differs from `last`. Returns `None` if the ring is unchanged, or
+/// if the step did not run on the node that stores the ring.
 fn changed(step: &Step<'_, RingManager>, last: Option<&Rc<HashRing>>) -> Option<Rc<HashRing>> {
     let ring = &step.state.filter(|_| step.node == KEEPER)?.ring;
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
@@ -100,12 +101,13 @@ impl Invariant<RingManager> for AtMostOnceChanges {
 
 /// `changes_are_kept`: an acknowledged change survives a restart of the node that stores the ring.
 ///
-/// A change that the crash interrupted may be lost.
+/// A change may be lost if the node crashed while executing it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MembershipDurability {
     ring: Option<Rc<HashRing>>,
     incarnation: u32,
-    /// The number of steps interrupted by a crash since `ring` was observed. Each may have added or removed one server.
+    /// The number of steps that were interrupted by a crash since `ring` was last updated. Each of these steps may have
+    /// added or removed one server.
     in_doubt: usize,
 }
 

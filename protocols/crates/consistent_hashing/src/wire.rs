@@ -22,7 +22,7 @@ pub enum Request {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
-    /// The change succeeded, and altered the replicas of this many sample keys.
+    /// The server was added or removed. The value is the number of sample keys whose replicas changed as a result.
     #[debug("affects {_0} keys")]
     Affects(usize),
     /// The server is already on the ring.

@@ -24,7 +24,7 @@ pub(super) fn typed(data_type: DataType) -> Node {
     Node::new(0, 3, Config { data_type: Some(data_type), ..Config::default() })
 }
 
-/// Three replicas, and an invariant that checks each of their steps.
+/// A test cluster of three replicas. The invariant `I` is checked after each step that a replica takes.
 pub(super) struct TestCluster<I> {
     replicas: Vec<Replica>,
     incarnations: [u32; 3],

@@ -1,5 +1,6 @@
 //! Handles client operations, which a replica executes immediately and without coordination. Each update produces a
-//! delta that is joined into the replica's state (the *delta-mutators* of Almeida et al. 2018).
+//! small piece of state, called a delta, which is merged into the replica's state. Almeida et al. (2018) call such
+//! updates *delta-mutators*.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
@@ -58,7 +59,7 @@ impl Replica {
         self.metrics.updated(cx.now());
     }
 
-    /// Returns the minimal delta that expresses an update.
+    /// Returns the smallest delta that applies `command` when it is merged into a replica's state.
     fn delta(&self, cx: &mut Context<Self>, dot: Dot, command: Command) -> CrdtState {
         let mut delta = CrdtState { known: DotSet::from_iter([dot]), ..CrdtState::default() };
         match command {
@@ -83,7 +84,8 @@ impl Replica {
                     delta.set = OrSet::of(element, dot);
                 }
             }
-            // A removal lists the additions that it has seen, so concurrent additions survive.
+            // Remove only the additions of this element that the replica has already seen, so that concurrent additions
+            // survive.
             Command::Remove(element) => delta.known.extend(self.state.set.additions(element)),
             Command::Write(value) => {
                 let stamp = self.state.register.next_stamp(dot.by, cx.wall(), self.config.flaw);

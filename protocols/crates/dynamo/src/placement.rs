@@ -1,4 +1,4 @@
-//! Determines each key's replicas, and how many of them a request needs.
+//! Determines which nodes replicate each key, and how many of those nodes must respond to a request.
 
 use sim_core::rng;
 use sim_protocol_parts::prelude::*;
@@ -9,8 +9,8 @@ use super::{Config, ConsistencyLevel, Flaw, Membership, rules};
 
 /// The mapping from keys to replicas for one version (epoch) of the ring.
 ///
-/// The mapping is derived from the membership, so every node would compute the same one. To save time, ring
-/// announcements carry it, and nodes with the same configuration share it.
+/// The mapping is derived from the membership, so every node would compute the same result. To avoid repeating that
+/// work, the message that announces a new ring includes the mapping, and nodes with the same configuration reuse it.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[debug("{membership:?}")]
 pub struct ReplicaPlacement {
@@ -20,7 +20,8 @@ pub struct ReplicaPlacement {
     /// For each ring in `rings`, the precomputed replicas of every position.
     preferences: Vec<PreferenceLists>,
     replicas: usize,
-    /// For each node that gains key ranges in the current change, the old replica set of each range.
+    /// For each node that takes on new key ranges in the current membership change, the sets of nodes that previously
+    /// replicated those ranges.
     gains: BTreeMap<NodeId, BTreeSet<NodeSet>>,
     sloppy: bool,
     digest: u64,
@@ -29,8 +30,9 @@ pub struct ReplicaPlacement {
 
 /// Returns the ring position of a virtual node.
 ///
-/// The hash is mixed again because it is not uniform enough on its own: with 150 virtual nodes each, the largest of ten
-/// nodes would own 11.8 % of the ring instead of 11.3 %.
+/// The hash goes through an extra mixing step, because it is not uniform enough on its own. Without that step, in a
+/// cluster of ten nodes with 150 virtual nodes each, the most loaded node would own 11.8 % of the ring instead of 11.3
+/// %.
 pub(super) fn position_of(salt: u64, node: NodeId, number: u32) -> u64 {
     rng::Key::new(place(&(salt, node.0, number))).draw().word()
 }
@@ -67,8 +69,8 @@ impl ReplicaPlacement {
     fn find_gains(&self) -> BTreeMap<NodeId, BTreeSet<NodeSet>> {
         let mut gains: BTreeMap<_, BTreeSet<NodeSet>> = BTreeMap::new();
         let [old, new] = &self.preferences[..] else { return gains };
-        // It is enough to examine the positions of virtual nodes, because all keys between two adjacent ones have the
-        // same replicas.
+        // It is enough to examine the positions of the virtual nodes, because all keys between two adjacent virtual
+        // nodes have the same replicas.
         for (at, _) in self.rings.iter().flat_map(Places::iter) {
             let was = old.get(at);
             if was.is_empty() {
@@ -81,7 +83,7 @@ impl ReplicaPlacement {
         gains
     }
 
-    /// Returns the old replica sets of the key ranges that `node` gains in the current membership change.
+    /// Returns the previous replicas of each key range that `node` takes on in the current membership change.
     pub(super) fn gains(&self, node: NodeId) -> BTreeSet<NodeSet> {
         self.gains.get(&node).cloned().unwrap_or_default()
     }
@@ -116,19 +118,21 @@ impl ReplicaPlacement {
         self.sloppy
     }
 
-    /// Returns the replicas of `key` in clockwise order (its *preference list*), for the current ring and any pending
-    /// one.
+    /// Yields the *preference list* of `key`, which is its replicas in clockwise order. During a membership change,
+    /// also yields the key's preference list on the new ring.
     pub(super) fn lists_of(&self, key: Key) -> impl Iterator<Item = &[NodeId]> {
         let at = place(&key);
         self.preferences.iter().map(move |lists| lists.get(at))
     }
 
-    /// Returns the replicas for ring position `at` in clockwise order, for the current ring and any pending one.
+    /// Yields the list of replicas for ring position `at`, in clockwise order. During a membership change, also yields
+    /// the corresponding list for the new ring.
     pub fn lists(&self, at: u64) -> impl Iterator<Item = Vec<NodeId>> + '_ {
         self.preferences.iter().map(move |lists| lists.get(at).to_vec())
     }
 
-    /// Returns the replicas of `key`. During a membership change, this includes both rings.
+    /// Returns the replicas of `key`. During a membership change, this includes its replicas on both the old and the
+    /// new ring.
     #[must_use]
     pub fn replicas(&self, key: Key) -> NodeSet {
         let mut replicas = NodeSet::new();

@@ -11,7 +11,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, ObjectRecoverability, StorageNode};
 
-/// Registers the erasure-coded object store with the simulator, as `protocol: erasure_code`.
+/// Makes the erasure-coded object store available to scenarios as `protocol: erasure_code`.
 #[derive(Clone, Copy, Debug)]
 pub struct ErasureCodedStore;
 

@@ -39,9 +39,10 @@ pub enum ItemKey {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{counter}/{by}")]
 pub struct Version {
-    /// A counter that is higher than any that the writing node had seen (Lamport 1978).
+    /// A Lamport timestamp, which is higher than every counter that the writing node had seen before the write (Lamport
+    /// 1978).
     pub counter: u64,
-    /// The writing node, which breaks ties between equal counters.
+    /// The node that made the write. Its ID breaks ties between equal counters.
     pub by: NodeId,
 }
 
@@ -63,7 +64,8 @@ pub struct Digest {
     pub versions: BTreeMap<ItemKey, (Version, bool)>,
 }
 
-/// Hashes the checksum instead of every version, which would be expensive to do for each message.
+/// Hashes the checksum instead of the individual versions, because hashing every version for each message would be
+/// expensive.
 impl Hash for Digest {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.checksum.hash(state);

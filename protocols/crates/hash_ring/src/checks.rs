@@ -56,7 +56,8 @@ impl Invariant<HashRingNode> for OneOwnerPerKey {
         if !has_moved && new.is_empty() {
             return Ok(());
         }
-        // A conflict can arise only for a new key, or for a key that this node has just started to serve.
+        // Check only the keys that could have gained a second owner in this step: new keys, and keys that this node has
+        // just started to serve.
         let keys = if has_moved { &self.keys } else { &new };
         let is_old = |key: Key| {
             !new.contains(&key) && before.as_ref().is_some_and(|(_, known)| known.answers_for(key))

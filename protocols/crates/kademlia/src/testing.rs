@@ -24,12 +24,13 @@ pub(super) fn joined(flaw: Option<Flaw>) -> Node {
     node
 }
 
-/// Returns a contact whose identifier, and therefore its distance from zero, equals its node number.
+/// Returns a contact whose Kademlia ID equals its node number. Its distance from ID zero is therefore that number too.
 pub(super) const fn near(node: u32) -> Contact {
     Contact { node: NodeId(node), id: Id(node as u64) }
 }
 
-/// Starts a lookup of identifier zero on a distant node with the contacts in `known`. Returns the node and its effects.
+/// Creates a node whose ID is far from zero and whose contacts are `known`, and starts a lookup of ID zero on it.
+/// Returns the node and the resulting effects.
 pub(super) fn start_lookup(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     let mut node = node(flaw);
     node.me.id = Id(1 << 63);

@@ -14,7 +14,7 @@ use super::checks::NoLeftoverLogs;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, Kraft};
 
-/// Registers the Kafka partition and its controller quorum with the simulator, as `protocol: kraft`.
+/// Makes the Kafka partition and its controller quorum available to scenarios as `protocol: kraft`.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct KraftSubject;
@@ -72,7 +72,8 @@ impl Subject for KraftSubject {
     }
 }
 
-/// Generates a random request. Reassignments pick up to three brokers, assuming the default number of controllers.
+/// Generates a random request. A reassignment request names up to three brokers. To work out which nodes are brokers,
+/// this assumes the default number of controllers.
 fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
     if operation < ReplicatedLogSubject::OPERATIONS.names.len() {
         return Request::Log((ReplicatedLogSubject::OPERATIONS.draw)(operation, scope, id, draw));

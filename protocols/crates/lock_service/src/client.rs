@@ -20,7 +20,7 @@ pub enum Operation {
     /// Acquires a lock, with an optional timeout.
     #[debug("acquire {_0:?}{}", _1.map_or_else(String::new, |limit| format!(" within {limit}")))]
     Acquire(Key, Option<Duration>),
-    /// Releases a lock once. Locks are re-entrant, so each acquisition needs its own release.
+    /// Releases a lock. Locks are re-entrant, so a client must release a lock as many times as it acquired it.
     #[debug("release {_0:?}")]
     Release(Key),
     /// Writes a key, using the fencing token of the key's lock.
@@ -59,7 +59,7 @@ struct PendingOperation {
     unanswered: u32,
     /// Whether the client is backing off before a retry, rather than waiting for a reply.
     backing_off: bool,
-    /// The result of an update's write, kept while the update releases its lock.
+    /// During an `Update` operation, the result of the write. It is saved here until the lock has been released.
     write_result: Option<Reply>,
 }
 
@@ -144,7 +144,8 @@ impl Client<LockService> for LockClient {
 }
 
 impl LockClient {
-    /// Selects node `to` as the target, wrapping around and skipping the store.
+    /// Directs future requests to node `to`. The number wraps around so that it always refers to a lock manager, and
+    /// never to the store (node 0).
     fn select_manager(&mut self, nodes: u32, to: u32) {
         let managers = nodes.max(2) - 1;
         self.target = NodeId(1 + (to + managers - 1) % managers);
@@ -155,7 +156,8 @@ impl LockClient {
         RequestId { client: cx.setup().me, number: self.requests }
     }
 
-    /// Builds a write with the last token received for `key`, even if it is stale, or with token 0 if there is none.
+    /// Builds a write request that carries the last fencing token received for `key`, even if that token is stale. Uses
+    /// token 0 if the client has never received a token for the key.
     fn write(&self, key: Key) -> Request {
         Request::Write { key, token: self.tokens.get(&key).copied().unwrap_or_default() }
     }
@@ -167,7 +169,8 @@ impl LockClient {
         if let (Request::Acquire { key, .. }, Reply::Held { token, .. }) = (request, reply) {
             self.tokens.insert(key, token);
         }
-        // An update takes three requests: acquire the lock, write the key, and release the lock. Choose the next one.
+        // Choose the next request to send. An update consists of three requests: acquire the lock, write the key, and
+        // release the lock.
         let next = match (operation, reply) {
             (Operation::Update(key), Reply::Held { .. }) if write_result.is_none() => {
                 Some((self.write(key), None))
@@ -238,7 +241,7 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The replies that carry no data, which scenario files write as fixed words.
+/// The replies that carry no data. In scenario files, each is written as a fixed keyword.
 const WORDS: &[Reply] = &[
     Reply::Released,
     Reply::NotHeld,

@@ -15,9 +15,10 @@ use super::{Config, MiningStrategy, ProofOfWork, TieBreakRule};
 /// The conditions under which an attacker wins or abandons its race against the honest miners.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AttackModel {
-    /// The lead in blocks that the attacker needs, counting from the payment.
+    /// How many blocks ahead of the public chain the attacker must be to win. Only blocks mined since the payment are
+    /// counted.
     pub lead: u32,
-    /// The deficit in blocks at which the attacker gives up, or `None` if it never does.
+    /// The attacker gives up once it is this many blocks behind the public chain. `None` means that it never gives up.
     pub gives_up: Option<u32>,
 }
 
@@ -25,8 +26,9 @@ pub struct AttackModel {
 pub use self::AttackModel as Race;
 
 impl AttackModel {
-    /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and only needs to catch up with
-    /// the public chain. Equivalently, it mined one block before paying.
+    /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and wins as soon as it catches
+    /// up with the public chain. This is equivalent to an attacker that must overtake the public chain, but secretly
+    /// mined one block before paying.
     pub const CLASSIC: Self = Self { lead: 0, gives_up: None };
 }
 
@@ -66,9 +68,9 @@ pub fn double_spend(q: f64, z: u32, race: AttackModel) -> f64 {
     1.0 - fails
 }
 
-/// Returns Nakamoto's approximation of [`double_spend`] (2008, §11). It assumes that the honest miners take exactly
-/// their mean time, so the attacker's block count has a Poisson distribution. The result is far too low for a weak
-/// attacker and many confirmations.
+/// Returns Nakamoto's approximation of [`double_spend`] (2008, §11). It assumes that the honest miners take exactly the
+/// average time to mine each block, so the number of blocks that the attacker mines has a Poisson distribution. It
+/// greatly underestimates the probability when the attacker is weak and there are many confirmations.
 #[must_use]
 pub fn double_spend_by_poisson(q: f64, z: u32) -> f64 {
     let mean = f64::from(z) * q / (1.0 - q);
@@ -84,8 +86,9 @@ fn behind(z: u32, m: u32) -> i32 {
     z.cast_signed() - m.cast_signed()
 }
 
-/// Returns the fraction of the chain mined by a selfish miner with a share `a` of the hash power, if a share `g` of the
-/// honest miners builds on its block in a tie (Eyal and Sirer 2014, equation 8).
+/// Returns the fraction of the chain's blocks that a selfish miner produces (Eyal and Sirer 2014, equation 8). `a` is
+/// the selfish miner's share of the hash power. `g` is the share of honest miners that build on the selfish miner's
+/// block when two blocks are tied.
 #[must_use]
 pub fn selfish_revenue(a: f64, g: f64) -> f64 {
     let honest = 1.0 - a;
@@ -93,7 +96,8 @@ pub fn selfish_revenue(a: f64, g: f64) -> f64 {
     gain / (1.0 - a * (1.0 + (2.0 - a) * a))
 }
 
-/// The share of the hash power above which selfish mining pays (Eyal and Sirer 2014, §5.2).
+/// Returns the share of the hash power above which selfish mining is more profitable than honest mining (Eyal and Sirer
+/// 2014, §5.2).
 #[must_use]
 pub fn selfish_threshold(g: f64) -> f64 {
     (1.0 - g) / (3.0 - 2.0 * g)
@@ -169,8 +173,8 @@ fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.network.link.loss.is_never()
 }
 
-/// Returns the only dishonest node, provided that it uses the strategy `how` and that the block interval is at least
-/// 1,000 times the latency.
+/// Returns the cluster's dishonest node. Returns `None` unless there is exactly one such node, it uses the strategy
+/// `how`, and the block interval is at least 1,000 times the network latency.
 fn dishonest<'a>(
     world: &World,
     cluster: &'a Cluster<Config>,
@@ -185,8 +189,9 @@ fn dishonest<'a>(
         .then_some((dishonest, NodeId(place)))
 }
 
-/// Returns the share of the honest hash power that builds on the selfish miner's block in a tie, because it receives
-/// that block first. The miner of the competing block always builds on its own.
+/// Returns the share of the honest hash power that builds on the selfish miner's block when it is tied with an honest
+/// block. Each miner builds on whichever block it receives first, so the miner that found the honest block always
+/// builds on that block.
 fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
         let ends = (Endpoint::Seat(MachineId(from.0)), Endpoint::Seat(MachineId(to.0)));

@@ -11,8 +11,8 @@ use super::wire::Message;
 use super::{Nakamoto, TieBreakRule};
 
 impl Nakamoto {
-    /// Returns whether the chain ending in `new` should replace the one ending in `old`. Total work decides, not
-    /// length, because work reflects the hash power spent.
+    /// Returns whether the chain ending in `new` should replace the chain ending in `old`. Chains are compared by total
+    /// work rather than by length, because work measures how much hash power went into them.
     #[track_caller]
     pub(super) fn prefers(&self, cx: &mut Context<Self>, new: BlockId, old: BlockId) -> bool {
         let (is, was) = (self.tree.work(new), self.tree.work(old));
@@ -27,9 +27,9 @@ impl Nakamoto {
         }
     }
 
-    /// Returns whether a new chain replaces the current one when both have the same total work. By default a node keeps
-    /// the chain that it received first, so that competing blocks do not keep splitting the miners. It can also be
-    /// configured to choose at random.
+    /// Returns whether a new chain replaces the current chain when both have the same total work. By default, a node
+    /// keeps the chain that it received first, so that miners do not keep switching between competing blocks. A node
+    /// can also be configured to choose at random.
     #[track_caller]
     fn wins_tie(&self, cx: &mut Context<Self>) -> bool {
         cx.reached("tied");
@@ -40,7 +40,8 @@ impl Nakamoto {
         }
     }
 
-    /// Requests an orphan block's missing ancestor, without which the node could never switch to that chain.
+    /// Requests the missing ancestor of an orphan block. Without that ancestor, the node could never switch to the
+    /// orphan's chain.
     #[track_caller]
     pub(super) fn request_block(&self, cx: &mut Context<Self>, from: NodeId, missing: BlockId) {
         if self.flaw != Some(Flaw::NeverAsks) {
@@ -48,14 +49,16 @@ impl Nakamoto {
         }
     }
 
-    /// A payment in an abandoned block returns to the mempool, unless the new chain has spent its coin.
+    /// Returns whether a payment from an abandoned block goes back into the mempool. It does unless its coin has
+    /// already been spent on the new chain.
     pub(super) fn returns_to_mempool(&self, payment: Payment, tip: BlockId) -> bool {
         let is_undone = self.tree.spent(payment.coin, tip).is_none();
         is_undone || self.flaw == Some(Flaw::ReturnsUnchecked)
     }
 
-    /// Returns the payment that spends the same coin as `payment`, and its number of confirmations, which is 0 while it
-    /// is in the mempool. Only blocks on the node's current chain count as confirmations.
+    /// Looks up the known payment that spends `payment.coin`, which may be `payment` itself or a conflicting payment.
+    /// Returns it with its number of confirmations, which is 0 if it is still in the mempool. Only blocks on the node's
+    /// current chain count as confirmations.
     pub(super) fn confirmation_status(&self, payment: Payment) -> Option<(Payment, u32)> {
         let waiting = || Some((*self.mempool.get(&payment.coin)?, 0));
         let status = self.tree.spent(payment.coin, self.tree.tip()).or_else(waiting);

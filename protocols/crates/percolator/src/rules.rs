@@ -14,15 +14,16 @@ use super::wire::{Message, Record, Timer, Timestamp, TransactionOutcome};
 
 /// Rules for snapshots.
 impl Percolator {
-    /// Returns whether a read must wait for a lock that predates its snapshot. The lock's owner may still commit with a
-    /// timestamp before the snapshot.
+    /// Returns whether a read must wait because a transaction that started before the read's snapshot has locked one of
+    /// its keys. That transaction could still commit with a timestamp earlier than the snapshot.
     pub(super) fn must_wait(&self, read: &SnapshotRead) -> bool {
         let is_blocked = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
         read.keys.iter().any(is_blocked) && self.flaw != Some(Flaw::ReadsPastLocks)
     }
 
-    /// Returns whether snapshot `at` includes `version`. The commit timestamp decides, because a transaction that had
-    /// only started could still commit after the snapshot was read.
+    /// Returns whether `version` is visible in the snapshot at timestamp `at`. This must use the writer's commit
+    /// timestamp rather than its start timestamp, because a transaction that started before the snapshot could commit
+    /// after the snapshot was read.
     pub(super) fn is_visible(&self, version: &Version, at: Timestamp) -> bool {
         let since =
             if self.flaw != Some(Flaw::VisibleByStart) { version.end } else { version.start };
@@ -35,8 +36,9 @@ impl Percolator {
         (self.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
     }
 
-    /// Returns the timestamp to persist when reserving a range. This is the end of the range, because a restarted
-    /// oracle continues after the persisted value.
+    /// Returns the timestamp that the timestamp oracle persists when it reserves a range of timestamps. It must be the
+    /// end of the range, because after a restart the oracle resumes issuing timestamps from just after the persisted
+    /// value.
     pub(super) fn limit_to_persist(&self, latest: Timestamp, last: Timestamp) -> Timestamp {
         if self.flaw != Some(Flaw::ReusesTimestamps) { last } else { latest }
     }
@@ -44,8 +46,8 @@ impl Percolator {
 
 /// Rules for locks and outcomes.
 impl Percolator {
-    /// Returns whether another transaction has locked `key` or committed a write to it since `start`. In either case,
-    /// letting this transaction write the key could lose the other's update.
+    /// Returns whether another transaction holds a lock on `key`, or has committed a write to it since `start`. In
+    /// either case, writing the key could overwrite the other transaction's update.
     #[track_caller]
     pub(super) fn has_conflict(&self, cx: &mut Context<Self>, key: Key, start: Timestamp) -> bool {
         if self.lock_of(key).is_some() {
@@ -58,7 +60,8 @@ impl Percolator {
         latest.start >= start || self.flaw != Some(Flaw::ComparesStarts)
     }
 
-    /// Syncs a lock before it is confirmed, because the client commits as soon as all its locks are confirmed.
+    /// Makes a lock durable before confirming it to the client. This is necessary because the client commits as soon as
+    /// all its locks are confirmed.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, locked: Record) {
         cx.write(locked);
@@ -67,12 +70,14 @@ impl Percolator {
         }
     }
 
-    /// Returns whether to report a commit as successful. A client that commits too late must learn that it was aborted.
+    /// Returns whether to report a commit as successful. If the transaction was aborted before the commit request
+    /// arrived, the client must be told so.
     pub(super) fn is_confirmed(&self, is_committed: bool) -> bool {
         is_committed || self.flaw == Some(Flaw::CommitsWithoutLock)
     }
 
-    /// Asks the primary key's node for the outcome, since the transaction may already have committed there.
+    /// Asks the node that stores a transaction's primary key for the transaction's outcome, since it may already have
+    /// committed on that node.
     #[track_caller]
     pub(super) fn inquire(
         &mut self,
@@ -88,8 +93,8 @@ impl Percolator {
         }
     }
 
-    /// Durably aborts an unknown transaction before reporting it as aborted, so that it cannot later lock its primary
-    /// key and commit.
+    /// Aborts a transaction that this node has no record of. The abort is made durable before it is reported, so that
+    /// the transaction cannot later lock its primary key and commit.
     #[track_caller]
     pub(super) fn abort_unknown(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         if self.flaw != Some(Flaw::ForgetsWhatItUndid) {

@@ -18,7 +18,7 @@ pub(super) struct VersionHistory {
 pub(super) struct Version {
     /// The writer's start timestamp.
     pub(super) start: Timestamp,
-    /// The writer's commit timestamp, from which the value is visible.
+    /// The writer's commit timestamp. The value is visible in snapshots taken at or after this timestamp.
     pub(super) end: Timestamp,
     pub(super) list: List,
 }

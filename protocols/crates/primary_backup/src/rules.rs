@@ -14,8 +14,8 @@ use super::view_service::ViewService;
 use super::wire::{Message, Timer, View};
 
 impl ViewService {
-    /// Returns whether the backup may be promoted. Until the primary acknowledges the view, the backup may lack the
-    /// state.
+    /// Returns whether the backup may be promoted to primary. This is safe only once the primary has acknowledged the
+    /// current view. Before that, the backup may not have received the primary's state.
     pub(super) fn may_promote_backup(&self) -> bool {
         self.acknowledged || self.flaw == Some(Flaw::MovesOnUnacknowledged)
     }
@@ -23,8 +23,8 @@ impl ViewService {
 
 /// Rules for the primary.
 impl<M: Machine> Server<M> {
-    /// Serves a request. Reads also go through the backup, because only its acknowledgement proves that there is no
-    /// later view in which the value may have changed.
+    /// Serves a client request. Even reads are forwarded to the backup. Only the backup's acknowledgement proves that
+    /// this server is still the primary, and therefore that no newer primary has changed the value.
     #[track_caller]
     pub(super) fn serve(
         &mut self,
@@ -41,7 +41,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Returns how many operations may be answered: only those that would survive a failure of this server.
+    /// Returns the number of operations whose replies may be sent. An operation may be answered only once it would
+    /// survive a failure of this server.
     pub(super) fn replyable_length(&self) -> u64 {
         if self.flaw != Some(Flaw::AnswersAlone) {
             self.replicated_length()
@@ -50,7 +51,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Whether the backup, if there is one, has the state and could replace this server.
+    /// Returns whether the backup has received this server's state and could take over. Also returns `true` if the view
+    /// has no backup.
     pub(super) fn is_replaceable(&self, primary: &PrimaryState<M>) -> bool {
         let is_replaceable = primary.is_backed_up() || self.view.backup.is_none();
         is_replaceable || self.flaw == Some(Flaw::ReadyAtOnce)
@@ -72,12 +74,14 @@ impl<M: Machine> Server<M> {
         silence <= self.config.patience.as_nanos() || self.flaw == Some(Flaw::DeafServerStays)
     }
 
-    /// Returns whether to install a state transfer. A delayed one must not overwrite newer operations.
+    /// Returns whether to install the state that the primary has transferred. A transfer that arrives late must not
+    /// overwrite newer operations.
     pub(super) fn should_install(&self, has_more: bool) -> bool {
         !has_more || self.flaw == Some(Flaw::LateStateInstalled)
     }
 
-    /// Syncs forwarded operations before they are acknowledged, because the primary then replies to their clients.
+    /// Syncs the forwarded operations to disk. The backup must do this before acknowledging them, because the primary
+    /// replies to the clients as soon as it receives the acknowledgement.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<PrimaryBackup<M>>) {
         if self.flaw != Some(Flaw::AcknowledgesBeforeSync) {
@@ -85,7 +89,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Returns the reply to a deposed primary, which tells it about the current view. Otherwise it would keep
+    /// Builds the reply to a deposed primary. The reply announces the current view, so that the old primary stops
     /// confirming operations that the new primary does not have.
     pub(super) fn answer_to_deposed(&self, view: u64) -> Message<M> {
         if self.flaw != Some(Flaw::ObeysOldPrimary) {
@@ -94,8 +98,8 @@ impl<M: Machine> Server<M> {
         Message::Acknowledge { view, length: self.state.length() }
     }
 
-    /// Does nothing in a correct backup. Only the view service may replace a primary, because a backup cannot
-    /// distinguish a crash from a partition.
+    /// Starts a timer to detect an unresponsive primary, but only if the `PromotesItself` bug is enabled. A correct
+    /// backup cannot tell a crash from a partition, so it leaves replacing the primary to the view service.
     #[track_caller]
     pub(super) fn watch(&self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
         if self.flaw == Some(Flaw::PromotesItself) {
@@ -103,8 +107,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Takes over from an unresponsive primary without the view service, which can result in two primaries. Only
-    /// reached with `PromotesItself`.
+    /// Takes over from an unresponsive primary without consulting the view service, which can result in two primaries.
+    /// This is called only if the `PromotesItself` bug is enabled.
     #[track_caller]
     pub(super) fn on_silence(&mut self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
         if self.is_backup() && self.view.primary == Some(primary) {

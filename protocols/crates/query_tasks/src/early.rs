@@ -11,7 +11,8 @@ impl DurableProtocol for Node {
         }
     }
 
-    /// Losing a deletion is safe: the recovered outputs only take up space.
+    /// Allows a crash to lose the record of a deletion. The deleted outputs then reappear after the restart, which
+    /// wastes space but is otherwise harmless.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Forgotten(_))
     }

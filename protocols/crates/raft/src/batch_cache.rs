@@ -1,11 +1,12 @@
-//! Reuses the batch that a leader keeps resending to an unreachable follower.
+//! Caches a batch of log entries, so that a leader does not have to rebuild it each time it resends the batch to an
+//! unreachable follower.
 
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Index, Log};
 
-/// Caches the most recent full-size batch of entries. The log's digest at the batch's last entry shows whether it is
-/// still valid. `Eq` and `Hash` ignore the cache, because it never affects behaviour.
+/// Caches the most recent full-size batch of entries. The cached batch is valid as long as the log's digest at the
+/// batch's last entry is unchanged. `Eq` and `Hash` ignore the cache, because it never affects behaviour.
 #[derive(Clone, Eq)]
 pub(super) struct BatchCache<C> {
     batch: Batch<C>,

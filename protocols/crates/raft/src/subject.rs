@@ -37,8 +37,8 @@ impl Subject for RaftKv {
     const SITES: &'static [Point] = SITES;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Exclude stopped clocks, because lease reads need running ones. Also exclude idle clients, because with
-        // `noop: false` a new leader commits nothing until a client writes.
+        // Exclude stopped clocks, because lease-based reads rely on clocks advancing. Also exclude idle clients,
+        // because with `noop: false`, a new leader commits nothing until a client writes.
         .without(&[Hazard::StoppedClocks, Hazard::SilentClients])
         .with(&[Hazard::DiskCorruption])
         .cluster_sizes(&[3, 4, 5, 6, 7])

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{ServiceList, key};
 use super::{DiscoveryNode, REGISTRY, Registry};
 
-/// Returns the state after `step` if the node is the registry.
+/// Returns the registry's state after `step`, or `None` if the step did not complete on the registry node.
 fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
     match step.state {
         Some(DiscoveryNode::Registry(registry)) => Some(registry),
@@ -33,9 +33,9 @@ impl Invariant<DiscoveryNode> for NoExpiredServices {
         }
         // Allow 1 % of slack, because the registry measures leases with its own clock, which may run slightly slow.
         let longest = Duration::from_nanos(registry.config.lease.as_nanos() / 100 * 101);
-        // If the step waited for a disk sync, measure the silence at the moment the reply was computed, using the
-        // registry's clock. A lease that expires during the sync is no more a violation than one that expires while the
-        // reply is in transit.
+        // If the step waited for a disk sync, measure the time since the last renewal as of the moment when the reply
+        // was computed, using the registry's clock. A lease may legitimately expire during the sync, just as it may
+        // while the reply is in transit.
         let has_waited = step.effects.iter().any(|effect| matches!(effect, Effect::Flush));
         let silence_since = |(renewed, last_renewal): (Time, Time)| match has_waited {
             true => registry.last_reply_at.since(renewed),
@@ -89,7 +89,8 @@ impl Invariant<DiscoveryNode> for RegistryDurability {
             match effect {
                 Effect::Write { .. } => self.last_sent = None,
                 Effect::Reply { reply, .. } => {
-                    // Sharing the list turns later comparisons into pointer comparisons.
+                    // Reuse the registry's `Arc` if possible, so that later equality checks only have to compare
+                    // pointers.
                     let shared = current.filter(|list| list.as_ref() == reply).cloned();
                     self.last_sent = shared.or_else(|| Some(Arc::new(reply.clone())));
                 }

@@ -29,7 +29,8 @@ pub(super) struct ClientSession {
     pub(super) last_sent: Arc<ServiceList>,
 }
 
-/// The service list, with a shared copy that sessions and checks can keep and compare cheaply.
+/// Holds the service list together with a reference-counted copy. Client sessions and invariant checkers use that copy,
+/// because it is cheap to store and compare.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{owned:?}")]
 pub(super) struct SharedServiceList {
@@ -54,7 +55,8 @@ impl Registry {
         self.renewed.iter().map(|(service, time)| (*service, *time))
     }
 
-    /// Returns a client that is still waiting even though the list has changed since its last reply.
+    /// Returns a client that has missed a notification, if any: its watch request is still pending, although the list
+    /// has changed since the last reply to that client.
     #[must_use]
     pub fn left_behind(&self) -> Option<ClientId> {
         let is_behind = |client: &&ClientId| {
@@ -63,7 +65,7 @@ impl Registry {
         self.waiting.keys().find(is_behind).copied()
     }
 
-    /// Applies a new or recovered change.
+    /// Applies a change to the service list. This is used both for new changes and for changes recovered from disk.
     pub(super) fn apply(&mut self, change: RegistryChange, now: Time) {
         match change {
             RegistryChange::Added(service) => {
@@ -100,7 +102,8 @@ impl Registry {
         }
     }
 
-    /// Removes all expired services in one batch, so that no client receives a list that still contains some of them.
+    /// Removes all expired services in a single update. If they were removed one by one, a client could receive a list
+    /// that still contains an expired service.
     pub(super) fn end_leases(&mut self, cx: &mut Context<DiscoveryNode>) {
         let over = self.expired(cx);
         if !over.is_empty() {

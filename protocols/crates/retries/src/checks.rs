@@ -1,14 +1,14 @@
-//! The invariants of retries, checked against the calls that are sent to the service.
+//! Invariants that check retry behaviour by observing the calls that are sent to the service.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{CallOutcome, Message};
 use super::{Config, RetryNode};
 
-/// The number and time of the latest attempt for each caller and request.
+/// Maps each caller and request to its latest attempt: the attempt number, and the time at which the attempt was made.
 type LatestAttempts = SortedMap<(NodeId, RequestId), (u32, Time)>;
 
-/// Returns the node's configuration if it is a caller.
+/// Returns the configuration of the node that took `step`, or `None` if that node is not a caller.
 fn config(step: &Step<'_, RetryNode>) -> Option<Config> {
     match step.state {
         Some(RetryNode::Caller(caller)) => Some(caller.config),
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request, step};
 
-    /// Runs `check` on a step that has `effect` and occurs `millis` milliseconds into the run.
+    /// Passes `check` a step that occurs `millis` milliseconds into the run and produces `effect`.
     fn at(
         millis: u64,
         check: &mut impl Invariant<RetryNode>,

@@ -1,4 +1,5 @@
-//! The coordinator, which executes each trip's steps in order and compensates them if one fails.
+//! The saga coordinator. It books a trip by making a reservation with each service in turn. If one reservation fails,
+//! it compensates by cancelling the earlier reservations.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
@@ -7,7 +8,8 @@ use super::flaw::Flaw;
 use super::wire::{BookingRequest, Message, Outcome, Record, Timer};
 use super::{COORDINATOR, Config, DefinitionName, Saga};
 
-/// The node that executes each trip's steps in order and compensates them if one fails.
+/// The node that books a trip by making a reservation with each service in turn. If one reservation fails, it
+/// compensates by cancelling the earlier reservations.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator {
     config: Config,
@@ -17,12 +19,13 @@ pub struct Coordinator {
     pub(super) ended: Sessions<Outcome>,
     /// All services, in order.
     pub(super) services: Vec<NodeId>,
-    /// The services that each named saga definition visits, in order.
+    /// The saga definitions, by name. Each lists the services to call, in order.
     pub(super) definitions: SortedMap<DefinitionName, Vec<NodeId>>,
-    /// The requests that were answered without starting a trip, so that their retries can be recognised. These either
-    /// defined a saga or tried to book with an unknown definition.
+    /// The requests that were answered without starting a trip. They are remembered so that retries can be recognised.
+    /// Such a request either defined a saga, or tried to book a trip with an unknown definition.
     answered: Sessions<()>,
-    /// Each trip's definition, and its steps at the time the trip started. A trip without an entry visits all services.
+    /// For each trip, the name of its saga definition and the steps that the definition had when the trip started. A
+    /// trip with no entry here uses all services.
     pub(super) trip_steps: SortedMap<RequestId, (DefinitionName, Vec<NodeId>)>,
     pub(super) flaw: Option<Flaw>,
 }
@@ -136,7 +139,7 @@ impl Coordinator {
         cx.set_timer(Timer::Silence(id), self.config.retry);
     }
 
-    /// Handles a confirmed reservation by moving on to the next service.
+    /// Handles a service's confirmation of a reservation, and proceeds to the next service.
     pub(super) fn on_done(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
         let (_, next) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id).filter(|trip| trip.failed.is_none()) else {
@@ -150,14 +153,14 @@ impl Coordinator {
         self.send_request(cx, id);
     }
 
-    /// Compensates a trip after a service reports that it is sold out.
+    /// Handles a reply that a service is sold out, by cancelling the trip's earlier reservations.
     pub(super) fn on_full(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
         if self.awaited(from, id).is_some_and(|trip| trip.failed.is_none()) {
             self.compensate(cx, id, Outcome::SoldOut);
         }
     }
 
-    /// Handles a confirmed cancellation by moving back to the previous service.
+    /// Handles a service's confirmation of a cancellation, and proceeds to cancel the previous service's reservation.
     pub(super) fn on_undone(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
         let (before, _) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id) else { return };
@@ -187,8 +190,9 @@ impl Coordinator {
         }
     }
 
-    /// Compensates a trip in reverse order, starting at the last service that may have received a request for it. The
-    /// trip can never resume, because a service may have undone its step even if no reply arrives.
+    /// Undoes a trip's steps in reverse order, starting with the last service that may have received a request for the
+    /// trip. Once this has begun, booking must never resume, because a service may have undone its step even if its
+    /// reply never arrives.
     pub(super) fn compensate(&mut self, cx: &mut Context<Saga>, id: RequestId, outcome: Outcome) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
         cx.reached("went_back");
@@ -211,7 +215,7 @@ impl Coordinator {
         self.ended.remember(id, outcome);
     }
 
-    /// Returns the trip's progress if it is waiting for a reply from `from`.
+    /// Returns the progress of trip `id`, but only if the trip is waiting for a reply from the service `from`.
     fn awaited(&mut self, from: NodeId, id: RequestId) -> Option<&mut TripProgress> {
         self.trips.get_mut(&id).filter(|trip| trip.service == from)
     }
@@ -231,8 +235,9 @@ impl Coordinator {
         }
     }
 
-    /// Resumes all trips after a restart. Their progress is not on disk, so each starts again at
-    /// the first service, or is compensated from the last.
+    /// Resumes all unfinished trips after a restart. The disk does not record which step a trip had reached. A trip
+    /// that was being booked therefore restarts at its first service, and a trip that was being compensated restarts at
+    /// its last.
     pub(super) fn resume(&mut self, cx: &mut Context<Saga>) {
         for id in self.trips.keys().copied().collect_vec() {
             let last = self.steps(id).last().copied();
@@ -312,8 +317,8 @@ mod tests {
         assert_eq!(flawed.fire_timer(Timer::Silence(ID))[6..], ["-> n1 Undo(c1#1)", RETRY]);
     }
 
-    /// Regression test: after a crash, compensation used to begin at the service being retried, and so missed a later
-    /// service that had performed its step before the crash.
+    /// Regression test: after a crash, compensation used to begin at the service that the coordinator was retrying. It
+    /// therefore skipped any later service that had already performed its step before the crash.
     #[test]
     fn after_a_crash_compensation_begins_at_the_last_service() {
         let begun = Record::Begun { id: ID, day: X };

@@ -13,13 +13,15 @@
 //! unique ID, and is inserted *after* one letter and *before* another. An erased letter remains as a hidden tombstone,
 //! so that other users can still type next to it.
 //!
-//! The letters form a tree ([`Text`]). A new letter becomes a right child of its left neighbour or, if that letter
-//! already has right children, a left child of its right neighbour. Each word therefore forms a subtree. When two users
-//! type at the same position, their subtrees are siblings, which every node orders by ID.
+//! The letters form a tree ([`Text`]). A new letter normally becomes a right child of its left neighbour. If the left
+//! neighbour already has right children, the new letter becomes a left child of its right neighbour instead. Each word
+//! therefore forms a subtree. When two users type at the same position, their subtrees are siblings, and every node
+//! sorts siblings by ID.
 //!
-//! A node numbers its edits, and broadcasts each one once it is on disk. A receiver ignores an edit if it is missing an
-//! earlier edit from the same node, or a letter that the edit refers to. Each node periodically sends its version
-//! vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node catches up.
+//! Each node numbers its edits, and broadcasts an edit once it is on disk. A receiver ignores an edit unless it already
+//! has all earlier edits from the same node and all letters that the edit refers to. Each node periodically sends its
+//! version vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node
+//! catches up.
 //!
 //! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The
 //! receiver takes the union with its own set, so states can safely be reordered or duplicated.
@@ -35,10 +37,10 @@
 //!
 //! # Differences from the paper
 //!
-//! * The paper leaves the delivery of edits to other layers.
+//! * This implementation also handles the delivery of edits, which the paper leaves to a lower layer.
 //! * An edit records both of a letter's neighbours, so that the invariants can check where it was typed.
-//! * When tombstones are collected, a new letter's neighbours are always visible letters. In the paper, the right
-//!   neighbour may be a tombstone, which could then never be discarded.
+//! * When tombstone collection is enabled, a new letter's neighbours are always visible letters. The paper allows the
+//!   right neighbour to be a tombstone, but such a tombstone could never be discarded.
 //!
 //! # Read first
 //!
@@ -97,7 +99,7 @@ pub struct SharedText<C = Config> {
     known: Vec<u32>,
     /// For each client, the number of the last request that changed the text at this node.
     done: SortedMap<ClientId, u32>,
-    /// For each peer, the version vector that it has reported as durable.
+    /// For each peer, the version vector of the edits that the peer has reported having on disk.
     reported: Vec<Vec<u32>>,
     /// The version vector of the edits that have been discarded because every node has them.
     collected: Vec<u32>,

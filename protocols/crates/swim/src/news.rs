@@ -12,7 +12,8 @@ impl Swim {
         cx.send(to, Message { what, incarnation: self.incarnation, news });
     }
 
-    /// Applies the updates in a message, which also proves that its sender is alive.
+    /// Applies the membership updates that a message carries. The message itself also counts as proof that its sender
+    /// is alive.
     pub(super) fn receive_updates(
         &mut self,
         cx: &mut Context<Self>,
@@ -29,8 +30,9 @@ impl Swim {
         }
     }
 
-    /// Selects the updates for a message: any status that the receiver needs to refute, followed by the least
-    /// frequently sent updates.
+    /// Selects the membership updates to piggyback on a message. If this node does not consider the receiver alive, the
+    /// receiver's own status comes first, so that the receiver can refute it. The updates that have been sent the
+    /// fewest times come next.
     fn updates_for(&mut self, cx: &Context<Self>, to: NodeId) -> MembershipUpdates {
         let receiver = self.status_of(to);
         let refutes = (receiver.health != Health::Alive).then_some((to, receiver));

@@ -1,4 +1,5 @@
-//! The suspicion mechanism: how members are suspected and declared dead, and how they refute it (§4.2).
+//! Implements SWIM's suspicion mechanism (§4.2). An unresponsive member is first marked as suspect, and is declared
+//! dead unless it refutes the suspicion in time.
 
 use sim_protocol_parts::prelude::*;
 
@@ -10,7 +11,7 @@ use super::wire::{Health, MemberStatus, Timer};
 pub struct PeerView {
     /// The peer's latest known status.
     pub status: MemberStatus,
-    /// When the observer stopped believing that the peer is alive, according to the observer's clock.
+    /// The time, on the local clock, at which this member stopped considering the peer alive.
     pub doubted: Option<Time>,
 }
 
@@ -24,7 +25,7 @@ impl Swim {
         self.views.get(&member).map_or(MemberStatus::FIRST, |view| view.status)
     }
 
-    /// Suspects a member that has not answered a probe.
+    /// Marks a member as suspect because it has not answered a probe.
     pub(super) fn suspect(&mut self, cx: &mut Context<Self>, member: NodeId) {
         let incarnation = self.status_of(member).incarnation;
         self.learn(cx, member, MemberStatus { incarnation, health: self.health_after_timeout() });
@@ -38,7 +39,7 @@ impl Swim {
         }
     }
 
-    /// Applies an update about `member`, which may be this member itself.
+    /// Applies a status update about `member`. The update may be about the local node itself.
     pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, reported: MemberStatus) {
         if member == self.me {
             return self.refute(reported);

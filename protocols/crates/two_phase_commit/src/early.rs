@@ -23,8 +23,8 @@ impl DurableProtocol for TwoPhaseCommit {
         }
     }
 
-    /// Both records can safely be lost. Without `Ended`, the coordinator just resends the commit. A participant that
-    /// loses an abort asks again and gets the same answer.
+    /// Allows a crash to lose two kinds of records. If the coordinator loses an `Ended` record, it just resends the
+    /// commit. If a participant loses the record of an abort, it asks the coordinator again and gets the same answer.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Ended(_) | Record::Settled { outcome: Outcome::Aborted, .. })
     }

@@ -25,7 +25,7 @@ impl Entry for Proposal {
 /// A change to the persistent state.
 #[derive(Clone, Hash, Debug)]
 pub(crate) enum StorageChange {
-    /// The node started. Counting these records gives its incarnation number.
+    /// Written each time the node starts. The number of these records is the node's incarnation number.
     Started,
     Promised(Term),
     /// The ballot in which the log was accepted.
@@ -92,7 +92,8 @@ const UNUSED: &str = "this store does not support snapshots or membership change
 
 impl Storage<Proposal> for StorageAdapter {
     fn write_atomically(&mut self, changes: Vec<StorageOp<Proposal>>) -> StorageResult<()> {
-        // This is atomic because all changes from one library call become a single record.
+        // Applying the changes one by one is still atomic, because all changes from one library call are written to
+        // disk as a single record.
         changes.into_iter().try_for_each(|change| match change {
             StorageOp::AppendEntry(entry) => self.append_entry(entry),
             StorageOp::AppendEntries(entries) => self.append_entries(entries),

@@ -8,7 +8,7 @@ pub trait ReplyOracle: Protocol {
     /// checked.
     const SERVES_SEVERAL: bool = false;
 
-    /// Compares a reply with the state after the step that sent it.
+    /// Checks that a reply is consistent with the node's state at the end of the step that sent the reply.
     ///
     /// # Errors
     /// If the reply contradicts the state, returns a description of that state, such as `the log has 7 there`.
@@ -23,7 +23,7 @@ pub trait ReplyOracle: Protocol {
 /// `reply_fits`: each reply is consistent with its request and with the state of the replying node.
 #[derive(Clone, Hash, Debug)]
 pub struct ReplyConsistency<R> {
-    /// The number and contents of each client's latest request.
+    /// Each client's latest request, together with its sequence number.
     latest_requests: SortedMap<ClientId, (u32, R)>,
 }
 

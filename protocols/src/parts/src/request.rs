@@ -53,7 +53,7 @@ pub enum Reply<O> {
     Done,
 }
 
-/// Compares only the outputs, ignoring whether they went through the log.
+/// Two replies are equal if their outputs are equal, regardless of whether the command went through the log.
 impl<O: PartialEq> PartialEq for Reply<O> {
     fn eq(&self, other: &Self) -> bool {
         self.output() == other.output()
@@ -160,8 +160,8 @@ pub enum RequestTarget {
 }
 
 impl KvStoreModel {
-    /// Creates the [`kv::linearizable`] checker for this store. Not being generic, it is compiled only once for all
-    /// protocols.
+    /// Creates the [`kv::linearizable`] checker for this store. This function is not generic, so the checker is
+    /// compiled once instead of once per protocol.
     #[must_use]
     pub fn linearizable() -> Box<dyn HistoryChecker<Request<Command>, Reply<Output>>> {
         kv::linearizable::<Self>()

@@ -1,4 +1,4 @@
-//! Tables with one row for each node, client or log entry, which grow on demand.
+//! Helpers for vectors that are indexed by node, client or log position, and that grow on demand.
 
 /// Returns the element at index `row`, first extending the table with default values if necessary.
 #[inline]

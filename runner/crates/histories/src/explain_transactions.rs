@@ -84,7 +84,7 @@ pub(crate) fn explanation(
     Explanation { anomaly, object, operations, because, stuck: None, cycle }
 }
 
-/// The transactions that prove an anomaly, with their accesses.
+/// The transactions that demonstrate an anomaly, together with their reads and writes.
 struct AnomalyEvidence<'a> {
     recorded: &'a RecordedHistory,
     found: &'a Finding,
@@ -100,7 +100,7 @@ impl<'a> AnomalyEvidence<'a> {
     ) -> Self {
         let accesses = |&index: &u32| {
             let mut accesses = Vec::new();
-            // This call was already decoded successfully, so it cannot fail now.
+            // Ignore the result. This call has been decoded successfully before, so decoding it again cannot fail.
             let _ = recorded.accesses_of(&recorded.calls[index as usize], &mut accesses);
             (index, accesses)
         };
@@ -112,7 +112,7 @@ impl<'a> AnomalyEvidence<'a> {
         }
     }
 
-    /// Returns the locations of the writer and the reader of the anomalous value.
+    /// Finds the transactions that wrote and read the anomalous value, and returns their positions in the history file.
     fn writer_and_reader(&self) -> [String; 2] {
         let value = self.found.value.map_or(Symbol::NIL, Symbol::from_bits);
         let writes = |index: &&u32| {
@@ -134,7 +134,7 @@ impl<'a> AnomalyEvidence<'a> {
         object.map_or_else(|| "the register".to_owned(), |it| self.recorded.symbols.show(it))
     }
 
-    /// Describes each dependency in the cycle, and then how any other transactions are involved.
+    /// Describes each dependency in the cycle, and then explains the role of any transactions outside the cycle.
     fn reasons(&self) -> Vec<String> {
         let cycle = &self.found.cycle;
         let in_cycle = cycle.iter().flat_map(|it| [Some(it.from), it.since]).flatten();

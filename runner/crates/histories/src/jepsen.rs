@@ -63,7 +63,7 @@ impl JepsenParser {
             self.builder.metadata.check = Some(name.into_owned());
         }
         let named = fields.process.filter(|node| form.kind(*node) != NodeKind::Nil);
-        // The nemesis injects faults, so its events are not client operations.
+        // Skip the events of Jepsen's fault injector (the "nemesis"), because they are not client operations.
         if named.is_some_and(|node| is_nemesis(&text[form.span(node)])) {
             self.builder.has_faults = true;
             return Ok(());

@@ -1,10 +1,10 @@
 //! The simulated operating system of one node: files, pipes, descriptors, readiness, TCP and UDP.
 //!
-//! A *front end* translates the system calls of a program into calls of a [`Machine`]. The machine
-//! knows nothing about programs, threads or faults, and it never blocks: an operation that would
-//! have to wait fails with [`Errno::Again`], and the front end tries again when
-//! [`Machine::changes`] has advanced. Whatever the rest of the simulation can observe, such as a
-//! line of output or a write to the disk, is recorded as an [`Effect`].
+//! This crate is used by a *front end*, which translates a program's system calls into method calls on a [`Machine`].
+//! The machine has no notion of programs, threads or faults, and it never blocks. An operation that would have to wait
+//! fails with [`Errno::Again`], and the front end retries it once the [`Machine::changes`] counter has increased.
+//! Anything that the rest of the simulation can observe, such as a line of output or a disk write, is recorded as an
+//! [`Effect`].
 //!
 //! As in Unix, files are accessed through three layers:
 //!

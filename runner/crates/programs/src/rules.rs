@@ -7,8 +7,8 @@ use crate::flaw::Flaw;
 use crate::reference::ReferenceSolution;
 
 impl ReferenceSolution {
-    /// Generates a unique identifier. A counter would have to be stored on disk to survive a crash, whereas random
-    /// 64-bit numbers are only likely to collide after about four billion identifiers.
+    /// Generates a unique identifier from a random 64-bit number. A collision becomes likely only after about four
+    /// billion identifiers. A counter is not used, because it would have to be stored on disk to survive a crash.
     pub(super) fn identifier(&mut self, random: u64) -> Value {
         self.id_counter += 1;
         if self.flaw != Some(Flaw::CountsInMemory) {
@@ -26,13 +26,14 @@ impl ReferenceSolution {
         std::mem::replace(&mut self.last_echo, text)
     }
 
-    /// Returns whether unacknowledged items are resent. They must be, because the network may have lost them.
+    /// Returns whether this node resends unacknowledged items. A correct node does, because the network may have lost
+    /// them.
     pub(super) fn resends(&self) -> bool {
         self.flaw != Some(Flaw::TellsOnce)
     }
 
-    /// Returns whether a record is written to disk before the reply is sent. It must be, so that an acknowledged change
-    /// survives a crash.
+    /// Returns whether `record` is written to disk before the reply is sent. A correct node always writes it first, so
+    /// that an acknowledged change survives a crash.
     pub(super) fn is_durable(&self, record: &Value) -> bool {
         match self.flaw {
             None => true,
@@ -42,7 +43,8 @@ impl ReferenceSolution {
         }
     }
 
-    /// Returns an item's name. An item from a peer keeps its original name, so that duplicates are counted once.
+    /// Returns the name that identifies an item across all nodes. An item received from a peer keeps its original name,
+    /// so that it is counted only once even if it arrives several times.
     pub(super) fn name(&mut self, origin: Option<&str>) -> String {
         match (origin, self.flaw) {
             (Some(origin), flaw) if flaw != Some(Flaw::CountsAgain) => origin.into(),
@@ -53,8 +55,8 @@ impl ReferenceSolution {
         }
     }
 
-    /// Returns a reply from the node's local cache, which only the flawed variant does. A correct node forwards every
-    /// read, because only the first node knows the latest value.
+    /// Answers a read from the node's local cache if the `ReadsItsOwnCopy` bug is enabled. A correct node returns
+    /// `None` and forwards the read to the first node, which is the only node that knows the latest value.
     pub(super) fn cached_reply(&self, request: &Value) -> Option<Value> {
         let copy = self.copies.get(&request["key"].to_string())?;
         let reads_it = self.flaw == Some(Flaw::ReadsItsOwnCopy) && request["type"] == "read";

@@ -1,4 +1,4 @@
-//! The services that Maelstrom gives to programs
+//! Implements the built-in services that Maelstrom provides to programs
 //! (<https://github.com/jepsen-io/maelstrom/blob/main/doc/services.md>).
 
 use std::collections::{BTreeMap, VecDeque};
@@ -56,7 +56,7 @@ pub(crate) struct SequentiallyConsistentStore {
     seen: BTreeMap<String, usize>,
 }
 
-/// How many states a sequentially consistent store remembers.
+/// The number of recent states that a sequentially consistent store keeps.
 const REMEMBERED: usize = 32;
 
 /// The number of replicas in the last-write-wins store.

@@ -27,7 +27,8 @@ use sim_scenario::MinimumRuns;
 use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 
-/// The properties, coverage points and measurements that a scenario expects, and the names that its protocol defines.
+/// What a scenario expects of its runs: the properties to check, the coverage points to reach and the quantities to
+/// measure. Also holds the names that the scenario's protocol defines.
 #[derive(Clone, Default, Debug)]
 pub struct Expectations {
     /// Properties that must hold in every run.
@@ -38,7 +39,7 @@ pub struct Expectations {
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
     pub often: Vec<(&'static str, MinimumRuns)>,
-    /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
+    /// Properties that at least one run must violate. Only scenarios that are meant to demonstrate a failure list any.
     pub violated: Vec<&'static str>,
     /// The number of seeds that must have run before a missed coverage point counts as a failure.
     pub enough_seeds: u64,
@@ -86,8 +87,8 @@ pub struct Summary {
     pub seeds: Range<u64>,
     /// The number of seeds that have run, counting from the start of `seeds`.
     pub ran: u64,
-    /// The total simulated time of all runs, in nanoseconds. A `u64` would overflow after 584 years, which a large
-    /// sweep exceeds.
+    /// The total simulated time of all runs, in nanoseconds. This is a `u128` because a large sweep can simulate more
+    /// than the 584 years that fit in a `u64`.
     pub simulated_ns: u128,
     /// A hash over every run's fingerprint, in the order of the seeds.
     pub fingerprint: u64,
@@ -95,11 +96,11 @@ pub struct Summary {
     pub totals: Counters,
     /// The hit counts of each coverage point.
     pub reached: BTreeMap<&'static str, HitCounts>,
-    /// The number of runs in which each property was fully checked and held.
+    /// For each property, the number of runs in which it was fully checked and found to hold.
     pub judged: BTreeMap<&'static str, u64>,
     /// The coverage of the runs, if it was requested.
     pub coverage: Option<Coverage>,
-    /// The number of runs that applied each scheduled decision.
+    /// For each decision in the scenario's `schedule` section, the number of runs in which it was applied.
     pub taken: Vec<u64>,
     /// The estimates of the measured quantities.
     pub estimates: Vec<Estimate>,
@@ -111,16 +112,16 @@ pub struct Summary {
     pub unknown: u64,
     /// The share of simulated time during which requests were being answered.
     pub served: AvailabilitySamples,
-    /// The seeds with a violation, by property, in the order of the seeds.
+    /// For each violated property, the seeds whose runs violated it, in ascending order.
     pub failures: BTreeMap<&'static str, FailingSeeds>,
-    /// The seeds that a checker could not decide, by property.
+    /// For each property, the seeds for which the checker could not decide whether the property held.
     pub undecided: BTreeMap<&'static str, UndecidedSeeds>,
     /// The maximum number of individual seeds to remember per property.
     remembered: usize,
     /// The expected values of measured quantities.
     expected: Vec<ExpectedRange>,
     pub(crate) conditions: VerdictContext,
-    /// For each property, the history violations grouped by anomaly.
+    /// For each property of the client history, its violations grouped by the kind of anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
     over_time: TimeSeries,
@@ -145,7 +146,7 @@ pub use self::FailingSeeds as Failures;
 pub struct FailureGroup {
     /// The number of failing seeds in the group.
     pub count: u64,
-    /// The run with the fewest events. Ties go to the lowest seed.
+    /// The failing run with the fewest events. If several runs are equally short, this is the one with the lowest seed.
     pub cheapest: Failure,
 }
 
@@ -153,14 +154,15 @@ pub struct FailureGroup {
 pub use self::FailureGroup as Way;
 
 impl FailingSeeds {
-    /// The failure groups, largest first. Ties are ordered by shortest run and then by lowest seed.
+    /// Returns the failure groups, largest first. Groups of equal size are ordered by the length of their shortest run,
+    /// and then by that run's seed.
     #[must_use]
     pub fn ways(&self) -> Vec<(&FailureGroupKey, &FailureGroup)> {
         commonest_first(&self.ways)
     }
 
-    /// Chooses up to `most` failures to save: the shortest run of each failure group, largest group first, followed by
-    /// the lowest remaining seeds.
+    /// Chooses which failures to save, up to a limit of `most`. First takes the shortest run from each failure group,
+    /// starting with the largest group. Then adds the remaining failures with the lowest seeds.
     #[must_use]
     pub fn to_keep(&self, most: usize) -> Vec<&Failure> {
         self.cheapest_then_lowest(self.ways().into_iter().map(|(_, way)| way), most)
@@ -281,7 +283,8 @@ impl Summary {
         Self { conditions, ..self }
     }
 
-    /// Warnings about settings that were not applied as written, and about unsimulated calls made by a service.
+    /// Returns the sweep's warnings. They report scenario settings that were ignored or replaced, and calls by a
+    /// service that bypassed the simulation.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.conditions.warnings
@@ -293,7 +296,7 @@ impl Summary {
         self.expected.iter().filter_map(move |range| Some((range, estimate(range.name)?)))
     }
 
-    /// Adds one run. Runs are added in the order of their seeds.
+    /// Adds the outcome of one run to the summary. Runs must be added in seed order.
     pub fn add(&mut self, outcome: &Outcome) {
         self.ran += 1;
         self.warn(self.conditions.run_warnings.take(outcome.seed));
@@ -341,8 +344,8 @@ impl Summary {
         self.over_time.add(run);
     }
 
-    /// The time series of requests and faults. Returns `None` if any run is missing from it, as happens when shard
-    /// files from earlier releases are merged.
+    /// Returns the time series of requests and faults, or `None` if it does not cover every run. That can happen after
+    /// merging shard files that an earlier release wrote.
     #[doc(hidden)]
     pub fn over_time(&self) -> Option<&TimeSeries> {
         Some(&self.over_time).filter(|series| series.runs() == self.ran && self.ran > 0)
@@ -392,8 +395,8 @@ impl Summary {
 
     /// Groups a property's violations by consistency anomaly, such as "stale read", most common first.
     ///
-    /// The result is empty unless every violation has an anomaly. Invariant violations have none, nor do those in shard
-    /// files from earlier releases.
+    /// Returns an empty list unless every violation has been classified as an anomaly. Invariant violations are never
+    /// classified, and neither are violations loaded from the shard files of earlier releases.
     #[doc(hidden)]
     pub fn anomalies(&self, property: &str) -> Vec<(&String, &FailureGroup)> {
         let runs = self.failures.get(property).map_or(0, |failures| failures.count);
@@ -462,7 +465,7 @@ impl Summary {
         row.map_or(("", String::new()), |(expected, found)| (&expected.text, found.to_string()))
     }
 
-    /// Whether enough seeds have run to treat a missed coverage point as a failure.
+    /// Returns whether enough seeds have run for a coverage point that no run reached to count as a failure.
     #[must_use]
     pub const fn judges_sometimes(&self) -> bool {
         self.ran >= self.expectations.enough_seeds

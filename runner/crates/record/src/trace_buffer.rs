@@ -1,6 +1,7 @@
 //! A buffer of text lines that describe a run's events and effects. `sim replay` prints a selection of them.
 //!
-//! Unlike the structured trace, the buffer has no back-references, so its oldest entries can be dropped in a long run.
+//! Unlike the entries of the structured trace, entries in this buffer never refer to earlier entries. The oldest
+//! entries can therefore be dropped during a long run.
 
 mod block;
 
@@ -19,7 +20,7 @@ use super::text_trace_options::TextTraceOptions;
 
 pub(crate) use block::EventBlock;
 
-/// The text lines for one run. The default value is disabled and records nothing.
+/// The lines of the text trace for one run. A buffer created with `Default` is disabled and records nothing.
 #[derive(Default)]
 pub(crate) struct TraceBuffer {
     pub(crate) blocks: VecDeque<EventBlock>,
@@ -39,11 +40,13 @@ pub(crate) struct TraceBuffer {
     states: BTreeMap<MachineId, Rc<str>>,
     /// Whether the last block belongs to the current engine event.
     is_open: bool,
-    /// The index, within the last block, of the most recent line that sends a message.
+    /// The index, within the last block, of the most recent line that describes a message being sent.
     sending: usize,
-    /// If the most recent send is a client request, its ID and the number of nodes that it has been sent to.
+    /// The ID of the client request that was just sent, and the number of nodes that it has been sent to so far. `None`
+    /// if the most recently sent message was not a client request.
     asking: Option<(RequestId, u32)>,
-    /// If the last line says that a process is waiting for a disk flush, that process.
+    /// The process that the last line shows as waiting for a disk flush, or `None` if the last line is about something
+    /// else.
     flushing: Option<MachineId>,
 }
 
@@ -99,15 +102,15 @@ impl TraceBuffer {
         }
     }
 
-    /// Marks the last line as a send, so that delivery outcomes are attached to it. `request` is set for client
-    /// requests.
+    /// Records that the last line describes a sent message, so that the message's delivery outcomes can be added to
+    /// that line. If the message is a client request, `request` is its ID.
     pub(super) fn mark_send(&mut self, request: Option<RequestId>) {
         let Some(block) = self.open() else { return };
         self.sending = block.lines.len() - 1;
         self.asking = request.map(|request| (request, 0));
     }
 
-    /// Whether the most recent line that sends a message belongs to this request.
+    /// Returns whether `request` is the most recently sent message in the current block.
     pub(super) fn is_sending_request(&self, request: RequestId) -> bool {
         self.asking.is_some_and(|(id, _)| self.is_open && id == request)
     }
@@ -177,13 +180,14 @@ impl TraceBuffer {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
         let after = environment.state(process);
-        // Share the string if nothing changed, as is the case for many steps.
+        // Many steps leave the state unchanged. In that case, reuse the existing string instead of storing a copy.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
         block.state = Some(StateDiff { before, after });
         self.lines += EventBlock::STATE_LINES;
     }
 
-    /// Finishes an engine event, dropping its blocks if they are outside the time range.
+    /// Marks the end of an engine event. The event's blocks are discarded if they fall outside the time range being
+    /// recorded.
     pub(super) fn close(&mut self, number: u64, time: Time) {
         (self.event, self.ended) = (number, time);
         (self.is_open, self.flushing) = (false, None);

@@ -5,7 +5,7 @@ use std::thread;
 
 use sim_core::explore::Workers;
 
-/// Distributes the work of an exhaustive search over this many threads.
+/// Distributes the work of an exhaustive search across threads. The field is the number of threads to use.
 pub struct WorkerThreads(pub usize);
 
 impl Workers for WorkerThreads {

@@ -54,7 +54,7 @@ impl ExplanationContext<'_> {
     }
 }
 
-/// The full explanation that `sim explain --all` prints.
+/// Formats the full explanation, as printed by `sim explain --all`.
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = opening(explanation, about);
     lines.extend(causal_history(explanation, about));
@@ -278,8 +278,8 @@ fn decisive_step_section(explanation: &Explanation, about: &ExplanationContext<'
     lines
 }
 
-/// Formats the outcome of a random decision with rounded durations, such as `delay 1.03ms`. The generic key `is` is
-/// omitted, giving just `175ms`.
+/// Formats the outcome of a random decision as key-value pairs with rounded durations, such as `delay 1.03ms`. The key
+/// `is` carries no information, so `is 175ms` is shortened to `175ms`.
 fn outcome(entry: &[(&'static str, String)]) -> String {
     let words = entry.iter().skip(1).map(|(key, value)| {
         let value = value.parse::<Duration>().map_or_else(|_| value.clone(), rough);

@@ -22,12 +22,12 @@ impl SimCommandLine {
         Self { words }
     }
 
-    /// Plain `sim`, for use in files that may be read on other machines.
+    /// Returns the bare command `sim`, with no path. Use this in files that may be read on other machines.
     pub fn installed() -> Self {
         Self { words: vec![String::from("sim")] }
     }
 
-    /// The command that replays a seed.
+    /// Builds the shell command that replays a scenario with the given seed.
     pub fn replay(&self, scenario: &str, seed: u64, overrides: &[String]) -> String {
         self.line("replay", scenario, &[format!("--seed {seed}")], overrides)
     }
@@ -121,7 +121,7 @@ fn path_word(path: &str) -> String {
     if path.starts_with('-') { quoted(&format!("./{path}")) } else { quoted(path) }
 }
 
-/// A word, quoted for the shell if necessary.
+/// Quotes `word` for the shell, if it needs quoting.
 pub fn quoted(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "_-./:=,%+@".contains(c);
     if !word.is_empty() && word.chars().all(plain) {

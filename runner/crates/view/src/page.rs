@@ -1,8 +1,9 @@
 //! The HTML timeline that `sim replay --html` writes. It is self-contained, and the same run always produces identical
 //! bytes.
 //!
-//! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`. They offer three views: the overview
-//! (`overview.js`), the cluster at one instant (`cluster.js`), and the sequence diagram (`view.js`, `draw.js`).
+//! The page embeds the run as JSON (see the `data` module), together with the scripts in `page/*.js` that render it.
+//! There are three views: an overview (`overview.js`), the state of the cluster at one instant (`cluster.js`), and a
+//! sequence diagram (`view.js`, `draw.js`).
 
 mod bands;
 mod data;
@@ -36,7 +37,7 @@ pub struct RunMetadata<'a> {
     pub(crate) build: String,
     /// The interactive state, if the user can modify the run.
     pub(crate) play: Option<InteractiveState>,
-    /// The part of the run that is included.
+    /// The options that select which part of the run the page shows.
     #[serde(skip)]
     pub(crate) excerpt: TraceCaptureOptions,
 }
@@ -44,15 +45,16 @@ pub struct RunMetadata<'a> {
 /// The state of an interactive timeline.
 #[derive(Serialize)]
 pub(crate) struct InteractiveState {
-    /// The user's changes, each as the scenario section that it extends (such as `faults`) and the added entry.
+    /// The changes that the user has made. Each is a pair: the name of a scenario section, such as `faults`, and the
+    /// entry that was added to that section.
     pub(crate) changes: Vec<(&'static str, String)>,
-    /// The reasons why any changes in the URL were rejected.
+    /// An error message for each change that the URL requested but that was rejected.
     pub(crate) refused: Vec<String>,
-    /// Whether the liveness properties can no longer be checked.
+    /// Whether the user's changes have made it impossible to check the liveness properties.
     pub(crate) has_lost_goals: bool,
     /// The changes that keep a liveness property from being met or checked.
     pub(crate) blocking: Vec<String>,
-    /// How long a fault lasts unless it is permanent, in nanoseconds.
+    /// The duration, in nanoseconds, of a temporary fault that the user injects.
     pub(crate) fault_duration: u64,
     /// The index of the event that is selected when the timeline opens.
     pub(crate) event: Option<usize>,

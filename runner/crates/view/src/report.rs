@@ -47,7 +47,8 @@ pub struct SweepReport<'a> {
     pub prepared: &'a dyn PreparedScenario,
     /// The aggregated results of all runs.
     pub summary: &'a Summary,
-    /// The result of the determinism check, which runs seeds twice, if it was requested.
+    /// The result of the determinism check, or `None` if the check was not requested. The check runs seeds twice and
+    /// compares the two runs.
     pub determinism: Option<DeterminismResult>,
     /// The verdict, with its reasons.
     pub ending: FinalVerdict,
@@ -92,7 +93,8 @@ impl<'a> SweepReport<'a> {
         }
     }
 
-    /// A portable replay command, which assumes that `sim` is installed and the scenario is at the same relative path.
+    /// Returns a replay command that also works on other machines. The command assumes that `sim` is installed and that
+    /// the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
         let path = paths::anywhere(Path::new(self.path));
         SimCommandLine::installed().replay(&path, seed, self.overrides)
@@ -137,7 +139,8 @@ pub struct NondeterministicSeed {
 }
 
 impl NondeterministicSeed {
-    /// Reruns a seed, and returns the difference if its fingerprint has changed.
+    /// Runs the scenario again with the same seed. If the new run's fingerprint differs from `fingerprint`, returns a
+    /// description of the difference.
     pub fn on_repetition(
         scenario: &dyn PreparedScenario,
         seed: u64,

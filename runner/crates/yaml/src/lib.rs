@@ -1,7 +1,7 @@
-//! YAML as a tree of values with their positions.
+//! Parses YAML into a tree of values that records each value's position in the source text.
 //!
-//! This is a separate crate so that it can be optimised even in debug builds, because a search parses thousands of
-//! scenarios.
+//! This is a separate crate so that it can be optimised even in debug builds. Parsing speed matters because a search
+//! parses thousands of scenarios.
 
 mod correction;
 mod read;

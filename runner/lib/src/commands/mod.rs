@@ -40,7 +40,7 @@ use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
 
-/// Runs a command; returns the exit code.
+/// Runs a command and returns its exit code.
 pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
     let done = match &cli.command {
         Command::Run(args) => run::run(catalogue, args, cli.color),
@@ -77,7 +77,7 @@ const EXIT_ERROR: u8 = 2;
 /// The exit code for an inconclusive result.
 const INCONCLUSIVE: u8 = 3;
 
-/// Reads a scenario with its overrides, and prepares it.
+/// Reads a scenario, applies the command-line overrides, and prepares the scenario to run.
 fn prepare(
     catalogue: &Catalogue,
     scenario: &ScenarioArgs,
@@ -101,7 +101,8 @@ fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<Source, Scenar
     apply_overrides(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
-/// The seed from the command line, or the scenario's seed if it has exactly one.
+/// Returns the seed given on the command line. If none was given, falls back to the scenario's seed, provided that the
+/// scenario specifies exactly one.
 fn seed_or_only(seed: Option<u64>, scenario: &dyn PreparedScenario) -> anyhow::Result<u64> {
     let seeds = scenario.seeds();
     let only = (seeds.end - seeds.start == 1).then_some(seeds.start);
@@ -149,7 +150,8 @@ fn labelled(label: &str, text: &str) -> Vec<String> {
     rows.map(|(label, line)| format!("{label:12}{line}")).collect()
 }
 
-/// Checks in advance that each format has its own writable destination.
+/// Checks, before any work is done, that each requested output format has a separate destination and that the
+/// destination is writable.
 fn check_files<F>(exports: &[FormatArg<F>]) -> anyhow::Result<()> {
     let files: Vec<&Path> = exports.iter().filter_map(|export| export.file.as_deref()).collect();
     if exports.len() - files.len() > 1 {

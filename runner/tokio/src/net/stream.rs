@@ -30,7 +30,7 @@ pub struct TcpStream {
 }
 
 impl TcpStream {
-    /// Opens a connection to the first address that accepts one.
+    /// Opens a TCP connection. If `to` resolves to several addresses, they are tried in order until one succeeds.
     ///
     /// # Errors
     /// Returns `ConnectionRefused` if nothing is listening at the address, or `TimedOut` after two minutes without an
@@ -282,7 +282,8 @@ impl TcpStream {
         Ok(())
     }
 
-    /// Returns a zero duration if closing the stream discards unsent data, and `None` otherwise.
+    /// Returns the value of `SO_LINGER`. This is a zero duration if closing the stream discards unsent data, and `None`
+    /// otherwise.
     ///
     /// # Errors
     /// Never fails.
@@ -324,8 +325,9 @@ impl TcpStream {
         Ok(())
     }
 
-    /// Exchanges the stream for an unconnected placeholder socket, for libraries that set options through `std`.
-    /// [`from_std`](Self::from_std) recovers the stream.
+    /// Returns an unconnected `std` socket that stands in for this stream. This supports libraries that convert a
+    /// stream to its `std` type in order to set socket options. Pass the socket to [`from_std`](Self::from_std) to get
+    /// the simulated stream back.
     ///
     /// # Errors
     /// Fails if the placeholder socket cannot be created.
@@ -340,7 +342,9 @@ impl TcpStream {
     /// Recovers a stream that was passed to [`into_std`](Self::into_std).
     ///
     /// # Errors
-    /// Returns `Unsupported` for any other socket, because it would use the real network.
+    ///
+    /// Returns `Unsupported` if the socket did not come from `into_std`, because such a socket would use the real
+    /// network.
     #[cfg(unix)]
     pub fn from_std(stream: std::net::TcpStream) -> io::Result<Self> {
         let placeholder_streams =
@@ -372,7 +376,7 @@ fn joined(buffers: &[io::IoSlice<'_>]) -> Vec<u8> {
 /// The maximum size of one read into a growable buffer.
 const MAX_READ: usize = 64 << 10;
 
-/// Calls `read`, and appends the data to a buffer.
+/// Calls `read` with a temporary buffer, and appends the bytes that were read to `into`.
 pub(super) fn try_into<B: BufMut>(
     into: &mut B,
     read: impl FnOnce(&mut [u8]) -> io::Result<usize>,

@@ -1,8 +1,8 @@
 //! Randomly delays tasks, to produce the interleavings of a multi-threaded runtime.
 //!
-//! A task can be delayed when it starts, when it is woken, and before a lock or channel operation. The real tokio may
-//! yield at the same operations once a task has used up its scheduling budget. The delay chosen at each of these points
-//! is usually zero, and is recorded so that the run can be replayed and shrunk.
+//! A task can be delayed when it starts, when it is woken, and before a lock or channel operation. The real tokio can
+//! also suspend a task at those operations, once the task has used up its scheduling budget. At most of these points,
+//! the chosen delay is zero. Each choice is recorded so that the run can be replayed and shrunk.
 
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -13,17 +13,18 @@ use sim_core::{Duration, Time};
 
 use crate::kernel::{BoxedFuture, Kernel, try_with, with};
 
-/// The possible delay frequencies. Each process picks one value `n` at random, and then delays one in `n` operations.
-/// Zero disables delays, because some bugs only occur without them.
+/// The possible delay frequencies. Each process picks a random value `n` from this list, and then delays one in `n`
+/// operations. A value of zero disables delays. It is included because some bugs occur only when there are no delays.
 const ODDS: [u64; 4] = [0, 4, 2, 1];
-/// A task is this many times less likely to be delayed before its first lock or channel operation than between two
-/// operations. An early delay has the same effect as network latency, so the limited delay budget is better spent
-/// between operations, where it exposes races.
+/// How much rarer delays are before a task's first lock or channel operation than between two such operations. A delay
+/// before the first operation has the same effect as extra network latency. The limited delay budget is better spent
+/// between operations, where a delay can expose a race.
 const EARLY_DELAY_RARITY: u64 = 16;
 /// The possible upper bounds of a delay, in microseconds. The smallest merely reorders tasks that are ready, and the
 /// largest mimics a thread being preempted.
 const SCALES: [u64; 4] = [100, 5_000, 20_000, 20_000];
-/// Delays total at most `1 / SHARE` of a process's time, so that a busy service still makes progress.
+/// Limits the total of all delays to `1 / SHARE` of a process's running time, so that a busy service still makes
+/// progress.
 const SHARE: u64 = 10;
 /// The maximum unused delay budget that a process can accumulate, in nanoseconds.
 const MAX_ALLOWANCE: u64 = 30_000_000;
@@ -31,8 +32,9 @@ const MAX_ALLOWANCE: u64 = 30_000_000;
 /// Enables or disables random delays for this node's tasks, until the node restarts. The real tokio has no such
 /// function.
 ///
-/// Delays are on in scenarios, and off in [`hosts`](crate::hosts). Switch them off for a service that relies on the order
-/// of tasks in a single-threaded runtime.
+/// By default, delays are enabled when running a scenario, and disabled in simulations built with
+/// [`hosts`](crate::hosts). Disable them if the service relies on the order in which a single-threaded runtime polls
+/// its tasks.
 ///
 /// # Panics
 /// Panics if called outside a node.
@@ -48,17 +50,18 @@ pub(crate) struct DelayInjector {
     are_enabled: Cell<bool>,
     key: Key,
     odds: u64,
-    /// The time at which the last delay was chosen, and how many had already been chosen at that time. The random
-    /// numbers depend only on this pair, so removing an earlier request or fault from the run does not change them.
+    /// The simulated time at which the last delay was chosen, and the number of delays already chosen at that same
+    /// instant. Random delays are derived from this pair rather than from a sequential generator, so removing an
+    /// earlier request or fault from the run does not change them.
     last: Cell<(Time, u64)>,
-    /// The remaining delay budget in nanoseconds. It starts at zero, so that a service opens its ports before other
-    /// nodes connect.
+    /// The remaining delay budget, in nanoseconds. It starts at zero so that start-up is not delayed, which lets a
+    /// service open its ports before other nodes try to connect.
     allowance: Cell<u64>,
     /// The address of the running task's waker, which distinguishes it from other wakers.
     waker: Cell<usize>,
     /// Whether the running task has reached a lock or channel operation since it was woken.
     has_operated: Cell<bool>,
-    /// A delay that has been chosen, and starts when the running task yields.
+    /// A delay that has been chosen for the running task but has not started yet. It starts when the task yields.
     due: Cell<Option<Duration>>,
 }
 
@@ -95,8 +98,8 @@ impl DelayInjector {
 }
 
 impl Kernel {
-    /// Randomly decides whether to delay the running task. `place` tells the reader of the trace where the task was
-    /// delayed, such as `Mutex::lock`.
+    /// Randomly decides whether to delay the running task. `place` names the point at which the task would be delayed,
+    /// such as `Mutex::lock`, and is shown in the trace.
     #[inline]
     fn decide_delay(&self, place: &str, rarity: u64) {
         // Skip delays until a second task has been spawned, because a single task cannot race with anything.
@@ -161,8 +164,8 @@ impl TaskDelayState {
     }
 }
 
-/// Returns whether the task is yielding for a delay. If so, `Pending` does not mean that the awaited operation would
-/// block.
+/// Returns whether the running task is being suspended by an injected delay. In that case, a `Pending` result does not
+/// mean that the awaited operation would block.
 #[doc(hidden)]
 #[must_use]
 #[inline]
@@ -170,8 +173,8 @@ pub fn is_delayed(cx: &Context<'_>) -> bool {
     try_with(|kernel| kernel.delays.due.get().is_some() && has_task_waker(kernel, cx)) == Some(true)
 }
 
-/// Returns whether `cx` has the running task's own waker. Other wakers belong to code such as `now_or_never` or
-/// `block_on`, which would not poll again after a delay.
+/// Returns whether `cx` holds the running task's own waker. Any other waker comes from code such as `now_or_never` or
+/// `block_on`, which would not poll the future again once a delay has ended.
 fn has_task_waker(kernel: &Kernel, cx: &Context<'_>) -> bool {
     kernel.delays.waker.get() == cx.waker().data().addr()
 }

@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 pub(super) type Slot<T> = Mutex<Option<T>>;
 
-/// The receiving side of a [`Slot`]. Because it cannot store a value, it is covariant in `T`, like tokio's
-/// `JoinHandle`.
+/// The receiving side of a [`Slot`]. It can only take values out of the slot, which allows it to be covariant in `T`,
+/// as tokio's `JoinHandle` is.
 pub(super) struct SlotReader<T> {
     slot: Arc<dyn Any>,
     take: fn(&dyn Any) -> Option<T>,

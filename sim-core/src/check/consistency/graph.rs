@@ -1,11 +1,13 @@
 //! The dependency graph of a history.
 //!
-//! Each transaction is one vertex, or two (start and commit) under snapshot isolation. There are also *relay* vertices,
-//! which keep the graph small: a relay stands for an edge from each of its predecessors to each of its successors.
+//! Each transaction is represented by one vertex. Under snapshot isolation it has two, one for its start and one for
+//! its commit. The graph also has auxiliary *relay* vertices, which reduce the number of edges. A path through a relay
+//! replaces a direct edge from each of the relay's predecessors to each of its successors.
 
 use super::table::MultiMap;
 
-/// How a transaction depends on another one. Adya calls the first three write, read and anti-dependencies.
+/// The way in which one transaction depends on another. In Adya's terminology, the first three variants are write
+/// dependencies, read dependencies and anti-dependencies.
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, CommitStatus, DependencyKind, ConsistencyModel, Transactions, Verdict};
@@ -65,8 +67,8 @@ pub struct Dependency {
     pub kind: DependencyKind,
     /// The object that causes the dependency, if any.
     pub object: Option<u32>,
-    /// If the order of two writes was inferred, this is the reader that implies it: a transaction that is ordered after
-    /// `from`, but read the value that `to` wrote.
+    /// If the order of two writes was inferred from a read, this is the transaction that made the read. It is ordered
+    /// after `from` but saw the value that `to` wrote, so `to` must have written after `from`.
     pub since: Option<u32>,
 }
 
@@ -82,12 +84,12 @@ pub(super) struct VertexLayout {
 }
 
 impl VertexLayout {
-    /// Returns the vertex at which a transaction reads.
+    /// Returns the vertex for a transaction's start, which is when its reads take place.
     pub(super) const fn start(self, transaction: u32) -> Vertex {
         if self.is_split { 2 * transaction } else { transaction }
     }
 
-    /// Returns the vertex at which a transaction writes.
+    /// Returns the vertex for a transaction's commit, which is when its writes take effect.
     pub(super) const fn commit(self, transaction: u32) -> Vertex {
         if self.is_split { 2 * transaction + 1 } else { transaction }
     }
@@ -102,11 +104,12 @@ impl VertexLayout {
 pub(super) struct Edge {
     pub(super) from: Vertex,
     pub(super) to: Vertex,
-    /// `None` for the edge from a transaction's start to its commit.
+    /// The kind of dependency, or `None` for the edge from a transaction's start to its own commit.
     pub(super) kind: Option<DependencyKind>,
     /// The index of the object that causes the dependency, or `NONE`.
     pub(super) object: u32,
-    /// The transaction whose read justifies an inferred write order, or `NONE`.
+    /// If this edge orders two writes and was inferred from a read, the transaction that made the read. Otherwise
+    /// `NONE`.
     pub(super) since: u32,
 }
 

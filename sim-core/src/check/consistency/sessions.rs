@@ -1,7 +1,8 @@
 //! Checks the session guarantees (Terry et al. 1994), separately for each object.
 //!
-//! Each guarantee orders some of the writes to an object, and holds if those constraints are acyclic. Reads only reveal
-//! the order of writes if they are monotonic, so the two write guarantees are checked together with monotonic reads.
+//! Each guarantee imposes ordering constraints on the writes to an object, and holds if those constraints contain no
+//! cycle. A session's reads reveal the order of writes only if the reads are monotonic. The *monotonic writes* and
+//! *writes follow reads* guarantees are therefore checked together with *monotonic reads*.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +14,11 @@ use super::{Anomaly, CommitStatus, ConsistencyModel, Finding, Transaction, cycle
 /// A session's accesses to one object so far.
 #[derive(Default)]
 struct SessionState {
-    /// The session's transactions that wrote to the object. Each is paired with an auxiliary vertex that is ordered
-    /// after all of the session's earlier writers.
+    /// The session's transactions that wrote to the object. Each is paired with an auxiliary vertex in the constraint
+    /// graph, which is ordered after all the earlier transactions in this list.
     wrote: Vec<(u32, Option<u32>)>,
-    /// The session's most recent read, as (reader, writer).
+    /// The session's most recent read: the transaction that made the read, and the transaction whose write it saw
+    /// (`None` for the initial version).
     read: Option<(u32, Option<u32>)>,
 }
 
@@ -26,7 +28,8 @@ pub(super) fn find_violation(
     versions: &VersionHistory,
     level: ConsistencyModel,
 ) -> Option<Finding> {
-    // Index the accesses by transaction, as (object, is a write, writer observed). Reads come before writes.
+    // Group the accesses by transaction, with reads before writes. Each access is a tuple of the object, whether the
+    // access is a write and, for a read, the transaction whose write it saw.
     let accesses = (0..).zip(&versions.objects).flat_map(|(index, object)| {
         let reads = object.reads.iter().map(move |&(reader, it)| (reader, (index, false, it)));
         reads.chain(object.writers.iter().map(move |&writer| (writer, (index, true, None))))
@@ -52,7 +55,8 @@ pub(super) fn find_violation(
                         comes_before(past.wrote.last().map(|(last, _)| *last), transaction, NONE);
                     }
                     ConsistencyModel::WritesFollowReads => match past.read {
-                        // The session already read this write, so the write would have to follow itself.
+                        // The session read this write before making it. That is a violation, because the write would
+                        // have to be ordered after itself.
                         Some((reader, Some(source))) if source == transaction => {
                             let name = versions.objects[object as usize].name;
                             let among = [reader, transaction];
@@ -63,7 +67,7 @@ pub(super) fn find_violation(
                     },
                     _ => {}
                 }
-                // A write with an unknown outcome may take effect after later ones.
+                // Skip a write whose outcome is unknown, because it may take effect after the session's later writes.
                 if fate != CommitStatus::Committed {
                     continue;
                 }
@@ -87,7 +91,8 @@ pub(super) fn find_violation(
             };
             match (seen, source) {
                 (Some((None, _)), Some(source)) => {
-                    // The session's own writes precede the version that it reads, except for that version itself.
+                    // Order the session's earlier writes before the version that it has just read. If one of those
+                    // writes created that version, leave that write out.
                     let is_own = transactions[source as usize].session == session;
                     let of_source =
                         past.wrote.iter().rposition(|(writer, _)| is_own && *writer == source);
@@ -128,7 +133,7 @@ pub(super) fn find_violation(
         .find_map(|edges| find_cycle(versions, edges, count))
 }
 
-/// Reports a session that reads the initial version after it has already written or read a later one.
+/// Reports a session that reads an object's initial version after it has already written or read a newer version.
 fn stale_read(
     versions: &VersionHistory,
     object: u32,

@@ -16,11 +16,12 @@ pub(super) enum Event {
 
 /// The events of each key.
 pub(super) struct EventsByKey<K> {
-    /// The keys in order, each with its row in `events`.
+    /// The keys in sorted order, each paired with the index of its event list in `events`.
     keys: Vec<(K, usize)>,
-    /// One row of events per key. Rows left over from earlier histories are kept for reuse.
+    /// A list of events for each key. Lists left over from earlier histories are kept so that their allocations can be
+    /// reused.
     events: Vec<Vec<Event>>,
-    /// All events in the order in which they occurred, each with the row of its key in `events`.
+    /// All events in the order in which they occurred. Each is paired with the index of its key's list in `events`.
     moments: Vec<Option<(Event, usize)>>,
 }
 
@@ -31,8 +32,8 @@ impl<K> Default for EventsByKey<K> {
 }
 
 impl<K: Ord> EventsByKey<K> {
-    /// Splits a history by key, replacing the previous contents. Omits the operations that cannot matter: refused ones,
-    /// and reads without a result.
+    /// Splits a history by key, replacing the previous contents of `self`. Refused operations and reads without a
+    /// result are omitted, because they cannot affect the verdict.
     pub(super) fn split<M: Model<Key = K>>(
         &mut self,
         operations: &[Operation<M::Operation, M::Result>],

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Anomaly, Finding, Report};
 
-/// Checks reads of all balances, like Jepsen's `bank`. Under snapshot isolation, each read sees all of a transfer or none
-/// of it.
+/// Checks reads that return the balances of all accounts, as Jepsen's `bank` checker does. Under snapshot isolation, a
+/// read never sees a partially applied transfer.
 ///
-/// A read may omit an account, which then counts as empty.
+/// If a read omits an account, that account's balance is taken to be zero.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, Bank};
@@ -29,20 +29,22 @@ pub struct Bank {
 }
 
 impl Bank {
-    /// Adds a successful read: the accounts with their balances, or `None` for a balance that is missing.
+    /// Records a successful read. `balances` pairs each account with its balance, which is `None` if the read returned
+    /// no balance for the account.
     pub fn read(&mut self, balances: &[(u32, Option<i64>)]) {
         let mut balances = balances.to_vec();
         balances.sort_unstable();
         self.reads.push(balances);
     }
 
-    /// Records that a transfer involves this account. Any other account that holds money must appear in every read.
+    /// Records that this account takes part in a transfer. An account that holds money and takes part in no transfer
+    /// must appear in every read.
     pub fn involve(&mut self, account: u32) {
         self.active.insert(account);
     }
 
-    /// Sets the amount of money in the bank. Without it, reads are compared with the first one, so money that was lost
-    /// before then goes unnoticed.
+    /// Sets the expected total of all balances. If no total is set, the first read's total is used instead, so any
+    /// money lost before that read goes unnoticed.
     ///
     /// ```
     /// use sim_core::check::workload::{Anomaly, Bank};

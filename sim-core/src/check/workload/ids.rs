@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Anomaly, Finding, Report};
 
-/// Checks an ID generator, like Jepsen's `unique-ids`.
+/// Checks that an ID generator never returns the same ID twice, as Jepsen's `unique-ids` checker does.
 ///
 /// ```
 /// use sim_core::check::workload::UniqueIdChecker;

@@ -20,7 +20,8 @@ use crate::values::id::{NodeId, NodeSet, RequestId};
 /// // An effect can also be compared with its `Debug` output.
 /// assert_eq!(cx.effects(), ["-> n1 7"]);
 /// ```
-// An explicit tag saves about ten instructions per message, compared with one stored in a field's niche.
+// Give the enum an explicit discriminant. This saves about ten instructions per message, compared with letting the
+// compiler store the discriminant in a field's niche.
 #[repr(u8)]
 pub enum Effect<P: Protocol> {
     /// Sends a message to one node, several nodes, or all others.
@@ -34,7 +35,7 @@ pub enum Effect<P: Protocol> {
     SetTimer {
         /// The name of the timer.
         timer: P::Timer,
-        /// The time until it fires, by the node's own clock.
+        /// The time until the timer fires, measured on the node's own clock.
         delay: Delay,
     },
     /// Cancels a timer.
@@ -54,10 +55,10 @@ pub enum Effect<P: Protocol> {
     },
     /// Makes earlier writes durable, and reports the result through [`on_disk`](Protocol::on_disk).
     Sync {
-        /// Identifies this sync in the completion that the node receives.
+        /// An identifier that is passed back to the node when this sync completes.
         tag: Tag,
     },
-    /// Makes earlier writes durable, and blocks the node until they are (rule 3 in the crate docs).
+    /// Blocks the node until all its earlier writes have been made durable (rule 3 in the crate docs).
     Flush,
     /// Answers a client.
     Reply {
@@ -94,11 +95,11 @@ pub enum Effect<P: Protocol> {
 /// assert_eq!(format!("{:?}", Destination::Many(odd)), "{n1, n3}");
 /// assert_eq!(format!("{:?}", Destination::Others), "*");
 /// ```
-// Matching on an explicit tag is faster than decoding one that is stored in a field's niche.
+// Give the enum an explicit discriminant, which is faster to match on than a discriminant stored in a field's niche.
 #[repr(u8)]
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Destination {
-    /// One node. A message to the sender itself travels over the network too.
+    /// A single node. The message travels over the network even if a node sends it to itself.
     One(NodeId),
     /// Each of these nodes.
     Many(NodeSet),
@@ -186,7 +187,8 @@ impl<P: Protocol> fmt::Debug for Effect<P> {
     }
 }
 
-/// Effects compare equal to the text they print as, so tests need no `PartialEq` on messages.
+/// Compares an effect's `Debug` output with a string. This lets tests check effects even if the message type does not
+/// implement `PartialEq`.
 impl<P: Protocol> PartialEq<&str> for Effect<P> {
     fn eq(&self, printed: &&str) -> bool {
         format!("{self:?}") == *printed

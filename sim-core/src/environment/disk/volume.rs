@@ -7,7 +7,8 @@ use super::{LostWrites, UnsyncedWrites};
 use crate::contract::decide::SurvivingWrites;
 use crate::contract::files::{Call, Contents, SECTOR};
 
-/// Decides how many writes to one sector or piece of metadata become durable at a sync or a crash.
+/// A callback that is invoked during a sync or a crash. Given the unsynced writes to one sector or one piece of
+/// metadata, it decides how many of them become durable.
 ///
 /// This is a trait object so that the module has no generic code. Otherwise, the file system would be compiled once for
 /// every protocol, although most do not use files.
@@ -16,13 +17,14 @@ pub(super) type SurvivorSelector<'a> = &'a mut dyn FnMut(UnsyncedWrites) -> Surv
 /// The files on one disk, with both their durable and their cached state.
 #[derive(Default)]
 pub(crate) struct Volume {
-    /// The directory, both as stored on disk and as the process sees it through the cache.
+    /// The directory entries. `durable` holds the entries that are stored on disk, and `cached` holds the entries that
+    /// the process sees.
     durable: BTreeMap<String, Inode>,
     cached: BTreeMap<String, Inode>,
     /// The durable contents of each file, including files whose directory entry is not yet durable.
     contents: BTreeMap<Inode, Contents>,
     /// The unsynced changes with their sequence numbers, oldest first. They are grouped by [file](CachedChange::file),
-    /// so that syncing one file does not scan the changes to others.
+    /// so that syncing one file does not have to scan the changes to other files.
     dirty: BTreeMap<Option<Inode>, Vec<(u64, CachedChange)>>,
     /// The total number of changes so far, used to assign sequence numbers.
     changes: u64,
@@ -54,11 +56,12 @@ impl Hash for Volume {
     }
 }
 
-/// The link count of each file. It includes durable and cached directory entries, and those in unsynced changes.
+/// The link count of each file. A count includes the durable directory entries, the cached directory entries, and the
+/// entries in unsynced changes.
 #[derive(Clone, Default)]
 struct LinkCounts {
     counts: BTreeMap<Inode, u32>,
-    /// The files that have lost their last name. The next sync frees their space.
+    /// The files whose link count has dropped to zero. The next sync frees their space.
     orphans: Vec<Inode>,
 }
 
@@ -79,7 +82,8 @@ impl LinkCounts {
         }
     }
 
-    /// Points a name at a file, or removes it.
+    /// Makes the directory entry `name` refer to `file`, or removes the entry if `file` is `None`. Updates the link
+    /// counts accordingly.
     fn assign(&mut self, names: &mut BTreeMap<String, Inode>, name: &str, file: Option<Inode>) {
         self.add(file);
         self.remove(match file {
@@ -193,7 +197,7 @@ impl Volume {
         self.dirty.entry(change.file()).or_default().push((self.changes, change));
     }
 
-    /// Writes back the cached changes to a file, or to the directory if `file` is `None`.
+    /// Writes a file's cached changes to disk. If `file` is `None`, writes the directory's cached changes instead.
     fn sync(
         &mut self,
         file: Option<Inode>,
@@ -204,8 +208,8 @@ impl Volume {
         self.write_back(covered, survivors, losses);
     }
 
-    /// Writes changes back from the cache. `survivors` is called for each sector and each metadata change, oldest first, to
-    /// decide how many of its writes become durable.
+    /// Writes the given cached changes to disk. `survivors` decides how many of the writes become durable. It is called
+    /// once for each sector and once for each metadata change, oldest first.
     fn write_back(
         &mut self,
         covered: Vec<CachedChange>,
@@ -270,7 +274,8 @@ impl Volume {
         }
     }
 
-    /// Applies the final calls of a process that has ended, except for its syncs, which did not complete.
+    /// Applies the file system calls that a process made just before it terminated. Sync calls are skipped, because
+    /// they never completed.
     pub(super) fn end_process(&mut self, last: &[&Call]) {
         let syncs = |call: &&&Call| matches!(call, Call::Sync { .. } | Call::SyncDirectory);
         let last = last.iter().filter(|call| !syncs(call));
@@ -300,7 +305,7 @@ impl Volume {
         }
     }
 
-    /// Whether a crash could lose anything.
+    /// Returns whether there are any unsynced changes that a crash could lose.
     pub(super) fn is_dirty(&self) -> bool {
         !self.dirty.is_empty() || self.cached != self.durable
     }
@@ -330,7 +335,8 @@ impl Volume {
         format!("{call:?}")
     }
 
-    /// Returns calls that recreate the files as a new process would see them, including any changes in the page cache.
+    /// Returns a sequence of file system calls that recreates the files as a new process would see them. This includes
+    /// changes that are only in the page cache.
     pub(super) fn image(&self) -> Vec<Call> {
         let file = |(name, file): (&String, &Inode)| {
             let mut contents = self.contents.get(file).cloned().unwrap_or_default();
@@ -358,7 +364,7 @@ impl Volume {
         after.size()
     }
 
-    /// Inverts every bit of a sector, and returns whether the sector exists.
+    /// Corrupts a sector by inverting all its bits. Returns `false` if the sector does not exist.
     pub(super) fn rot(&mut self, mut sector: usize) -> bool {
         for contents in self.contents.values_mut() {
             let sectors = contents.len().div_ceil(SECTOR);
@@ -383,8 +389,8 @@ impl CachedChange {
         }
     }
 
-    /// The sector that this change writes to. Writes to one sector become durable in order, whereas all other changes
-    /// are independent.
+    /// Returns the sector that this change writes to, if any. Writes to the same sector become durable in the order in
+    /// which they were made. All other changes can become durable in any order.
     const fn sector(&self) -> Option<(Inode, usize)> {
         match self {
             Self::Bytes { file, at, .. } => Some((*file, *at / SECTOR)),
@@ -421,7 +427,8 @@ mod tests {
         volume
     }
 
-    /// Returns the files after a crash. `left` says what survives of each sector or metadata change, oldest first.
+    /// Executes `calls`, simulates a crash, and returns the surviving files. `left` specifies how many writes survive
+    /// for each sector or metadata change, oldest first.
     fn found(calls: &[Call], left: &[SurvivingWrites]) -> Vec<Call> {
         let (mut volume, mut left) = (after(calls), left.iter());
         volume.crash(

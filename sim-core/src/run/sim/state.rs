@@ -1,8 +1,8 @@
 //! The part of a simulation that does not depend on the types of the protocol.
 //!
-//! The methods of [`Simulation`](super::Simulation) are generic, so they are compiled again for
-//! every protocol. Those of [`RunState`] are compiled once. Code that is off the hot path and needs
-//! no protocol type belongs in `impl RunState`, here or in the module for its topic.
+//! The methods of [`Simulation`](super::Simulation) are generic, so they are compiled again for every protocol, whereas
+//! the methods of [`RunState`] are compiled only once. If code is not on the hot path and does not need the protocol's
+//! types, put it in an `impl RunState` block, either here or in the module that it relates to.
 
 use std::any::Any;
 use std::mem::swap;
@@ -29,7 +29,7 @@ pub(super) struct RunState {
     pub(super) keys: RootKeys,
     pub(super) world: World,
     pub(super) now: Time,
-    /// The number of events at this instant.
+    /// The number of events processed since simulated time last advanced.
     pub(super) at_this_instant: u32,
     pub(super) network: Network,
     pub(super) positions: LinkCounters,
@@ -53,13 +53,13 @@ pub(super) struct RunState {
     pub(super) adversaries: usize,
     pub(super) traps: TrapStates,
     pub(super) armed: ArmedTraps,
-    /// Present if this run replaces one reply with a wrong one, to test that a checker notices.
+    /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes outside the fault schedule.
     pub(super) unplanned_crashes: u32,
-    /// The process whose handler is running, to which a panic is attributed.
+    /// The process whose handler is currently running. If a panic occurs, it is attributed to this process.
     pub(super) running: Option<MachineId>,
-    /// A handler panicked, so the state of this simulation is unreliable (rule 12 in the crate docs).
+    /// Whether the run has panicked, which leaves the simulation's state unreliable (rule 12 in the crate docs).
     pub(super) poisoned: bool,
 }
 
@@ -114,7 +114,7 @@ impl RunState {
         }
     }
 
-    /// Takes over the buffers of an earlier run, and empties them.
+    /// Clears the buffers of an earlier run and moves them into this run, to reuse their allocations.
     pub(super) fn reuse_buffers(&mut self, last: &mut Self) {
         last.late.clear();
         swap(&mut self.late, &mut last.late);
@@ -126,10 +126,10 @@ impl RunState {
         swap(&mut self.firsts, &mut last.firsts);
     }
 
-    /// Lists the initial events, in the order in which they must be queued.
+    /// Calls `plan` for each initial event, in the order in which the events must be queued.
     ///
-    /// Among simultaneous events, faults come first, then process starts, then clients. The exception is a fault that
-    /// hits a process at time zero, which must wait until that process exists.
+    /// Events with the same time are ordered as follows: faults first, then process start-ups, then client events. The
+    /// exception is a fault that affects a process at time zero, which is queued after that process has started.
     pub(super) fn queue_initial_events(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
         for (number, fault) in (0..).zip(&self.world.faults) {
             if !hits_process_at_start(fault) {
@@ -165,13 +165,15 @@ impl RunState {
         self.swap = Some(Box::new(ReplySwapper::new(&self.keys, &self.world)));
     }
 
-    /// When the request of an operation arrived, if that was before the operation was invoked.
+    /// Returns the arrival time of an operation that had to wait before it was invoked, or `None` if the operation did
+    /// not wait.
     pub(super) fn arrived_early(&self, operation: usize) -> Option<Time> {
         let index = self.late.binary_search_by_key(&operation, |late| late.0).ok()?;
         Some(self.late[index].1)
     }
 
-    /// Counts a coverage point. Not inlined, because this effect is rare and would slow down the common ones.
+    /// Records that a coverage point was reached. This is not inlined, because it happens rarely and inlining it would
+    /// slow down the handling of more common effects.
     #[inline(never)]
     pub(super) fn reach(&mut self, point: &'static str) {
         self.counters.reached(point);
@@ -180,7 +182,8 @@ impl RunState {
         }
     }
 
-    /// Notes when a new coverage point was reached. The run ends if it was waiting for this point.
+    /// Records the time at which a coverage point was first reached. Ends the run if it is configured to stop at this
+    /// point.
     fn reached_first(&mut self, point: &'static str) {
         self.firsts.push(self.now);
         if self.world.until.contains(&point) {
@@ -194,7 +197,7 @@ impl RunState {
         if panic.is::<NodeFailure>() {
             return panic_message(panic).into();
         }
-        // Invariants, workloads and the engine itself can panic too.
+        // Do not assume that a handler caused the panic. Invariants, workloads and the engine itself can panic too.
         let place = match self.running {
             Some(_) => "a handler panicked",
             None => "the run panicked outside a handler",
@@ -202,7 +205,7 @@ impl RunState {
         format!("{place}: {}", panic_message(panic))
     }
 
-    /// The message for a run that has exceeded an event limit.
+    /// Builds the error message for a run that has exceeded an event limit.
     pub(super) fn runaway(&self) -> String {
         let limits = self.world.limits;
         let (many, when, key) = if self.at_this_instant > limits.events_at_one_instant {
@@ -223,8 +226,8 @@ fn hits_process_at_start(fault: &Fault) -> bool {
     strikes_process && fault.at == Time::ZERO
 }
 
-/// Whether a machine starts at time zero. Late nodes and the twins of a Byzantine fault are started by their faults
-/// instead.
+/// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
+/// late, and the duplicates of a node ("twins") that a Byzantine fault creates.
 fn starts_at_once(world: &World, seat: MachineId) -> bool {
     let node = world.identity(seat);
     let own = MachineId(node.0);

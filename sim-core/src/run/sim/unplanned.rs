@@ -11,7 +11,8 @@ use crate::run::node::{Input, UnscheduledCrash};
 use crate::values::id::MachineId;
 use crate::values::time::{Duration, Time};
 
-/// The kind of input that a handler was called with. It is saved before the call, which consumes the input itself.
+/// The kind of input that a handler was called with. The handler takes ownership of the input, so the kind is saved
+/// before the call.
 pub(super) enum InputKind<T> {
     Start,
     Message(MessageKindId),
@@ -35,8 +36,9 @@ impl<T: Copy> InputKind<T> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Returns how many effects are applied before the process crashes, or `None` if it survives this step. `planned`
-    /// is the crash point from the fault schedule, which a fault trigger or a `Decider` can bring forward.
+    /// Returns how many of this step's effects are applied before the process crashes, or `None` if it does not crash.
+    /// `planned` is the crash point from the fault schedule. A fault trigger or a `Decider` can make the crash happen
+    /// earlier than that.
     pub(super) fn crash_in_this_step(
         &mut self,
         seat: MachineId,
@@ -55,7 +57,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if trapped.is_none() && self.state.decider.is_none() {
             return planned;
         }
-        // A flush can delay the crash, so remember when the trigger expires: the process must restart by then.
+        // Remember when the fault trigger expires. The process must restart by that time, even if a disk flush delays
+        // the crash.
         let (trapped, over) = trapped.unzip();
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
@@ -73,8 +76,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
     }
 
-    /// Arranges the restart of a process that halted because a sync failed. It restarts as soon as its disk works
-    /// again, which may be immediately.
+    /// Arranges to restart a process that halted because a disk sync failed. The process restarts as soon as its disk
+    /// works again, which may be immediately.
     pub(super) fn restart_when_disk_recovers(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
         if node.disk.may_refuse() {

@@ -1,5 +1,5 @@
-//! A protocol with random choices, and an enumerator that tries all their outcomes, as an explorer
-//! does for a single handler.
+//! Defines a protocol that makes random choices, and enumerates every possible outcome of those choices. The
+//! state-space explorer does the same for each handler call.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ fn flips(me: &mut TestNode, cx: &mut Context<TestNode>, _: Input) {
     }
 }
 
-/// Calls a handler once for each combination of outcomes of its choices.
+/// Calls `handler` once for every possible combination of its random choices, and returns the effects of each call.
 fn enumerate(mut handler: impl FnMut(&mut Context<TestNode>)) -> Vec<Vec<String>> {
     let mut outcomes = Vec::new();
     let mut picks: Vec<u64> = Vec::new();
@@ -47,8 +47,8 @@ fn every_outcome_of_a_handler_is_enumerated_once() {
     let outcomes = enumerate(|cx| TestNode::new(NodeId(0), &cluster).on_start(cx));
     let mut count: BTreeMap<String, u32> = BTreeMap::new();
     outcomes.iter().for_each(|effects| *count.entry(effects.join(", ")).or_default() += 1);
-    // Heads on the first or second flip gives 2 · 3 outcomes each, from sampling two of three peers with Floyd's
-    // algorithm. Heads on the third flip, or never, gives three colours each.
+    // If the first heads comes on flip one or flip two, the node samples two of its three peers, which Floyd's
+    // algorithm can do in 2 · 3 ways. If it comes on flip three or not at all, the node picks one of three colours.
     assert_eq!(outcomes.len(), 2 * 6 + 2 * 3);
     let expected = [
         ("-> {n1, n2} 1", 2),

@@ -1,6 +1,6 @@
-//! A chain whose blocks are found after exponentially distributed times, as with proof of work. One
-//! timer is enough to simulate the mining: the distribution is memoryless, so the time may be drawn
-//! again with each block that arrives.
+//! A model of proof-of-work mining, in which the time to find a block is exponentially distributed. Each miner needs
+//! only one timer. The distribution is memoryless, so a miner can simply reset its timer to a new random duration
+//! whenever a block arrives.
 
 use sim_core::chance::Delay;
 use sim_core::client::NoClient;
@@ -57,7 +57,8 @@ impl Miner {
     }
 }
 
-/// Returns the chain's height after `seconds`, given each miner's mean block time and no latency.
+/// Simulates mining for `seconds` with no network latency, and returns the height of the chain. `means` gives each
+/// miner's mean time to find a block, in seconds.
 fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
     let end = Time::ZERO + Duration::from_secs(seconds);
     let configs = means.iter().map(|&mean| Duration::from_secs(mean)).collect();
@@ -71,8 +72,9 @@ fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
 
 #[test]
 fn the_mean_block_interval_is_that_of_all_rates_together() {
-    // Rates of 1/10, 1/20 and 1/20 per second sum to 1/5. The block count over 100,000 s is Poisson distributed, with
-    // mean 20,000 and σ = 141. Allow 5σ.
+    // The miners find 1/10, 1/20 and 1/20 blocks per second, or 1/5 in total. The number of blocks after 100,000 s is
+    // Poisson distributed, with a mean of 20,000 and a standard deviation of 141. Allow five standard deviations either
+    // way.
     for seed in 0..3 {
         let blocks = height(seed, &[10, 20, 20], 100_000);
         assert!((19_293..20_707).contains(&blocks), "seed {seed}: {blocks} blocks");
@@ -81,8 +83,8 @@ fn the_mean_block_interval_is_that_of_all_rates_together() {
 
 #[test]
 fn the_number_of_blocks_has_the_variance_of_a_poisson_distribution() {
-    // Each of the 400 heights has mean and variance 100. The sample variance has a standard error of about 100·√(2/399)
-    // = 7.1. Allow five standard errors.
+    // Each of the 400 heights comes from a distribution whose mean and variance are both 100. The sample variance has a
+    // standard error of about 100·√(2/399) = 7.1. Allow five standard errors.
     let heights: Vec<u64> = (0..400).map(|seed| height(seed, &[10, 10], 500)).collect();
     let mean = heights.iter().sum::<u64>() / 400;
     let squares: u64 = heights.iter().map(|&height| height.abs_diff(mean).pow(2)).sum();

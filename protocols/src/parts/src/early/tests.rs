@@ -1,4 +1,5 @@
-//! Tests that each generic invariant detects its bug without any injected faults, and accepts a correct protocol.
+//! Tests that each generic invariant detects the bug that it is designed for, even when no faults are injected. Also
+//! tests that the invariants accept a correct protocol.
 
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;
@@ -27,7 +28,8 @@ enum Message {
     Ack(u32),
 }
 
-/// Begins a round every 10 ms. A round trip takes 14 ms, so every reply is stale.
+/// A test node that starts a new round every 10 ms. A round trip takes 14 ms, so every reply arrives after its round
+/// has ended.
 #[derive(Debug)]
 struct PollingNode {
     bug: Bug,

@@ -1,5 +1,5 @@
-//! Injects errors into correct histories of every model, and compares each verdict with that of a simple reference
-//! checker.
+//! Tests the history checkers by injecting errors into correct histories, for every data model. Each verdict is
+//! compared with the verdict of a simple reference checker.
 //!
 //! Use `ROUNDS=1000 cargo test -p sim-histories damaged` for a longer run.
 
@@ -10,7 +10,7 @@ use crate::{CheckRequest, CheckSettings, Model, Verdict, read};
 /// A successful operation. Each one is issued by a different process.
 #[derive(Clone, Debug)]
 struct Operation {
-    /// A unique ID, which is also the value that a write writes.
+    /// The operation's unique ID. If the operation is a write, this is also the value written.
     number: u32,
     /// The values that a read returned, or `None` for a write.
     result: Option<Vec<u32>>,
@@ -100,7 +100,7 @@ fn edn(model: &str, operation: &Operation) -> (&'static str, String, String) {
     (function, request, if operation.is_emptied { empty.into() } else { reply })
 }
 
-/// Whether some order of the operations that respects real time explains every result.
+/// Returns whether the operations can be put in an order that respects real time and produces all the recorded results.
 fn has_order(model: &str, left: &[&Operation], state: &[u32]) -> bool {
     left.is_empty()
         || left.iter().any(|next| {
@@ -194,7 +194,8 @@ fn is_correct(model: &str, all: &[Operation]) -> bool {
 
 const LENGTH: u32 = 7;
 
-/// Generates a correct history and then damages it. Adjacent operations may overlap, except for the final read.
+/// Generates a correct history and injects the given error into it. Consecutive operations may overlap in time, but the
+/// final read overlaps with nothing.
 fn history(
     model: &str,
     damage: InjectedError,

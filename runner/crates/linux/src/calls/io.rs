@@ -10,8 +10,9 @@ use crate::scheduler::BusyWaitBackoff;
 use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 use crate::thread::WaitCondition;
 
-/// The maximum number of bytes in one read or write. Longer transfers are truncated, as Linux does at 2 GiB. The value
-/// is above the normal disk limit, so an oversized write still exceeds that limit.
+/// The maximum number of bytes in one read or write. Longer transfers are truncated, just as Linux truncates them at 2
+/// GiB. This is larger than the normal limit on disk space, so an oversized write still exceeds that limit after
+/// truncation.
 const LONGEST_TRANSFER: u64 = 2 * ResourceLimit::DiskBytes.maximum();
 
 /// The maximum number of buffers in a vectored read or write (`UIO_MAXIOV`).
@@ -31,11 +32,11 @@ pub(super) enum IoBuffers {
 /// The optional arguments of a read, write, send or receive.
 #[derive(Clone, Copy, Default)]
 pub(super) struct TransferOptions {
-    /// The offset in a file, if it is not the current position.
+    /// The file offset to use, or `None` to use the file's current position.
     pub(super) offset: Option<u64>,
     /// The flags of `send` and `recv`.
     pub(super) flags: i32,
-    /// The receiver of a datagram, if it is not the peer of the socket.
+    /// The destination of a datagram, or `None` to send it to the socket's connected peer.
     pub(super) to: Option<SocketAddrV4>,
 }
 
@@ -102,7 +103,8 @@ impl Guest {
         }
     }
 
-    /// Handles a read that hit an invalid buffer. As on Linux, the bytes that could not be copied are not consumed.
+    /// Handles a read whose destination buffer turned out to be invalid. As on Linux, the bytes that could not be
+    /// copied remain available for the next read.
     fn unread(
         &mut self,
         handle: FileHandle,
@@ -195,7 +197,8 @@ impl Guest {
         }
     }
 
-    /// Blocks on a file, or fails with `EAGAIN`. `timeout` names the socket option that limits the wait.
+    /// Blocks the thread until the file is ready, or fails with `EAGAIN` if the call must not wait. `timeout`
+    /// identifies the socket option that limits how long to wait.
     pub(super) fn would_block<T>(
         &mut self,
         handle: FileHandle,
@@ -244,7 +247,8 @@ impl Guest {
         self.sync_with(|fs| fs.sync(ino))
     }
 
-    /// Requests syncs on the call's first attempt, and then blocks until the disk completes them.
+    /// Starts disk syncs by calling `request_syncs`, and blocks until they complete. A blocked system call is retried,
+    /// so the syncs are requested only on its first attempt.
     pub(super) fn sync_with(
         &mut self,
         request_syncs: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
@@ -314,7 +318,7 @@ fn at(offset: Option<u64>) -> SyscallResult<TransferOptions> {
     })
 }
 
-/// Checks an argument of type `off_t`.
+/// Validates an `off_t` argument, failing with `EINVAL` if it is negative.
 pub(super) const fn non_negative(offset: u64) -> SyscallResult {
     if offset.cast_signed() < 0 { fail(libc::EINVAL) } else { Ok(offset) }
 }

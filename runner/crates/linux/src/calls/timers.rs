@@ -31,12 +31,12 @@ struct PosixTimer {
 pub(super) struct Countdown {
     /// The next expiry time, or `None` if the timer is disarmed.
     pub(super) due: Option<u64>,
-    /// The time between later expiries, or 0 if there are none.
+    /// The interval at which the timer repeats, or 0 for a one-shot timer.
     interval: u64,
 }
 
 impl Countdown {
-    /// Creates a countdown. A delay of 0 disarms it.
+    /// Creates a countdown that first expires after `delay`. If `delay` is 0, the timer is disarmed.
     fn new(now: u64, delay: u64, interval: u64) -> Self {
         let due = now.checked_add(delay).filter(|_| delay > 0);
         Self { due, interval: due.map_or(0, |_| interval) }
@@ -46,12 +46,13 @@ impl Countdown {
         self.due.map_or(0, |due| due.saturating_sub(now))
     }
 
-    /// Encodes the setting as an `itimerspec` if `unit` is 1, or an `itimerval` if it is a microsecond.
+    /// Encodes the timer's interval and remaining time. The result is an `itimerspec` if `unit` is one nanosecond, or
+    /// an `itimerval` if `unit` is one microsecond.
     pub(super) fn describe(&self, now: u64, unit: u64) -> StructBuilder {
         StructBuilder::default().time(self.interval, unit).time(self.left(now), unit)
     }
 
-    /// Returns the number of expiries since the last call, and schedules the next one.
+    /// Returns how many times the timer has expired since the last call, and schedules its next expiry.
     pub(super) fn take_expiries(&mut self, now: u64) -> u64 {
         let Some(late) = self.due.and_then(|due| now.checked_sub(due)) else { return 0 };
         let delay = late.checked_rem(self.interval).map_or(0, |past| self.interval - past);
@@ -151,7 +152,7 @@ impl Guest {
             return fail(libc::EINVAL);
         };
         if flags & libc::TIMER_ABSTIME != 0 && delay > 0 {
-            // A time in the past expires at once.
+            // If the requested time is already in the past, the timer expires immediately.
             delay = delay.saturating_sub(self.clock.read(clock)?).max(1);
         }
         Ok(Countdown::new(self.clock.now, delay, interval))
@@ -165,13 +166,13 @@ impl Guest {
         self.process.timers.created.remove(&id).map_or(fail(libc::EINVAL), |_| Ok(0))
     }
 
-    /// Sends the signals of the timers that are due.
+    /// Sends a signal for each timer that has expired.
     pub(crate) fn fire_timers(&mut self) {
         let now = self.clock.now;
         self.processes_mut().for_each(|process| process.timers.fire(now, &mut process.signals));
     }
 
-    /// Reads the interval and the delay of a timer, unless the pointer is null.
+    /// Reads a timer's repeat interval and initial delay from guest memory. Returns `None` if `address` is null.
     fn read_setting(&self, address: u64, unit: u64) -> SyscallResult<Option<[u64; 2]>> {
         let Some(interval) = self.tracee.read_time(address, unit)? else { return Ok(None) };
         Ok(Some([interval, self.tracee.read_time(address + 16, unit)?.unwrap_or(0)]))

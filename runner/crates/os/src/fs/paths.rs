@@ -45,7 +45,7 @@ impl FileSystem {
         Some(format!("/{}", names.join("/")))
     }
 
-    /// The entries of a directory: `.`, `..`, and then the others in order of name.
+    /// Lists the entries of a directory. `.` and `..` come first, and the remaining entries are sorted by name.
     pub fn list(&mut self, ino: InodeId) -> Result<Vec<DirEntry>> {
         self.load_children(ino)?;
         let dots = [(".", ino), ("..", self.parent(ino))];
@@ -127,7 +127,8 @@ impl FileSystem {
         Ok(ino)
     }
 
-    /// Returns the parent directory. The root and removed directories are their own parents.
+    /// Returns the parent directory of `ino`. For the root, or for a directory that has been removed, returns `ino`
+    /// itself.
     pub(super) fn parent(&self, ino: InodeId) -> InodeId {
         self.inodes[&ino].links.first().map_or(ino, |(parent, _)| *parent)
     }

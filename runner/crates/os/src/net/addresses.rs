@@ -13,7 +13,7 @@ pub(super) const LOOPBACK: NodeId = NodeId(u32::MAX);
 /// A reserved node ID for traffic between Unix sockets.
 pub(super) const PATHS: NodeId = NodeId(u32::MAX - 1);
 
-/// The address of a node: `10.0.0.1` for the first one, `10.0.0.2` for the second.
+/// Returns a node's IP address. The first node is `10.0.0.1`, the second is `10.0.0.2`, and so on.
 #[must_use]
 pub const fn address(node: NodeId) -> IpAddr {
     let [_, high, middle, low] = (node.0 + 1).to_be_bytes();
@@ -62,7 +62,7 @@ impl Network {
         }
     }
 
-    /// The peer at an address, or [`Errno::HostUnreach`] if no node has that address.
+    /// Resolves a socket address to a peer. Fails with [`Errno::HostUnreach`] if no node has that address.
     #[inline]
     pub fn route(&self, to: SocketAddr) -> Result<Peer> {
         let node = match to.ip().to_canonical() {
@@ -77,7 +77,7 @@ impl Network {
         Ok(Peer { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
     }
 
-    /// The address from which this node sends to a peer.
+    /// Returns the source address that this node uses for packets to the given peer.
     #[must_use]
     pub fn source_address(&self, to: Peer, port: u16) -> SocketAddr {
         Peer { node: if to.node == LOOPBACK { LOOPBACK } else { self.interface.me }, port }

@@ -5,7 +5,8 @@ use sim_core::Duration;
 
 use super::*;
 
-/// Delivers all packets between two nodes, and returns the other events of each.
+/// Delivers all pending packets between two nodes. Returns each node's events, except for the events that send a
+/// packet.
 fn exchange(nodes: &mut [Network; 2]) -> [Vec<String>; 2] {
     let mut seen = [Vec::new(), Vec::new()];
     while let Some((from, event)) = (0..2).find_map(|node| Some((node, nodes[node].next_event()?)))
@@ -60,7 +61,7 @@ fn a_connection_without_an_answer_times_out_as_on_linux() {
     assert_eq!((node.take_error(stream), now.as_nanos()), (Some(Errno::TimedOut), 127_000_000_000));
 }
 
-/// Connects the second node to the first, and returns the two ends.
+/// Connects the second node to the first, and returns both ends of the connection.
 fn connect(nodes: &mut [Network; 2]) -> [Stream; 2] {
     let server = ([10, 0, 0, 1], 80).into();
     let listener = nodes[0].listen(server, 1).unwrap();
@@ -69,7 +70,7 @@ fn connect(nodes: &mut [Network; 2]) -> [Stream; 2] {
     [nodes[0].accept(listener).unwrap(), client]
 }
 
-/// Fires the next timer of a node, and returns its time in milliseconds.
+/// Advances a node's clock to its next timer and fires that timer. Returns the new time in milliseconds.
 fn fire(node: &mut Network) -> Option<u64> {
     let now = node.timer()?;
     node.set_time(now);

@@ -21,7 +21,7 @@ pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict>
     let caveat = caveats.iter().find(|caveat| match verdict {
         Verdict::Passed => caveat.can_hide_violation,
         Verdict::Violated(violation) => {
-            // The engine reports this when a real thread wakes a task.
+            // Recognise the violation that the engine reports when a real OS thread wakes a simulated task.
             let is_stray = violation.message.contains("was woken while that node was not running");
             caveat.can_cause_violation
                 || is_stray && warning_topic(&caveat.text).ends_with("starts a thread")

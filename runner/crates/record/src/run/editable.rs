@@ -17,7 +17,7 @@ pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 /// A run to which the user can interactively add faults, requests and decisions.
 pub struct EditableRun<'a> {
     catalogue: &'a Catalogue,
-    /// The scenario, with the seed's faults and settings made explicit.
+    /// The original scenario, rewritten to list explicitly the faults and settings that the seed generated.
     written: Source,
     /// The longest time limit of the scenario's liveness properties, if it has any.
     recovery: Option<Duration>,
@@ -36,7 +36,7 @@ pub struct EditedRun {
 }
 
 impl<'a> EditableRun<'a> {
-    /// Prepares one seed of a scenario for editing.
+    /// Prepares the run of a scenario with the given seed for interactive editing.
     pub fn new(
         catalogue: &'a Catalogue,
         (source, scenario): (&Source, &dyn PreparedScenario),
@@ -70,9 +70,9 @@ impl<'a> EditableRun<'a> {
 
     /// Finds the user-added faults that prevent a liveness property from holding in the modified run.
     ///
-    /// A fault is only returned if the property holds when that fault is given an end. If the protocol does not recover
-    /// even then, the cause is a bug in the protocol. The property `answered_within` must hold even during faults, so
-    /// in that case the fault is removed instead of ended.
+    /// A fault is returned only if making it temporary causes the property to hold. If the protocol does not recover
+    /// even after the fault ends, the cause is a bug in the protocol. The `answered_within` property is a special case:
+    /// it must hold even during faults, so the fault is removed entirely instead of being made temporary.
     pub fn blocking<'c>(
         &self,
         changes: &'c [AddedEntry],
@@ -111,8 +111,8 @@ impl<'a> EditableRun<'a> {
         if blamed.is_empty() || !is_met_without(&blamed) {
             return Vec::new();
         }
-        // Try to rule out the oldest faults first. If two faults only block progress together, this reports the later
-        // one.
+        // Try to rule out the oldest faults first. If progress is blocked only by the combination of two faults, the
+        // more recent fault is the one that gets reported.
         for fault in blamed.clone() {
             let others: Vec<&AddedEntry> =
                 blamed.iter().copied().filter(|other| *other != fault).collect();
@@ -159,7 +159,7 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
     entry.get(key)?.text()?.parse().ok()
 }
 
-/// Adds an end time to a permanent fault. Returns `None` for any other change.
+/// If `change` adds a permanent fault, returns a copy in which the fault has an end time. Otherwise returns `None`.
 fn ending(change: &AddedEntry) -> Option<AddedEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
     let is_instant =
@@ -185,7 +185,7 @@ mod tests {
 
     use super::*;
 
-    /// Calls `test` with an editable run of seed 0 of the named built-in scenario.
+    /// Loads the named built-in scenario, creates an editable run of it with seed 0, and passes that run to `test`.
     fn play(name: &str, test: impl FnOnce(&EditableRun<'_>)) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
         let source = Source::read(folder.join(name).with_extension("yaml")).unwrap();

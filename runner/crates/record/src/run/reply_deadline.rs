@@ -8,8 +8,9 @@ use sim_core::time::{Duration, Time};
 use super::runnable::RunnableScenario;
 use sim_text::durations::length;
 
-/// Checks the operations of a finished run. An operation may still be pending if its deadline has not passed, and
-/// scripted operations with an expected result are exempt. Returns `None` if there is nothing to check.
+/// Checks that every operation in a finished run was answered within the time limit. An unanswered operation is allowed
+/// if its deadline has not passed yet. Scripted operations that specify an expected result are not checked. Returns
+/// `None` if there is nothing to check.
 pub(super) fn check(
     runs: &RunnableScenario,
     simulation: &dyn Simulator,

@@ -42,9 +42,9 @@ pub struct SavedFailureFile {
     pub replay: String,
     /// The lines of the scenario, with all overrides applied.
     pub text: Vec<String>,
-    /// The lines of a standalone scenario that makes this seed's faults and settings explicit.
+    /// The lines of a standalone scenario that explicitly lists the faults and settings generated for this seed.
     pub plan: Vec<String>,
-    /// The hashes of the host files that the run read. Absent in early schema 4 files.
+    /// The hashes of the host files that the run read. The earliest files in format version 4 do not have this field.
     #[serde(default, skip_serializing_if = "FileHashes::is_empty")]
     pub image: FileHashes,
     /// The decisions and events of the run.
@@ -140,7 +140,8 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
     }
 }
 
-/// Migrates a scenario from an earlier schema by making the old defaults explicit.
+/// Migrates a scenario that was saved in an earlier version of the file format. Settings whose defaults have since
+/// changed are set explicitly to their old defaults.
 fn migrated(mut source: Source, schema: u64) -> Source {
     if schema < 3 {
         source = source.queued();

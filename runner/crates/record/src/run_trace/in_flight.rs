@@ -1,7 +1,7 @@
-//! Tracks messages in flight, to match each delivery with its send.
+//! Tracks the messages in flight, so that each delivered message can be matched with the event that sent it.
 //!
-//! The engine does not assign message IDs, and none are needed. Messages between two endpoints are handled in order of
-//! delivery time, and messages with the same delivery time and contents are interchangeable.
+//! The engine does not assign IDs to messages, but matching works without them. Messages between two endpoints are
+//! handled in order of delivery time, and messages with the same delivery time and contents are interchangeable.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -25,7 +25,7 @@ pub(super) struct OutgoingMessage {
 }
 
 impl OutgoingMessage {
-    /// Creates a message from the trace line that sends or receives it.
+    /// Creates a message from the trace line that describes it being sent or received.
     pub(super) fn of(from: Endpoint, kind: &'static str, line: &TraceLine) -> Self {
         let (sort, text, request) = (line.sort, line.text.as_str().into(), line.request);
         Self { from, kind, sort, text, request, is_retry: false }
@@ -74,8 +74,9 @@ impl DeliveryTracker {
 
     /// Removes and returns the earliest message on this link that is due and has the given contents.
     ///
-    /// If none matches, returns the earliest due message instead, but only if `has_all_sends` is set. Otherwise the
-    /// arriving message may have been sent before recording started.
+    /// If no message has these contents and `has_all_sends` is set, falls back to the earliest message that is due. If
+    /// `has_all_sends` is not set, there is no fallback, because the arriving message may have been sent before
+    /// recording started.
     pub(super) fn take_delivered(
         &mut self,
         (from, to): (Endpoint, Endpoint),
@@ -110,18 +111,19 @@ impl DeliveryTracker {
         link.held.push(PendingDelivery { was_held: true, ..flight });
     }
 
-    /// Makes all held messages eligible for delivery. This includes links that are still clogged, because the engine
-    /// does not report which messages remain held.
+    /// Marks all messages held back by `clog` faults as eligible for delivery. This also applies to links that are
+    /// still clogged, because the engine does not report which messages it is still holding.
     pub(super) fn release_held(&mut self, now: Time) {
         for link in self.links.values_mut() {
             std::mem::take(&mut link.held).into_iter().for_each(|flight| link.enter(now, flight));
         }
     }
 
-    /// Removes and returns the messages that were queued at a crashed process, which are those due before `before`.
+    /// Removes and returns the messages that were waiting in a process's input queue when it crashed. These are the
+    /// messages whose delivery time is earlier than `before`.
     ///
-    /// A message that a `clog` fault once held back may still be on the link rather than at the receiver. It could then
-    /// survive the crash, so it continues to be tracked.
+    /// Messages that a `clog` fault has ever held back are not removed. Such a message may still be in the network
+    /// rather than in the receiver's queue, in which case it survives the crash.
     pub(super) fn take_queued_at(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
         let to_it = (to, Endpoint::Seat(sim_core::MachineId(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);

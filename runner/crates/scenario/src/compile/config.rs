@@ -29,7 +29,7 @@ impl ConfigReader<'_> {
         self.configs_with(diagnostics, tree, tree.get("config"), upgrades)
     }
 
-    /// Reads the configs as if the scenario's top-level `config` were `cluster`.
+    /// Parses all the configs in the scenario, using `cluster` in place of its top-level `config` section.
     fn configs_with(
         &mut self,
         diagnostics: &mut Diagnostics<'_>,
@@ -41,7 +41,8 @@ impl ConfigReader<'_> {
             Some(node) => self.read(diagnostics, node)?,
             None => self.terms.usual_config(),
         };
-        // The most recent config of each node that overrides the cluster's.
+        // For each node that has its own config instead of the cluster-wide config, the most recent version of that
+        // config.
         let mut latest: BTreeMap<NodeId, Node> = BTreeMap::new();
         let mut own = Vec::new();
         for (node, written) in (0..).map(NodeId).zip(list(tree, "nodes")) {
@@ -92,8 +93,8 @@ impl ConfigReader<'_> {
 
     fn read(&mut self, diagnostics: &mut Diagnostics<'_>, node: &Node) -> Option<ConfigId> {
         let mut node = known_flaw(diagnostics, node, self.flaws, self.terms)?;
-        // A `flaw` may name a mutation from mutation testing. The protocol's config type cannot parse those, so remove
-        // it here and apply it afterwards.
+        // The `flaw` key may name a mutant from mutation testing. The protocol's config type cannot parse such a name,
+        // so remove the key here and enable the mutant after parsing.
         let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
         if mutant.is_some() {
             node.set("flaw", None);
@@ -115,7 +116,8 @@ impl ConfigReader<'_> {
     }
 }
 
-/// Whether the swarm varies config values. Reports an error and returns `false` if there are too many combinations.
+/// Returns whether `swarm.config` lists config values to vary between runs. Reports an error and returns `false` if the
+/// values have too many combinations.
 fn varies_config(diagnostics: &mut Diagnostics<'_>, tree: &Node, knobs: &ConfigVariations) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
     let are_too_many = knobs.combinations() > MAX_COMBINATIONS;
@@ -133,8 +135,9 @@ pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
     tree.get(key).map_or(&[], Node::items)
 }
 
-/// Returns a copy of the config after checking its `flaw` key, or `None` if that names neither a known bug nor a
-/// mutation. `flaw: none` is removed from the copy, so that it works with any config type.
+/// Validates the config's `flaw` key and returns a copy of the config. Returns `None` if the key names neither a known
+/// bug nor a mutant. `flaw: none` is removed from the copy, so that it is accepted even if the config type has no
+/// `flaw` field.
 fn known_flaw(
     diagnostics: &mut Diagnostics<'_>,
     node: &Node,
@@ -156,7 +159,8 @@ fn known_flaw(
     Some(config)
 }
 
-/// Parses each key separately to find all errors, because the protocol's deserializer stops at the first.
+/// Parses each key of the config separately in order to report all errors. The protocol's deserializer would otherwise
+/// stop at the first error.
 fn read_each_key(
     diagnostics: &mut Diagnostics<'_>,
     node: &Node,
@@ -166,7 +170,8 @@ fn read_each_key(
         let alone = Node { value: Value::Map(vec![entry.clone()]), ..node.clone() };
         let mut problems = Vec::new();
         read(&alone, &mut problems);
-        // Discard errors about the map as a whole, since they only report the keys that this loop left out.
+        // Discard errors that refer to the map as a whole. They only report missing keys, which is expected when
+        // parsing one key at a time.
         problems.retain(|problem| problem.span.as_ref() != Some(&node.span));
         diagnostics.problems.extend(problems);
     }

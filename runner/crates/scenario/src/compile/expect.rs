@@ -19,7 +19,8 @@ use sim_text::suggest;
 pub(super) struct FaultFreePhase {
     pub(super) from: Time,
     pub(super) end: Time,
-    /// The line number and index of a fault that can be triggered up to the end of the run, if any.
+    /// If some triggered fault can still start at the very end of the run, this holds its line number and its index in
+    /// the `faults` list.
     pub(super) waits: Option<(usize, usize)>,
 }
 
@@ -92,7 +93,7 @@ pub(super) fn expect(
     expect
 }
 
-/// The nodes to which liveness properties apply. An empty list means all nodes.
+/// Returns the nodes that must satisfy the liveness properties. An empty list means all nodes.
 pub(super) fn core(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
@@ -140,7 +141,8 @@ fn too_late(
     let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
     let latest = Duration::from_nanos(nanos - nanos % unit);
     match waits {
-        // Suggest limiting the trigger. A longer run would not help, because the fault could still start at its end.
+        // Suggest setting an end time for the fault's trigger. Making the run longer would not help, because the fault
+        // could still start just before the run ends.
         Some((line, entry)) if !latest.is_zero() => {
             let what = "not enough time to check this property: the fault on line";
             let what = format!("{what} {line} may start as late as the end of the run");
@@ -167,7 +169,8 @@ fn too_late(
     }
 }
 
-/// Compiles `often`: the coverage points that a minimum number or percentage of runs must reach.
+/// Compiles `expect.often`, which lists coverage points together with the minimum number or percentage of runs that
+/// must reach each point.
 fn often(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
@@ -205,7 +208,7 @@ fn reply(document: &ScenarioDocument) -> Option<&(Spanned<String>, Spanned<Durat
     entries.0.iter().find(|(name, _)| name.value.as_deref() == Some(builtin::REPLY))
 }
 
-/// The deadline for answering every request, regardless of faults.
+/// Returns the time limit within which every request must be answered, even during faults, if the scenario sets one.
 pub(super) fn answered_within(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
@@ -222,7 +225,7 @@ pub(super) fn answered_within(
     Some(length)
 }
 
-/// Whether a sweep can pass even if one of the schedule's decisions is never applied.
+/// Returns whether a sweep may still pass when a decision in the scenario's `schedule` section is never applied.
 pub(super) fn is_schedule_optional(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
@@ -302,7 +305,7 @@ fn invariants(
     all
 }
 
-/// The properties that are included through `all` rather than listed by name.
+/// Returns the properties that the scenario checks only because it specifies `all`, without listing them by name.
 pub(super) fn implied(
     document: &ScenarioDocument,
     expect: &ExpectedProperties,
@@ -355,7 +358,8 @@ fn find(
     diagnostics.reject(&name.span, format!("unknown property or coverage point `{text}`"), help)
 }
 
-/// Describes a name that is listed under the wrong key, and suggests where to move it.
+/// Diagnoses a name that is listed under the wrong key of `expect`. Returns what kind of thing it names, such as an
+/// invariant, and a fix that lists it under the right key.
 fn elsewhere(vocabulary: &ProtocolVocabulary, name: &str) -> Option<(&'static str, SuggestedFix)> {
     // If the list already exists, append the name to it.
     let listed =

@@ -24,12 +24,14 @@ pub(super) struct Topology {
     pub(super) names: Names,
     /// The number of nodes declared under `nodes`.
     pub(super) count: u32,
-    /// The possible sizes of the cluster: the values of `swarm.node_count`, or else just the declared size.
+    /// The possible sizes of the cluster. These are the values of `swarm.node_count` if it is set, and otherwise just
+    /// the number of declared nodes.
     pub(super) sizes: Vec<u32>,
     /// The smallest cluster size that any run can have.
     fewest: u32,
     groups: BTreeMap<String, Vec<NodeId>>,
-    /// The number of workload clients, plus one for each node that the script submits requests to.
+    /// The total number of clients: the workload's clients, plus one extra client for each node that the script sends
+    /// requests through.
     clients: u32,
     /// The number of workload clients.
     pub(super) workload: u32,
@@ -51,7 +53,8 @@ struct NodePlaceholders {
     has_receiver: bool,
     /// How many times the placeholder `another` has been used. Each use refers to a different node.
     others: Cell<u32>,
-    /// The role that the fault targets, if any. Its name stands for whichever node holds the role.
+    /// The role that the fault targets, if any, such as `leader`. The role's name acts as a placeholder for whichever
+    /// node has that role.
     role: Option<&'static str>,
 }
 
@@ -129,7 +132,8 @@ impl Topology {
         self.names = Names::new(names);
     }
 
-    /// Records a node's settings. Returns its name, unless that is missing or a duplicate.
+    /// Records a node's settings and returns its name. Returns `None` if the name is missing or is already used by
+    /// another node.
     fn add_node<'n>(
         &mut self,
         diagnostics: &mut Diagnostics<'_>,
@@ -215,7 +219,8 @@ impl Topology {
         Self { placeholders: Some(placeholders), ..self.clone() }
     }
 
-    /// If a fault targets a role, as in `leader | rest`, returns a copy that resolves the role, along with its name.
+    /// Checks whether a fault's target mentions a role, as in `leader | rest`. If so, returns a copy of the topology
+    /// that can resolve the role's name, together with that name.
     pub(super) fn with_role(&self, named: &str) -> Option<(Self, &'static str)> {
         let mut words =
             named.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
@@ -232,7 +237,8 @@ impl Topology {
         self.names.find(name).is_some() || self.groups.contains_key(name)
     }
 
-    /// Resolves a placeholder. A node with the same name takes precedence.
+    /// Resolves a placeholder such as `it`. Returns `None` if a real node has that name, because node names take
+    /// precedence.
     fn placeholder(&self, word: &str) -> Option<MachineId> {
         let placeholders =
             self.placeholders.as_ref().filter(|_| self.names.find(word).is_none())?;
@@ -309,7 +315,7 @@ impl Topology {
         number.map(|number| ClientId(number - 1))
     }
 
-    /// Looks up a node by name, provided that it exists at every cluster size.
+    /// Looks up a node by name. If the cluster size varies between runs, only nodes that exist in every run are found.
     pub(super) fn find(&self, name: &str) -> Option<NodeId> {
         let nodes = (0..self.fewest).map(NodeId);
         nodes.zip(self.names.iter()).find(|(_, known)| *known == name).map(|(node, _)| node)
@@ -406,7 +412,8 @@ impl Topology {
             };
             return diagnostics.reject(&word.span, what, help);
         }
-        // Stay silent if the scenario has no nodes at all, because that error has already been reported.
+        // Do not report an unknown node if the scenario has no nodes at all, because that has already been reported as
+        // an error.
         if self.count > 0 {
             let what = format!("unknown node `{}`", word.text);
             diagnostics.error(&word.span, what, self.suggest_name(word.text));
@@ -508,7 +515,7 @@ impl Topology {
     }
 }
 
-/// Compiles `swarm.node_count`, the cluster sizes from which each seed chooses.
+/// Compiles `swarm.node_count`, a list of cluster sizes. Each run picks one of these sizes at random.
 fn random_cluster_sizes(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
@@ -540,7 +547,8 @@ fn random_cluster_sizes(
 
 fn workload(document: &ScenarioDocument) -> u32 {
     let count = section(&document.clients).and_then(|clients| given(&clients.count)).unwrap_or(0);
-    // Cap the count to avoid a huge allocation. The `clients` pass reports the error.
+    // Cap the count to avoid a huge allocation. An excessive count is reported as an error when the `clients` section
+    // is compiled.
     count.min(MAX_CLIENTS)
 }
 

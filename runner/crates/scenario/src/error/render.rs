@@ -143,7 +143,7 @@ fn cells(line: &str) -> Vec<DisplayChar> {
                 let width = TAB - column % TAB;
                 (" ".repeat(width), width)
             }
-            // Control characters could move the cursor or change colours.
+            // Replace control characters, because printing them could move the cursor or change colours.
             c if c.is_control() => ("\u{fffd}".into(), 1),
             c => (c.into(), width(c)),
         };
@@ -153,8 +153,8 @@ fn cells(line: &str) -> Vec<DisplayChar> {
     cells
 }
 
-/// The display width of a character. Only common Unicode ranges are covered, so the caret may be slightly off in rarer
-/// scripts.
+/// Returns how many terminal columns a character occupies. Only common Unicode ranges are covered, so the caret may be
+/// slightly misaligned for less common writing systems.
 const fn width(c: char) -> usize {
     match c as u32 {
         0x300..=0x36f | 0x200b..=0x200f | 0xfe00..=0xfe0f => 0,
@@ -230,7 +230,8 @@ fn words(text: &str, long: LongWordPolicy) -> Vec<String> {
     words
 }
 
-/// Words longer than this can only be user input, and may be truncated.
+/// The length above which a word may be truncated. Our own messages contain no words this long, so such a word must
+/// come from the user's input.
 const LONGEST_WORD: usize = 60;
 const WIDTH: usize = 80;
 const TAB: usize = 4;

@@ -1,5 +1,6 @@
-//! Removes and simplifies requests. The workload is first written out as a script, whose lines can be removed one by
-//! one. The remaining requests are moved to clients co-located with a node, which do not use the network.
+//! Shrinks a scenario by removing and simplifying its requests. The randomly generated workload is first converted to a
+//! script, so that requests can be removed one by one. Each remaining request is then reassigned to a client that is
+//! co-located with a node, because such a client does not use the network.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,7 +43,7 @@ fn without_workload(draft: &CandidateScenario) -> Option<CandidateScenario> {
     })
 }
 
-/// Writes the workload into the script, where its requests can be removed one by one.
+/// Converts the randomly generated workload to script lines, so that its requests can be removed one by one.
 pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
     let best = search.best.clone();
     let Some(clients) = best.get("clients").filter(|_| !has_client_requests(&best)) else {
@@ -69,7 +70,7 @@ pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
     search.first_of(SeedPolicy::Own, &[explicit]).is_some()
 }
 
-/// Removes requests, and clients that send none.
+/// Tries to remove requests from the script, and then to remove any clients that no longer send requests.
 pub(super) fn drop_requests(search: &mut Shrinker<'_>) -> bool {
     let dropped = drop_entries(search, "script");
     let keeps_clients = search.oracle.preconditions.are_enforced && search.best.has("script");
@@ -80,8 +81,8 @@ pub(super) fn drop_requests(search: &mut Shrinker<'_>) -> bool {
 
 /// Moves requests to clients co-located with a node: first all requests at once, then one at a time.
 pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
-    // Skip this unless the fixed code can verify the result. A co-located client cannot fail over to another node, so
-    // it may get no reply where the original client would.
+    // Skip this pass unless the result can be checked against a correct implementation. A co-located client cannot fail
+    // over to another node, so it may get no reply in cases where the original client would get one.
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -94,7 +95,8 @@ pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
     changed
 }
 
-/// Moves one line of the script, or all lines if `number` is `None`, to a client co-located with a node.
+/// Tries to reassign the request on script line `number` to a client that is co-located with a node. If `number` is
+/// `None`, tries to reassign all requests.
 fn move_lines(search: &mut Shrinker<'_>, number: Option<usize>) -> bool {
     let best = search.best.clone();
     let lines = best.list("script").iter().enumerate();
@@ -104,7 +106,8 @@ fn move_lines(search: &mut Shrinker<'_>, number: Option<usize>) -> bool {
         return false;
     }
     let nodes = best.nodes();
-    // Scheduled decisions about client messages may prevent the move, so also try each node without them.
+    // Try each node twice: once with the schedule unchanged, and once without its decisions about client messages.
+    // Those decisions can prevent the request from being reassigned.
     search
         .first(2 * nodes.len(), |candidate| {
             let draft = match candidate < nodes.len() {
@@ -116,7 +119,8 @@ fn move_lines(search: &mut Shrinker<'_>, number: Option<usize>) -> bool {
         .is_some()
 }
 
-/// Removes the scheduled decisions about requests and replies. Returns `None` if there are none.
+/// Returns a copy of the scenario whose schedule has no decisions about client requests or replies. Returns `None` if
+/// there are no such decisions to remove.
 fn without_decisions_about_clients(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let schedule = draft.list("schedule");
     let is_about_one = |entry: &&Node| {
@@ -129,7 +133,8 @@ fn without_decisions_about_clients(draft: &CandidateScenario) -> Option<Candidat
 
 /// Simplifies operations by renumbering their values from 1, or by using a single key.
 pub(super) fn shorten_operations(search: &mut Shrinker<'_>) -> bool {
-    // Keep the keys and values if the property may depend on them, as the expected results of a script do.
+    // Leave the keys and values unchanged if the violated property may depend on them. For example, the results that a
+    // script expects depend on both.
     if search.oracle.preconditions.needs_progress() {
         return false;
     }
@@ -165,7 +170,8 @@ pub(super) fn shorten_operations(search: &mut Shrinker<'_>) -> bool {
     search.first_of(search.seeds, &candidates).is_some()
 }
 
-/// Tries to give all requests the same operation, and then to replace each with a shorter one from the script.
+/// First tries to make all requests perform the same operation. Then tries to replace each request's operation with a
+/// shorter operation from elsewhere in the script.
 pub(super) fn unify_operations(search: &mut Shrinker<'_>) -> bool {
     let tasks = |draft: &CandidateScenario| {
         let tasks = draft.list("script").iter().filter_map(|line| line.get("do")?.text());
@@ -174,7 +180,8 @@ pub(super) fn unify_operations(search: &mut Shrinker<'_>) -> bool {
         tasks.dedup();
         tasks
     };
-    // Skip this unless the fixed code can verify the result, because checkers may rely on written values being unique.
+    // Skip this pass unless the result can be checked against a correct implementation. Checkers may assume that
+    // written values are unique, so a repeated value could cause a false violation.
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -210,7 +217,8 @@ fn has_client_requests(draft: &CandidateScenario) -> bool {
     draft.list("script").iter().any(|line| line.get("by").is_some())
 }
 
-/// Returns a copy in which one request, or all of them, is sent through `node` by a co-located client.
+/// Returns a copy of the scenario in which request `number` is sent by a client that is co-located with `node`. If
+/// `number` is `None`, this applies to all requests.
 fn with_local_client(
     draft: &CandidateScenario,
     number: Option<usize>,
@@ -225,7 +233,8 @@ fn with_local_client(
     without_idle_clients(&draft.with_list("script", script))
 }
 
-/// Rewrites a script line to be sent through `node`, with its keys in the conventional order.
+/// Rewrites a script line so that its request is sent through `node`, and puts the line's YAML keys in the conventional
+/// order.
 fn in_order(line: &Node, node: &str) -> Node {
     let text = |key: &str| line.get(key).and_then(Node::text).unwrap_or_default().to_owned();
     let mut moved = as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))]);
@@ -241,8 +250,8 @@ fn without_idle_clients(draft: &CandidateScenario) -> CandidateScenario {
     renumbered(draft).unwrap_or_else(|| draft.with("clients", None))
 }
 
-/// Removes the clients that send no request, and renumbers the rest, including the co-located clients that follow them.
-/// Returns `None` if no client is idle.
+/// Removes the clients that send no requests, and renumbers the remaining clients. This also renumbers the co-located
+/// clients, whose IDs come after the ordinary clients' IDs. Returns `None` if no client is idle.
 fn renumbered(draft: &CandidateScenario) -> Option<CandidateScenario> {
     let script = draft.list("script");
     let count = path(&["clients", "count"]);

@@ -1,8 +1,9 @@
 //! The shrinking strategy for real servers, where each run takes seconds.
 //!
-//! Any change alters the timing of everything after it, and there is no time to try other seeds. So faults are removed
-//! first, while the full workload still makes the failure likely, and requests afterwards. The nodes and their configs
-//! stay, because they are the system under test.
+//! Any change to the scenario alters the timing of all later events, which may hide the failure, and runs are too slow
+//! to look for it again with other seeds. Faults are therefore removed first, while the full workload still makes the
+//! failure likely. Requests are removed afterwards. The nodes and their configs are never changed, because they are the
+//! system under test.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +42,7 @@ fn drop_faults(search: &mut Shrinker<'_>) -> bool {
     lists::drop_ranges(search, "faults") | lists::drop_ranges(search, "schedule")
 }
 
-/// The kind of a fault or decision, which is its first key.
+/// Returns the first key of a fault or schedule entry. That key, such as `crash`, identifies the kind of entry.
 fn kind(entry: &Node) -> Option<&str> {
     entry.entries().first()?.0.text()
 }
@@ -55,7 +56,8 @@ fn drop_kinds(search: &mut Shrinker<'_>, list: &str) {
     }
 }
 
-/// Bisects for the earliest end time at which the run still fails. Truncating a run does not change its earlier events.
+/// Uses binary search to find the earliest end time at which the run still fails. This works because ending a run
+/// sooner does not change its earlier events.
 fn bisect_end(search: &mut Shrinker<'_>) {
     const GRAIN: u64 = 500_000_000;
     let mut too_early = times::earliest_end(search) / GRAIN;

@@ -25,7 +25,8 @@ struct OperationRecord<'a> {
     ended_order: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reading: Option<StructuredOperation>,
-    /// Tells `sim check` to skip this operation, because it has no structured form in `reading`.
+    /// Whether `sim check` should skip this operation. Set when `reading` does not hold a structured description of the
+    /// operation.
     #[serde(skip_serializing_if = "Not::not")]
     sim_skip: bool,
 }
@@ -66,8 +67,8 @@ impl StructuredOperation {
             MaelstromOperation::of(operation)?;
         let (mut given, mut found, mut steps) = (exactly(invoked), returned.map(exactly), None);
         if function == "txn" {
-            // If the reply is malformed, keep only the requested writes: they may have taken effect, but the reads have
-            // no results to check.
+            // If the reply is malformed, keep the transaction's writes, because they may have taken effect. Drop its
+            // reads, because they have no results to check.
             let is_malformed = operation.how == OperationStatus::Ok && found.is_none();
             let mut requested = given.take();
             if let (true, Json::Array(steps)) = (is_malformed, &mut requested) {

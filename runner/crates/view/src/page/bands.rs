@@ -54,7 +54,8 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultBand> {
     bands.collect()
 }
 
-/// The indices of instantaneous faults, such as clock jumps. Faults that only end another fault are omitted.
+/// Returns the event indices of instantaneous faults, such as clock jumps. Events that merely end another fault, such
+/// as a restart, are omitted.
 pub(super) fn instants(run: &RunTrace) -> Vec<usize> {
     let is_instant = |what: &EventKind| match what {
         EventKind::FaultBegins { fault, .. } => match &fault.kind {
@@ -66,8 +67,8 @@ pub(super) fn instants(run: &RunTrace) -> Vec<usize> {
     (0..run.events.len()).filter(|id| is_instant(&run.events[*id].what)).collect()
 }
 
-/// Returns whether a fault is drawn as a band, which requires it to have a duration. Crashes and upgrades are excluded,
-/// because they already appear as `down` bands.
+/// Returns whether a fault gets its own band on the timeline. Only faults with a duration do. Crashes and upgrades are
+/// excluded, because they are already shown by the band that marks the node as `down`.
 const fn is_drawn(kind: &FaultKind) -> bool {
     kind.has_an_end() && !matches!(kind, FaultKind::Crash { .. } | FaultKind::Upgrade { .. })
 }

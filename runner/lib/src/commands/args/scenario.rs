@@ -43,12 +43,12 @@ pub(crate) struct OverrideArgs {
 }
 
 impl OverrideArgs {
-    /// The overrides, as `key=value`.
+    /// Returns the overrides given with `--set`, each in the form `key=value`.
     pub(crate) fn set(&self) -> &[String] {
         &self.set
     }
 
-    /// The value of `--program`, quoted for YAML.
+    /// Returns the value of `--program` as a quoted YAML string.
     pub(crate) fn program(&self) -> Option<String> {
         self.program.as_ref().map(|file| serde_json::Value::from(file.as_str()).to_string())
     }

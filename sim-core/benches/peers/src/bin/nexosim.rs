@@ -167,7 +167,7 @@ fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
             counts: t.clone(),
         };
         for (to, a) in addrs.iter().enumerate() {
-            // Connecting ports that the workload does not use would only slow down the setup.
+            // Connect only the ports that the workload uses, to avoid slowing down the setup.
             let used = match work {
                 Workload::W3 => me == 0 || to == 0,
                 _ => true,

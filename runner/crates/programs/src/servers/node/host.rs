@@ -17,10 +17,10 @@ use crate::log::{LogExcerpt, clipped};
 use crate::node::Request;
 use crate::servers::READY;
 
-/// The time after which a server that has ended is started again.
+/// How long to wait before restarting a server that has exited.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
-/// The number of lines of a server's log that an error quotes.
+/// How many lines of a server's log to include in an error message.
 const QUOTED_LINES: usize = 5;
 
 /// A command or external event for the host to handle.
@@ -74,7 +74,8 @@ pub(super) struct Host {
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
     client: Option<JobId>,
     client_log: LogExcerpt,
-    /// The `init` message, and the requests that wait for its reply.
+    /// The state of the `init` handshake with the client program, including the requests that are queued until the
+    /// client replies.
     handshake: Handshake,
     has_requests: bool,
     events: Vec<HostOutput>,
@@ -132,7 +133,7 @@ impl Host {
         Ok(std::mem::take(&mut self.events))
     }
 
-    /// Returns the time of the host's next step if no input arrives.
+    /// Returns the time at which the host must next be stepped, assuming that no input arrives before then.
     pub(super) fn deadline(&self) -> Option<Time> {
         let restart = if let ServerPhase::RestartsAt(at) = self.phase { Some(at) } else { None };
         self.guest.deadline().into_iter().chain(restart).min()
@@ -178,7 +179,7 @@ impl Host {
         Ok(())
     }
 
-    /// Starts one of the plan's commands, if it is configured.
+    /// Starts the command that `which` selects from the launch plan. Returns `None` if that command is not configured.
     fn spawn(
         &mut self,
         which: fn(&LaunchPlan) -> Option<&Command>,
