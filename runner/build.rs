@@ -27,11 +27,12 @@ fn variable(name: &str) -> Option<String> {
     env::var_os(name)?.into_string().ok().filter(|value| !value.is_empty())
 }
 
-/// The URL and revision of a checkout that Cargo made for a git dependency or for `cargo install --git`.
+/// Returns the repository URL and revision if `root` is a checkout that Cargo created for a Git dependency or for
+/// `cargo install --git`.
 ///
-/// Cargo does not pass these to a build script. It fetches into `git/db/NAME`, where git records the URL in
-/// `FETCH_HEAD`, and checks out into `git/checkouts/NAME/SHORT_REVISION`. If that layout changes, the folder is used
-/// like any other checkout.
+/// Cargo does not pass the URL or revision to build scripts, so they are read from its cache. Cargo fetches into
+/// `git/db/NAME`, where Git records the URL in `FETCH_HEAD`, and checks out into `git/checkouts/NAME/SHORT_REVISION`.
+/// If this layout ever changes, the function returns `None` and `root` is treated as an ordinary local checkout.
 fn git_source(root: &Path) -> Option<(String, String)> {
     let (short, repository) = (root.file_name()?.to_str()?, root.parent()?);
     let git = repository.parent().filter(|folder| folder.ends_with("git/checkouts"))?.parent()?;
@@ -46,7 +47,8 @@ fn git_source(root: &Path) -> Option<(String, String)> {
     url.contains("://").then(|| (url, revision.to_owned()))
 }
 
-/// An HTTP URL may contain an access token, which must not end up in a program or in its users' manifests.
+/// Removes any credentials from an HTTP or HTTPS URL. The URL may contain an access token, which must not be embedded
+/// in the binary or written to the manifests that it generates.
 fn without_credentials(url: &str) -> String {
     let Some((scheme @ ("http" | "https"), rest)) = url.split_once("://") else {
         return url.to_owned();

@@ -1,4 +1,4 @@
-//! A custom protocol in a single file, with all of `sim`'s commands.
+//! An example that defines a custom protocol in a single file, and makes it available to all of `sim`'s commands.
 //!
 //! ```text
 //! cargo run --release --example own_protocol -- run scenarios/my_ring.yaml
@@ -121,8 +121,8 @@ impl Node {
         self.has_token = true;
         let mut work = self.config.work;
         if self.config.flaw == Some(Flaw::LooksOutside) {
-            // A protocol must never do this: the duration differs between two runs of the same
-            // seed.
+            // This is deliberately nondeterministic, which a real protocol must never be. The duration depends on a
+            // global counter, so it differs between two runs with the same seed.
             work = work + Duration::from_micros(CALLS.fetch_add(1, Ordering::Relaxed));
         }
         cx.set_timer(WorkDone, work);

@@ -11,8 +11,8 @@ use crate::client::{ScriptedTask, SingleReplyClient};
 use crate::world::World;
 use crate::{Cluster, Duration, NodeId, Setup, Time};
 
-/// A run of three nodes for 100 ms without faults, in which a message takes 1 ms. A client sends
-/// the first number to `n0` at the start, the next to `n1` 1 ms later, and so on.
+/// Sets up a 100 ms run with three nodes, no faults and a message latency of 1 ms. A client sends each of `numbers` as
+/// a request: the first to `n0` at the start of the run, the second to `n1` 1 ms later, and so on.
 #[must_use]
 pub fn asking(numbers: &[u64]) -> Setup<Highest, SingleReplyClient<Highest>> {
     let ms = Duration::from_millis;

@@ -55,7 +55,8 @@ impl SimBinary {
             fs::remove_dir_all(&self.out).map_err(at(&self.out))?;
         }
         fs::create_dir_all(&self.out).map_err(at(&self.out))?;
-        // Not every system enforces the address space limit, but the time limit stops such a process anyway.
+        // Limit both CPU time and address space. Some systems do not enforce the address space limit, but the time
+        // limit still stops a process that keeps allocating.
         let bounds =
             format!("ulimit -c 0; ulimit -t {}; ulimit -v {MEMORY}; exec \"$@\"", sweep.seconds);
         let status = Command::new("sh")
@@ -114,9 +115,11 @@ impl SweepResult {
         }
     }
 
-    /// Whether this result, from a subset of the seeds, differs enough from the unmutated result `correct` to suggest
-    /// that running all seeds would fail. This estimate is needed because `sim` only enforces coverage points and
-    /// measurements once all seeds have run.
+    /// Estimates whether the mutant would fail if all seeds were run. Returns `true` if this result, which covers only
+    /// some of the seeds, differs significantly from `correct`, the result of the unmutated protocol.
+    ///
+    /// The estimate is needed because `sim` only checks expected coverage points and measurements after running all
+    /// seeds.
     pub fn deviates_from(&self, correct: &Self) -> bool {
         let is_lost =
             |(name, runs): (&String, &u64)| *runs >= 3 && self.reached.get(name) == Some(&0);

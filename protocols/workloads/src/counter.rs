@@ -18,7 +18,7 @@ use crate::history::{ReadFreshness, ReplyMatcher, answered_at, describe_operatio
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
-    /// `add 3`: increases the counter. Random requests add 1 to 5.
+    /// `add 3`: increases the counter by the given amount. Randomly generated requests use an amount between 1 and 5.
     Add(u64),
     /// `read`: returns the sum.
     Read,
@@ -27,7 +27,7 @@ pub enum Request {
 /// A reply from the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Reply {
-    /// `added 3`: the reply to an addition, which repeats its amount.
+    /// `added 3`: the reply to an `add` request. It echoes the amount that was added.
     Added(u64),
     /// `7`: the reply to a read.
     Value(u64),
@@ -104,7 +104,8 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
     Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
-/// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
+/// Checks that the result of each read is no more than the sum of the requested additions. If stale reads are not
+/// allowed, the result must also be at least the sum of the acknowledged additions.
 struct BoundsChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for BoundsChecker {

@@ -3,11 +3,12 @@
 //!
 //! Every workload is a module with the same parts:
 //!
-//! - `Request` and `Reply` are the types for [`Protocol::Request`](sim_core::Protocol::Request) and
-//!   [`Protocol::Reply`](sim_core::Protocol::Reply). They print in the syntax of scripts.
-//! - `OPERATIONS` parses that syntax and generates random requests.
-//! - `State` is a sequential implementation, for a protocol that replicates a state machine.
-//! - Each function is a guarantee that a protocol can claim, such as [`register::linearizable`].
+//! - `Request` and `Reply` are the types to use for [`Protocol::Request`](sim_core::Protocol::Request) and
+//!   [`Protocol::Reply`](sim_core::Protocol::Reply). They are printed in the same syntax that a scenario's `script`
+//!   uses.
+//! - `OPERATIONS` parses the requests in a `script`, and generates random requests.
+//! - `State` is a sequential implementation of the data type. A protocol can use it as its replicated state machine.
+//! - Each function returns a property that a protocol can claim to guarantee, such as [`register::linearizable`].
 //!
 //! ```
 //! use sim_workloads::prelude::*;
@@ -58,10 +59,11 @@ mod testing;
 
 use sim_core::client::Client;
 use sim_core::subject::Subject;
-/// A client that only ever sends a write to one node, for protocols in which any node accepts writes.
+/// A client that never retries a write on a different node. It is meant for protocols in which any node accepts writes.
 ///
-/// The default client retries at the next node, which would execute the write a second time. Select
-/// this one with `client = StickyClient<Request>`. It works with every workload but [`transactions`].
+/// The default client sends each retry to the next node, which in such a protocol would execute the write a second
+/// time. To use this client instead, specify `client = StickyClient<Request>`. It works with every workload except
+/// [`transactions`].
 pub use sim_protocol_parts::client::StickyClient;
 
 pub use self::convergence::Replica;

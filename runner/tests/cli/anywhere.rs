@@ -1,4 +1,5 @@
-//! Tests `sim` outside a checkout: the built-in scenarios, shell completions, man pages and the JSON schema.
+//! Tests the features of `sim` that must work without a checkout of this repository: the built-in scenarios, shell
+//! completions, man pages and the JSON schema.
 
 use serde_json::Value as Json;
 use yaml_serde::Value as Yaml;

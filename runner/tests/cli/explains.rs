@@ -9,7 +9,8 @@ use super::sandbox::Sandbox;
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
 /// A scenario in which clients read from leaders that are partitioned from the rest of the cluster.
 const STALE: &str = include_str!("../../../scenarios/raft/stale_leader_reads.yaml");
-/// Options that shorten `STALE` to its first partition, on a seed with a stale read.
+/// Command-line options that shorten the `STALE` scenario to its first partition, and select a seed that produces a
+/// stale read.
 const SHORT: [&str; 10] = [
     "--set",
     "config.flaw=no_read_index",
@@ -73,7 +74,8 @@ fn an_explanation_has_its_three_parts_in_80_columns() {
     assert!(!output.out.contains('\u{1b}'), "no colours in a pipe");
 }
 
-/// The default output shows the nodes and operations that the violation names, and the source lines involved.
+/// Tests that the default output shows the nodes and operations that the violation message mentions, and the source
+/// lines involved.
 #[test]
 fn it_begins_with_the_evidence_on_one_screen() {
     let sandbox = sandbox();
@@ -90,8 +92,8 @@ fn it_begins_with_the_evidence_on_one_screen() {
     assert!(output.contains("\"line\":\"protocols/crates/raft/src/"), "{output}");
 }
 
-/// The explanation must show the writes that a crash lost, even though they appear in no message and the violation does
-/// not name a node.
+/// The explanation must show the disk writes that were lost in a crash, even though they do not appear in any message
+/// and the violation does not mention a node.
 #[test]
 fn a_violated_history_is_explained_with_the_writes_that_a_crash_lost() {
     let output =
@@ -124,8 +126,8 @@ fn a_liveness_violation_is_explained_by_the_timer_that_stopped() {
     }
 }
 
-/// Recording node states is slow, so it must stop when the time budget expires. The scenario has over a thousand
-/// events, because the budget is not checked before that point.
+/// Recording node states is slow, so it must stop when the time budget expires. This test uses a run with more than
+/// 1,000 events, because the budget is first checked after that many events.
 #[test]
 fn states_are_not_recorded_beyond_the_budget() {
     let sandbox = sandbox();
@@ -199,7 +201,8 @@ fn a_stale_read_is_explained_by_the_read_and_what_it_missed() {
     assert!(failing[lost] - failing[lost - 1] >= 10, "{failing:?}");
 }
 
-/// No chain of messages leads to a timeout, so the explanation must show the messages that did not arrive instead.
+/// A timeout is caused by the absence of a message, so there is no chain of delivered messages to show. The explanation
+/// must instead show the messages that never arrived.
 #[test]
 fn a_missing_answer_is_explained_by_what_did_not_arrive() {
     let sandbox = sandbox();

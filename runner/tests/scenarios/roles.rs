@@ -1,5 +1,6 @@
-//! Tests initial roles, such as database or cache, which protocols assign by the order of the nodes. Reports and errors
-//! must name these roles, and a scenario can assign them explicitly.
+//! Tests the initial roles of nodes, such as database or cache. By default, a protocol assigns roles by each node's
+//! position in the node list, but a scenario can also assign them explicitly. Reports and error messages must mention
+//! these roles.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;

@@ -11,7 +11,7 @@ pub(crate) fn io_error(error: impl Into<Error>) -> io::Error {
         Error::Limit(limit) => unreachable!("a service has no limits, but {limit}"),
     };
     io::Error::from(match errno {
-        // The standard library has no stable kind for this error.
+        // Use the raw OS error code, because the standard library has no stable `ErrorKind` for `EBADF`.
         Errno::BadF => return io::Error::from_raw_os_error(libc::EBADF),
         Errno::AddrInUse => ErrorKind::AddrInUse,
         Errno::AddrNotAvail => ErrorKind::AddrNotAvailable,

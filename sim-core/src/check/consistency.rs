@@ -4,9 +4,10 @@
 //! integers. [`ListAppend`] converts a simulated run to that form, and formats the counterexample. The check has these
 //! stages:
 //!
-//! * `reads` matches each read to its writer. Reading a value that was aborted, overwritten by its own transaction or
-//!   never written is an anomaly in itself (Adya 1999, G1a and G1b). If several transactions wrote the value, `choices`
-//!   tries each in turn, and `states` searches for an order without fixing the writers.
+//! * `reads` matches each read to the transaction that wrote the value. A read is already an anomaly if its value was
+//!   written by an aborted transaction, was later overwritten within the writing transaction, or was never written
+//!   (Adya 1999, G1a and G1b). If several transactions wrote the same value, `choices` tries each possible writer in
+//!   turn, and `states` searches for an order without choosing the writers first.
 //! * `sessions` checks the session guarantees.
 //! * `dependencies` builds the dependency graph. List reads reveal the order of the writes to an object, but register
 //!   reads reveal only part of it. `inference` adds the edges that the model implies (Biswas & Enea, OOPSLA 2019),
@@ -55,13 +56,14 @@ pub use RequiredOrder as Keeps;
 
 /// A consistency model or isolation level. The variants are ordered roughly from weakest to strongest.
 ///
-/// A *session* is the sequence of transactions from one client. A single-object operation also counts as a transaction,
-/// and for those, [`Serializable`](Self::Serializable) with session order is sequential consistency.
+/// A *session* is the sequence of transactions from one client. An operation on a single object also counts as a
+/// transaction. For a history of such operations, [`Serializable`](Self::Serializable) combined with session order is
+/// equivalent to sequential consistency.
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
 ///
-/// // Two doctors on duty see that the other one is on duty too, and both leave: write skew.
+/// // Write skew: each of two doctors sees that the other is on duty, so they both go off duty.
 /// let mut history = Transactions::default();
 /// for (session, seen, left) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
@@ -75,20 +77,23 @@ pub use RequiredOrder as Keeps;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub enum ConsistencyModel {
-    /// A session reads its own writes, or newer ones.
+    /// After a session has written to an object, its reads return that version or a newer version.
     ReadYourWrites,
-    /// A session reads the versions that it has read before, or newer ones.
+    /// After a session has read a version of an object, it never reads an older version.
     MonotonicReads,
     /// A session's writes take effect in the order in which they were issued.
     MonotonicWrites,
     /// The writes of a session take effect after the writes that it has read.
     WritesFollowReads,
-    /// No transaction reads aborted, intermediate or future writes, and information does not flow in a cycle. This
+    /// No transaction reads a write that was aborted, was overwritten within the writing transaction, or had not
+    /// happened yet. In addition, there is no cycle of transactions that read or overwrite each other's writes. This
     /// rules out G0, G1a, G1b and G1c (Adya's PL-2).
     ReadCommitted,
-    /// Read committed, and each transaction sees either all or none of another transaction's writes.
+    /// Provides the guarantees of `ReadCommitted`. In addition, each transaction sees either all or none of another
+    /// transaction's writes.
     ReadAtomic,
-    /// Read atomic, and a transaction that sees another also sees everything that causally precedes it.
+    /// Provides the guarantees of `ReadAtomic`. In addition, if transaction A sees the writes of transaction B, it also
+    /// sees everything that causally precedes B.
     Causal,
     /// Each transaction reads from a snapshot taken when it started. If two concurrent transactions write to the same
     /// object, one of them aborts.
@@ -100,7 +105,7 @@ pub enum ConsistencyModel {
 /// The former name of [`ConsistencyModel`], kept for backward compatibility.
 pub use self::ConsistencyModel as Level;
 
-/// The order that a consistency model must respect, in addition to its [`ConsistencyModel`].
+/// An ordering constraint that the transactions must satisfy in addition to the [`ConsistencyModel`].
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions, Verdict};
@@ -120,7 +125,8 @@ pub enum RequiredOrder {
     Nothing,
     /// Session order: a transaction is ordered after the earlier transactions in its session.
     Sessions,
-    /// Session order and real-time order: a transaction is also ordered after all that returned before it was invoked.
+    /// Both session order and real-time order. If transaction A returned before transaction B was invoked, A must be
+    /// ordered before B.
     Time,
 }
 
@@ -146,7 +152,7 @@ pub enum CommitStatus {
     Committed,
     /// The transaction aborted and had no effect.
     Undone,
-    /// The outcome is unknown. The transaction took effect if another one read what it wrote.
+    /// The outcome is unknown. The transaction counts as committed if another transaction read one of its writes.
     Unknown,
 }
 
@@ -312,20 +318,20 @@ impl Transactions {
         self.transactions.is_empty()
     }
 
-    /// Checks the history against `level`. `budget` limits the search for a valid order, in steps of a few nanoseconds
-    /// each.
+    /// Checks the history against the consistency model `level`. `budget` is the maximum number of steps to spend
+    /// searching for a valid order. Each step takes a few nanoseconds.
     #[must_use]
     pub fn judge(&self, level: ConsistencyModel, budget: u64) -> Verdict {
         self.judge_keeping(level, RequiredOrder::Nothing, budget)
     }
 
-    /// Sets an object's initial value, with `None` for empty. By default, a value that is read but never written is
-    /// assumed to be the initial value.
+    /// Sets an object's initial value, where `None` means that the object starts out empty. If this is not called, a
+    /// value that is read but never written is assumed to be the initial value.
     ///
     /// ```
     /// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
     ///
-    /// // Nothing wrote the 7 that was read.
+    /// // The read returns 7, but no transaction wrote that value.
     /// let mut history = Transactions::default();
     /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
     /// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
@@ -364,7 +370,8 @@ impl Transactions {
         }
         let sources = self.reads.sources();
         let mut choices = WriterAssignment::new(&sources, &self.transactions);
-        // An invalid read with no alternative writer is an anomaly, however the ambiguous reads are resolved.
+        // If a read is invalid and no other transaction could have written its value, report it right away. It is an
+        // anomaly no matter how the ambiguous reads are resolved.
         let versions = match sources.versions(&choices) {
             Ok(versions) => versions,
             Err(verdict) => return verdict,
@@ -453,7 +460,9 @@ impl Transactions {
         }
         // Limit the early searches to a small budget, because inference may still add edges that make them easier.
         let short = effort.at_most(8 * u64::from(edges.count));
-        // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
+        // Try stronger models first, since an order that is valid for a stronger model is also valid for the requested
+        // model. Most databases satisfy the stronger models, and the extra dependency edges make an order easier to
+        // find.
         let asked = (level, required_order);
         for level in [ConsistencyModel::Serializable, ConsistencyModel::Snapshot] {
             for required_order in
@@ -480,7 +489,8 @@ impl Transactions {
         match self.infer(versions, &mut edges, short) {
             Some(true) => Verdict::Holds,
             Some(false) => Verdict::Violated(cycle::find(&edges, versions)),
-            // Only an exhaustive search can prove that no order exists, and it is fast if there are few choices.
+            // Inference was inconclusive, and only an exhaustive search can prove that no valid order exists. Try that
+            // search with a small budget first, because it finishes quickly if there are few choices.
             None => match schedule::search(versions, &edges, effort.at_most(few_choices)) {
                 Verdict::Exhausted if follows_return_order(&edges, effort) => Verdict::Holds,
                 Verdict::Exhausted => schedule::search(versions, &edges, effort),

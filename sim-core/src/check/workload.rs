@@ -1,17 +1,18 @@
 //! Checkers for the standard Jepsen and Maelstrom workloads.
 //!
-//! Unlike linearizability and transaction isolation, these checks do not search for an order of all operations, so they
-//! scale to long histories. They also suit stores with weak guarantees, such as that no write is permanently lost, that
-//! a counter stays within bounds, or that money is conserved.
+//! Unlike the checks for linearizability and transaction isolation, these checks do not search for an order of all
+//! operations, so they scale to long histories. They are also suitable for stores with weak guarantees. For example,
+//! they can check that no write is permanently lost, that a counter stays within bounds, or that the total amount of
+//! money does not change.
 //!
 //! * [`GrowOnlySetChecker`]: a grow-only set, or broadcast messages.
 //! * [`Queue`]: everything that is enqueued is eventually dequeued.
 //! * [`Log`]: messages in partitions with offsets, as in Apache Kafka.
 //! * [`Counter`]: additions, and reads of the sum.
 //! * [`Bank`]: transfers between accounts, and reads of all balances.
-//! * [`LongForkChecker`]: whether reads of several registers see the writes in one order.
+//! * [`LongForkChecker`]: all reads of multiple registers agree on the order of the writes.
 //! * [`UniqueIdChecker`]: unique ID generation.
-//! * [`EchoReplyChecker`]: replies that repeat their requests.
+//! * [`EchoReplyChecker`]: each reply contains the same value as its request.
 //!
 //! The checkers are independent of any protocol or file format. As in [`consistency`](super::consistency), values and
 //! objects are integers, and operations are identified by index, in the order in which they were added. The verdicts
@@ -56,7 +57,7 @@ pub struct Report {
     pub violations: Vec<Finding>,
     /// Anomalies that the guarantee allows, but that may still be of interest.
     pub notes: Vec<Finding>,
-    /// The reason why the history is inconclusive, if it is.
+    /// If the history is inconclusive, this explains why.
     pub untested: Option<&'static str>,
 }
 
@@ -103,7 +104,7 @@ pub enum Anomaly {
         /// The enqueued value.
         value: u32,
     },
-    /// A value is missing from a final read.
+    /// A value is missing from one of the reads made at the end of the test.
     MissingAtLast {
         /// The missing value.
         value: u32,
@@ -128,14 +129,14 @@ pub enum Anomaly {
         /// The unchecked value.
         value: u32,
     },
-    /// A read saw a value but missed another that was acknowledged before the first was written.
+    /// A read returned `seen` but not `value`, even though `value` had been acknowledged before `seen` was written.
     OutOfOrder {
         /// The value that is missing.
         value: u32,
         /// The later value, which was seen.
         seen: u32,
     },
-    /// A counter has a value that the additions cannot explain.
+    /// A read of a counter returned a value that could not have resulted from the additions.
     OutOfBounds {
         /// The value that was read.
         found: i64,
@@ -148,7 +149,8 @@ pub enum Anomaly {
     WrongTotal {
         /// The sum of the balances that were read.
         found: i64,
-        /// The total that was set, or else the sum in the first read.
+        /// The expected total. This is the configured total if there is one, and otherwise the sum of the balances in
+        /// the first read.
         expected: i64,
     },
     /// An account is overdrawn.
@@ -158,16 +160,17 @@ pub enum Anomaly {
         /// The negative balance.
         balance: i64,
     },
-    /// An account has no balance, or is missing from some reads although it holds money and no transfer involves it.
+    /// Either a read lists an account without a balance, or an account is missing from some reads even though it holds
+    /// money and is not involved in any transfer.
     WrongAccount {
         /// The affected account.
         account: u32,
     },
-    /// Two reads saw two writes in different orders.
+    /// Two reads disagree about the order of two writes: each read saw one write but not the other.
     Fork {
-        /// A register whose write the first read saw, and the second one did not.
+        /// A register whose new value was seen by the first read but not by the second.
         one: u32,
-        /// A register whose write the second read saw, and the first one did not.
+        /// A register whose new value was seen by the second read but not by the first.
         other: u32,
     },
     /// Two messages have the same offset.
@@ -179,7 +182,7 @@ pub enum Anomaly {
         /// The two conflicting messages.
         values: [u32; 2],
     },
-    /// A message has several offsets.
+    /// The same message appears at more than one offset.
     SeveralOffsets {
         /// The partition that contains the message.
         key: u32,
@@ -192,9 +195,9 @@ pub enum Anomaly {
     Polled {
         /// The partition that was polled.
         key: u32,
-        /// The message that was polled before the jump.
+        /// The last message that the consumer received before it skipped ahead or moved backwards.
         from: u32,
-        /// The message that was polled after the jump.
+        /// The first message that the consumer received after it skipped ahead or moved backwards.
         to: u32,
         /// Whether the consumer moved backwards rather than skipping ahead.
         is_back: bool,
@@ -222,7 +225,7 @@ pub enum Anomaly {
         /// The uncommitted message.
         value: u32,
     },
-    /// A message was skipped by all consumers, although later ones of its partition were polled.
+    /// No consumer received this message, even though later messages in the same partition were polled.
     Skipped {
         /// The partition that the message was sent to.
         key: u32,
@@ -238,7 +241,7 @@ pub enum Anomaly {
     },
     /// Sends and polls form a dependency cycle, or a message was polled before it was sent.
     Circle,
-    /// A reply does not repeat its request.
+    /// The reply to an echo request contains a different value than the request.
     WrongEcho {
         /// The value that was sent.
         request: u32,

@@ -1,8 +1,9 @@
-//! Breadth-first search of the state space, so that the first violation found has a shortest path.
+//! Searches the state space breadth first, so that the first violation found is reached in as few steps as possible.
 //!
-//! A global state is a short list of integers: the remaining budget, and the IDs of each invariant's state, each node's
-//! local state and the messages in flight. Its hash is a sum with one term for each. A step can therefore update the
-//! hash incrementally, and a state is only constructed if it is new.
+//! A global state is stored as a short list of integers. The list holds the remaining budget, followed by the IDs of
+//! each invariant's state, each node's local state and each message in flight. The state's hash is a sum with one term
+//! for each of these items. The hash after a step can therefore be computed incrementally, and the resulting state only
+//! has to be built if its hash has not been seen before.
 //!
 //! The states at each depth are expanded in fixed-size rounds. In a round, the threads look up each state's steps in
 //! the cache and collect the misses. The missing entries are then computed in sorted order, and the affected states are
@@ -44,11 +45,12 @@ impl Transition {
 /// The bit that marks an in-flight message as a duplicate. A message is duplicated at most once.
 const DUPLICATE: u32 = 1;
 
-/// The position of the budget in a state. It is followed by the invariants, the nodes and the sorted in-flight
-/// messages.
+/// The indices that hold the remaining budget in an encoded state. The budget is followed by the invariants' states,
+/// the nodes' states and the sorted in-flight messages.
 const BUDGET: Range<usize> = 0..2;
 
-/// The position used to hash every in-flight message, so that their order does not matter.
+/// The index that is passed to `hash_term` for every in-flight message. Using the same index for all of them makes the
+/// hash independent of their order.
 const IN_FLIGHT: usize = usize::MAX;
 
 /// Returns the hash contribution of the value `number` at position `index` in a state.
@@ -76,11 +78,12 @@ impl StateBatch {
     }
 }
 
-/// The number of states per chunk and of chunks per round. Neither depends on the number of threads.
+/// The work is divided into chunks of `STATES` states, and each round of the search processes `CHUNKS` chunks. Neither
+/// number depends on the number of threads.
 const STATES: usize = 1 << 10;
 const CHUNKS: usize = 64;
 
-/// A state that was not known before the round.
+/// A successor state that had not been visited when the current round of the search began.
 #[derive(Clone, Copy)]
 struct CandidateState {
     hash: u64,
@@ -124,8 +127,8 @@ struct Expander<'a> {
     state: &'a [u32],
     number: u32,
     hash: u64,
-    /// The state's hash under each permutation of interchangeable nodes, excluding the budget. Empty if there is no
-    /// symmetry.
+    /// The state's hash under each permutation of the interchangeable nodes. These hashes do not cover the budget. The
+    /// list is empty if no nodes are interchangeable.
     hashes: PermutationHashes,
     left: u64,
     expansion: &'a mut Expansion,
@@ -141,7 +144,8 @@ impl SharedView<'_> {
         fixed.chain(in_flight).fold(0, u64::wrapping_add)
     }
 
-    /// Returns a state's hash under each permutation of interchangeable nodes, excluding the budget.
+    /// Returns a state's hash under each permutation of the interchangeable nodes. These hashes do not cover the
+    /// budget.
     fn hashes(&self, state: &[u32]) -> PermutationHashes {
         let (mut hashes, parts) = (PermutationHashes::of_nothing(self.namings), &self.memo.parts);
         if !hashes.is_empty() {
@@ -213,8 +217,11 @@ fn left(state: &[u32]) -> u64 {
 }
 
 impl Expander<'_> {
-    /// Tries every possible step. If a node is down, only its start is tried. This loses no runs: any other event could
-    /// equally happen after the start, and a message that the node would have missed can simply stay in flight.
+    /// Tries every step that is possible in the current state.
+    ///
+    /// If a node is down, the only step tried is starting that node. The search does not miss any behaviour because of
+    /// this. Any other event could just as well happen after the node starts, and a message that the node would have
+    /// missed while it was down can simply stay in flight.
     fn expand(&mut self) {
         let nodes = &self.state[self.view.nodes.clone()];
         if let Some(down) = nodes.iter().position(|&local| self.view.memo.is_down[local as usize]) {
@@ -295,7 +302,8 @@ impl Expander<'_> {
         }
     }
 
-    /// Runs the invariants on a step. If all of them hold, returns the resulting change to the hash.
+    /// Checks the invariants against a step. If they all hold, returns the amount by which their updated states change
+    /// the hash of the global state.
     fn check(&mut self, outcome: &Outcome, step: Transition) -> Option<u64> {
         let calls = self.view.memo.calls(outcome);
         if calls.is_empty() {
@@ -359,15 +367,16 @@ impl Expander<'_> {
         }
     }
 
-    /// Whether every node has started at least once after `step`. Nodes start in a fixed order, so symmetry reduction
-    /// only applies from then on.
+    /// Returns whether every node will have started at least once after `step`. Symmetry reduction is not valid before
+    /// that point, because the nodes start in a fixed order.
     fn have_all_been_up(&self, step: Transition) -> bool {
         let last = self.view.nodes.end - 1;
         let is_its = self.view.nodes.start + usize::from(step.node) == last;
         is_its || self.state[last] != self.view.never_started
     }
 
-    /// Returns the minimum hash, over all renamings, of the state after `step`.
+    /// Returns a canonical hash of the state after `step`, which is its smallest hash over all permutations of the
+    /// interchangeable nodes.
     fn least_hash(&mut self, left: u64, step: Transition) -> u64 {
         let (memo, parts) = (self.view.memo, &self.view.memo.parts);
         let outcome = &memo.outcomes[step.outcome as usize];
@@ -407,7 +416,7 @@ pub(super) struct Search {
     log: Vec<(u32, Transition)>,
     checker_states: Range<usize>,
     nodes: Range<usize>,
-    /// The local state of the last node before its first start.
+    /// The ID of the local state that the highest-numbered node is in before it starts for the first time.
     never_started: u32,
     found: SearchResult,
     /// The peak temporary memory that any round has used for candidate states, in bytes.
@@ -550,7 +559,7 @@ impl Search {
             });
         let fresh: usize = expansions.iter().map(|it| it.fresh.capacity()).sum();
         let new = new.concat();
-        // The new candidates are briefly stored twice, during `concat`.
+        // Count the new candidates twice in the memory estimate, because `concat` briefly holds two copies of them.
         let candidates = (fresh + 2 * new.len()) * size_of::<CandidateState>();
         self.candidates = self.candidates.max(candidates);
         self.found.stand_for += new.iter().map(|it| u64::from(it.stands_for)).sum::<u64>();

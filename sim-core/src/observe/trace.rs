@@ -1,4 +1,5 @@
-//! The events of a run, with the protocol's own types. Events are only constructed if a listener is attached.
+//! The events of a run, expressed in terms of the protocol's concrete types. Events are only constructed if a listener
+//! is attached.
 //!
 //! Tools that work with any protocol should use the type-erased [`events`](crate::events) instead.
 
@@ -21,7 +22,7 @@ use crate::values::time::Time;
 #[doc(no_inline)]
 pub use TraceEvent as Happening;
 
-/// Observes the events in a run, with the protocol's own types.
+/// Observes the events in a run, with access to the protocol's concrete message and state types.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -59,9 +60,11 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// Called for each event.
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>);
 
-    /// Reports the source locations responsible for the next events at `place`, in order. For a node, there is one for
-    /// each effect of the step, including those after a flush. For a client, there is one for each invocation, request
-    /// and completion. For a Byzantine node, the locations refer to the original effects, before they were rewritten.
+    /// Called with the source code locations that caused the next events to be reported for `place`, in order.
+    ///
+    /// If `place` is a node, there is one location for each effect of the step, including the effects that follow a
+    /// flush. If it is a client, there is one location for each invocation, request and completion. For a Byzantine
+    /// node, the locations refer to the original effects, before they were rewritten.
     ///
     /// ```
     /// use std::cell::RefCell;
@@ -95,7 +98,8 @@ pub trait Trace<P: Protocol, C: Client<P>> {
         let _ = (place, lines);
     }
 
-    /// Called after each entry in the event queue has been processed. `fingerprint` covers the run so far.
+    /// Called after each entry in the event queue has been processed. `fingerprint` is a hash of the run up to this
+    /// point.
     ///
     /// ```
     /// use std::cell::RefCell;
@@ -126,7 +130,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     ///     run.run();
     ///     prints.take().0
     /// };
-    /// // Two runs with different requests diverge at the fourth event: three nodes start first.
+    /// // The first three events start the nodes, so runs with different requests diverge at the fourth.
     /// let (one, other) = (prints(7), prints(8));
     /// assert_eq!(one.iter().zip(&other).position(|(one, other)| one != other), Some(3));
     /// ```
@@ -175,23 +179,24 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// assert_eq!(whose(&crash), Some(MachineId(1)));
 /// ```
 pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
-    /// A handler was called. All effects from this machine belong to that call, until the machine's next `Input` event.
+    /// A handler was called. Every effect that is reported for this machine before its next `Input` event was produced
+    /// by this call.
     Input {
         /// The machine whose process handles the input.
         seat: MachineId,
         /// The input that is passed to the handler.
         cause: HandlerInput<'a, P>,
-        /// The process, before the step.
+        /// The state of the process before it handles the input.
         state: &'a P,
     },
-    /// An effect took place.
+    /// The simulator applied an effect that a handler had recorded, such as sending a message or setting a timer.
     Effect {
         /// The machine whose process recorded the effect.
         seat: MachineId,
         /// The effect that was applied.
         effect: &'a Effect<P>,
     },
-    /// The network decided what happens to the message or reply that was just sent.
+    /// The simulated network determined whether and when to deliver the message or reply that was just sent.
     Fate {
         /// The receiver.
         to: Endpoint,
@@ -203,11 +208,11 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The machine whose disk was flushed.
         seat: MachineId,
     },
-    /// A step is complete.
+    /// A process finished a step, which is the handling of one input.
     Stepped {
         /// The machine whose process took the step.
         seat: MachineId,
-        /// The process, after the step.
+        /// The state of the process after the step.
         state: &'a P,
     },
     /// A message was not delivered when it was due.
@@ -229,7 +234,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// A process triggered an event-triggered fault (a [`Trap`](crate::trap::Trap)).
+    /// An event in a process matched the trigger of a fault (see [`Trap`](crate::trap::Trap)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -251,10 +256,11 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     Crashed {
         /// The machine whose process crashed.
         seat: MachineId,
-        /// For a mid-step crash, the number of effects that were applied and the total number in the step.
+        /// If the process crashed partway through a step, this holds the number of effects applied before the crash and
+        /// the total number of effects in the step.
         cut: Option<(usize, usize)>,
     },
-    /// A crash or a failed sync lost writes that were not yet durable.
+    /// Writes that were not yet durable were lost because of a crash or a failed sync.
     DiskLost {
         /// The machine that the disk belongs to.
         seat: MachineId,
@@ -272,7 +278,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     Asked {
         /// The operation that the request belongs to.
         id: RequestId,
-        /// The request. This is the operation itself, unless the operation needs several requests.
+        /// The request being sent. It is the same as the operation, unless the operation consists of several requests.
         request: &'a P::Request,
         /// The receiver.
         to: NodeId,
@@ -299,7 +305,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     },
     /// A property is violated.
     Violated {
-        /// The violated property and an explanation.
+        /// The name of the violated property, and an explanation of the violation.
         violation: &'a Violation,
     },
 }

@@ -5,7 +5,7 @@ use crate::values::time::Duration;
 /// The conditions under which a protocol keeps its guarantees. A scenario with `swarm: all` injects
 /// only the faults that the model allows.
 ///
-/// A model starts from [`FaultModel::CRASH_RECOVERY`] and states how the protocol differs:
+/// To define a fault model, start with [`FaultModel::CRASH_RECOVERY`] and specify how your protocol differs from it:
 ///
 /// ```
 /// use sim_core::subject::{PermanentFailures, FaultModel, Hazard};
@@ -59,7 +59,7 @@ pub enum Hazard {
     MessageLoss,
     /// Messages arrive more than once.
     Duplication,
-    /// Messages overtake each other.
+    /// Messages arrive out of order.
     Reordering,
     /// Messages take far longer than the usual latency.
     LongDelays,
@@ -81,14 +81,14 @@ pub enum Hazard {
     DiskErrors,
     /// Synced records become unreadable, on fewer than half of the nodes.
     DiskCorruption,
-    /// Clients stop sending requests before the faults end, so no later request helps the cluster
-    /// to recover.
+    /// Clients stop sending requests before the faults end, so the cluster must recover without being prompted by new
+    /// requests.
     SilentClients,
     /// Nodes are Byzantine, up to the limit given by [`Subject::liars`](super::Subject::liars).
     Byzantine,
 }
 
-/// The nodes that may crash and never restart, while the others must still make progress.
+/// Specifies which nodes may crash and never restart. The remaining nodes must still make progress.
 ///
 /// ```
 /// use sim_core::subject::{PermanentFailures, FaultModel};
@@ -98,19 +98,19 @@ pub enum Hazard {
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PermanentFailures {
-    /// Every node must come back.
+    /// Every crashed node must eventually restart.
     None,
-    /// Fewer than half of the nodes.
+    /// Fewer than half of the nodes may fail permanently.
     Minority,
-    /// One node other than the first `n`, provided that it is not the only such node. The first `n` nodes have special
-    /// roles, such as coordinator.
+    /// With `OneAfter(n)`, the first `n` nodes have special roles, such as coordinator, and never fail permanently. One
+    /// of the remaining nodes may fail permanently, provided that there are at least two of them.
     OneAfter(u32),
 }
 
 impl FaultModel {
-    /// An asynchronous network, unreliable clocks, and nodes that crash and restart with what they
-    /// have synced. This is every [`Hazard`] except [`DiskCorruption`](Hazard::DiskCorruption) and
-    /// [`Byzantine`](Hazard::Byzantine).
+    /// The crash-recovery model: the network is asynchronous, clocks are unreliable, and nodes may crash and restart,
+    /// keeping the data that they had synced to disk. It includes every [`Hazard`] except
+    /// [`DiskCorruption`](Hazard::DiskCorruption) and [`Byzantine`](Hazard::Byzantine).
     pub const CRASH_RECOVERY: Self = Self {
         hazards: !bits(&[Hazard::DiskCorruption, Hazard::Byzantine]),
         sizes: &[],
@@ -131,7 +131,7 @@ impl FaultModel {
         self.hazards & bits(&[hazard]) != 0
     }
 
-    /// Adds to the kinds of faults that the protocol tolerates.
+    /// Declares that the protocol also tolerates these kinds of faults.
     #[must_use]
     pub const fn with(self, hazards: &[Hazard]) -> Self {
         Self { hazards: self.hazards | bits(hazards), ..self }
@@ -161,8 +161,8 @@ impl FaultModel {
         Self { config, ..self }
     }
 
-    /// Lists config keys with values to test in addition to the default. The guarantees must hold for every
-    /// combination.
+    /// Declares config keys to vary during testing, each with the values to try in addition to its default. The
+    /// protocol's guarantees must hold for every combination of these values.
     #[must_use]
     pub const fn varies(
         self,
@@ -178,7 +178,7 @@ impl FaultModel {
         Self { unanswered: operations, ..self }
     }
 
-    /// Properties that the protocol can be checked for, but does not guarantee.
+    /// Declares properties that a scenario can check, but that the protocol does not guarantee.
     #[must_use]
     pub const fn does_not_guarantee(self, properties: &'static [&'static str]) -> Self {
         Self { unguaranteed: properties, ..self }
@@ -189,7 +189,7 @@ impl FaultModel {
     ///
     /// # Panics
     ///
-    /// If `latency` is less than a microsecond.
+    /// Panics if `latency` is less than a microsecond.
     #[must_use]
     pub const fn latency_up_to(self, latency: Duration) -> Self {
         assert!(latency.as_nanos() >= 1_000, "the latency must be at least a microsecond");

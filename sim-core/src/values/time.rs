@@ -6,8 +6,8 @@ use std::ops::{Add, AddAssign, Sub};
 /// An instant, in nanoseconds since the start of the run. It represents either the true simulated time or a reading of
 /// a node's clock.
 ///
-/// Addition and subtraction panic on overflow, beyond 584 years (rule 8 in the crate docs); [`since`](Self::since) and
-/// [`saturating_add`](Self::saturating_add) do not.
+/// The maximum time is about 584 years. Addition and subtraction panic on overflow (rule 8 in the crate docs), whereas
+/// [`since`](Self::since) and [`saturating_add`](Self::saturating_add) saturate.
 ///
 /// ```
 /// use sim_core::{Duration, Time};
@@ -42,25 +42,25 @@ impl Time {
     /// The latest representable instant, which is used to mean "never".
     pub const MAX: Self = Self(u64::MAX);
 
-    /// The instant this many nanoseconds after the beginning.
+    /// Creates the instant that is `nanos` nanoseconds after the start of the run.
     #[must_use]
     pub const fn from_nanos(nanos: u64) -> Self {
         Self(nanos)
     }
 
-    /// Nanoseconds since the beginning.
+    /// Returns the number of nanoseconds since the start of the run.
     #[must_use]
     pub const fn as_nanos(self) -> u64 {
         self.0
     }
 
-    /// The time since `earlier`; zero if `earlier` is later than this instant.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later than this instant.
     #[must_use]
     pub const fn since(self, earlier: Self) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
 
-    /// The sum, or [`Time::MAX`] on overflow.
+    /// Adds a duration to this instant, returning [`Time::MAX`] on overflow.
     #[must_use]
     pub const fn saturating_add(self, length: Duration) -> Self {
         Self(self.0.saturating_add(length.0))
@@ -73,37 +73,37 @@ impl Duration {
     /// The longest duration, about 584 years.
     pub const MAX: Self = Self(u64::MAX);
 
-    /// A duration in nanoseconds.
+    /// Creates a duration from a number of nanoseconds.
     #[must_use]
     pub const fn from_nanos(nanos: u64) -> Self {
         Self(nanos)
     }
 
-    /// A duration in microseconds.
+    /// Creates a duration from a number of microseconds.
     ///
     /// # Panics
     ///
-    /// If the duration exceeds [`MAX`](Self::MAX).
+    /// Panics if the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros * 1_000)
     }
 
-    /// A duration in milliseconds.
+    /// Creates a duration from a number of milliseconds.
     ///
     /// # Panics
     ///
-    /// If the duration exceeds [`MAX`](Self::MAX).
+    /// Panics if the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_millis(millis: u64) -> Self {
         Self(millis * 1_000_000)
     }
 
-    /// A duration in seconds.
+    /// Creates a duration from a number of seconds.
     ///
     /// # Panics
     ///
-    /// If the duration exceeds [`MAX`](Self::MAX).
+    /// Panics if the duration exceeds [`MAX`](Self::MAX).
     #[must_use]
     pub const fn from_secs(secs: u64) -> Self {
         Self(secs * 1_000_000_000)
@@ -121,7 +121,7 @@ impl Duration {
         self.0 == 0
     }
 
-    /// The sum, or [`Duration::MAX`] on overflow.
+    /// Adds two durations, returning [`Duration::MAX`] on overflow.
     #[must_use]
     pub const fn saturating_add(self, other: Self) -> Self {
         Self(self.0.saturating_add(other.0))
@@ -162,7 +162,7 @@ impl Sub for Duration {
     }
 }
 
-/// The number of milliseconds from which an instant is printed as hours, minutes and seconds.
+/// Times of at least this many milliseconds are printed as hours, minutes and seconds.
 const MINUTES_COUNT: u64 = 100_000;
 
 /// Formats the time in milliseconds (`16.313ms`) or, from 100 seconds onwards, as hours, minutes and seconds
@@ -185,7 +185,8 @@ impl fmt::Debug for Time {
     }
 }
 
-/// Prints the largest unit that needs no fraction, as in a scenario: `50ms`, `1500us`.
+/// Formats the duration in the largest unit that gives a whole number, such as `50ms` or `1500us`. Scenario files use
+/// the same syntax.
 impl fmt::Display for Duration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const SECOND: u64 = 1_000_000_000;

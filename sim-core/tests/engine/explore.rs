@@ -1,5 +1,5 @@
-//! Tests for exhaustive search. State counts must match those worked out in the comments, and every counterexample must
-//! replay in a simulation.
+//! Tests for exhaustive search. The number of states found must match the number derived in each test's comments, and
+//! every counterexample must be reproducible in a normal simulation.
 
 use std::cell::RefCell;
 use std::ops::ControlFlow;
@@ -153,8 +153,9 @@ fn complete(model: Model<Node, SingleReplyClient<Node>>) -> (u64, u64) {
 
 #[test]
 fn messages_in_flight_arrive_in_any_order() {
-    // Startup has four states, with zero to three nodes up. After that, each of three messages has either arrived or
-    // not, which gives eight states with one transition per message in flight.
+    // There are four startup states, with zero to three nodes up. After startup, each of the three messages has either
+    // arrived or not, which gives eight more states. Each of these has one outgoing transition per message still in
+    // flight, or 12 in total.
     assert_eq!(complete(model(Behaviour::Broadcast, 4)), (4 + 8, 4 + 12));
 }
 
@@ -162,8 +163,8 @@ fn messages_in_flight_arrive_in_any_order() {
 fn a_copy_arrives_later_or_never() {
     let mut model = model(Behaviour::Broadcast, 2);
     model.budget.copies = 1;
-    // Startup has two states. After that, the message is in flight, delivered, delivered with a duplicate in flight, or
-    // delivered twice.
+    // There are two startup states. Four more states follow, in which the message is in flight, delivered, delivered
+    // with a duplicate still in flight, or delivered twice.
     assert_eq!(complete(model), (2 + 4, 2 + 3));
 }
 
@@ -177,7 +178,7 @@ fn a_timer_fires_as_often_as_its_budget_allows() {
 
 #[test]
 fn every_outcome_of_every_choice_is_explored() {
-    // One state before startup, and 2 × 3 combinations of choices.
+    // There is one state before the node starts, and one for each of the 2 × 3 combinations of choices.
     assert_eq!(complete(model(Behaviour::Choose, 1)), (1 + 6, 6));
 }
 

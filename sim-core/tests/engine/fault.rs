@@ -183,7 +183,7 @@ fn a_crashed_node_can_leave_too() {
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
 
-/// Like `heartbeats`, with 100 added to each number.
+/// Like `heartbeats`, but adds 100 to the number that is sent in each heartbeat.
 fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
@@ -194,7 +194,7 @@ fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inp
     }
 }
 
-/// A run of two nodes that start with `heartbeats` and can be upgraded to `upgraded_heartbeats`.
+/// Simulates two nodes that start with the `heartbeats` handler and can be upgraded to `upgraded_heartbeats`.
 fn upgraded(world: &World) -> (TestSimulation, EventLog) {
     let mut setup = test_setup(1, world, heartbeats);
     setup.upgrades = vec![upgraded_heartbeats];
@@ -264,7 +264,8 @@ fn a_mid_step_crash_waits_for_a_step_with_effects() {
             _ => {}
         }
     }
-    // n0 receives a message every ten milliseconds, without any effect; its timer fires at 40 ms.
+    // n0 receives a message every 10 ms, but those steps produce no effects. The first step that the crash can
+    // interrupt is at 40 ms, when n0's timer fires.
     let (run, log) =
         simulate(test_setup(1, &with_permanent(two(100), 15, crash_mid_step(0)), handler));
     assert_eq!(log.timed("s0! crashes after").len(), 1);

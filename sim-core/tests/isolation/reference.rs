@@ -16,7 +16,8 @@
 
 use super::*;
 
-/// Whether some order explains the results of the transactions.
+/// Returns whether any order of starts and commits that `level` allows would produce the results that the transactions
+/// observed.
 pub(crate) fn allows(level: IsolationLevel, transactions: &[Transaction]) -> bool {
     let phases = vec![Phase::Waiting; transactions.len()];
     Search { level, transactions, phases, committed: Vec::new() }.can_go_on()
@@ -33,7 +34,7 @@ struct Search<'a> {
 #[derive(Clone, Copy, PartialEq)]
 enum Phase {
     Waiting,
-    /// Running. Holds the number of transactions that had committed when this one started.
+    /// The transaction is running. Holds the number of transactions that had already committed when it started.
     Started(usize),
     Committed,
 }

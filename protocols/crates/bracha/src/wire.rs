@@ -9,7 +9,7 @@ use sim_protocol_parts::prelude::*;
 pub struct BroadcastId {
     /// The node that started the broadcast, as claimed in its messages.
     pub origin: NodeId,
-    /// The position among the origin's broadcasts, starting at 1.
+    /// The sequence number of this broadcast at the node that started it. The first broadcast has number 1.
     pub number: u32,
 }
 

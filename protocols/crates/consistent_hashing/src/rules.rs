@@ -9,8 +9,9 @@ use super::ring::{HashRing, SharedServerName};
 use super::{Flaw, Record, RingManager};
 
 impl HashRing {
-    /// Returns the index of the first virtual node at or after a position. The choice does not depend on the number of
-    /// virtual nodes, so adding a server moves keys only to that server.
+    /// Returns the index of the first virtual node at or after `position` on the ring. Unlike with modulo hashing, the
+    /// choice does not depend on the number of virtual nodes. When a server is added, the only keys that move are the
+    /// keys that it takes over.
     pub(super) fn first_virtual_node(&self, position: u128) -> usize {
         if self.config.flaw != Some(Flaw::HashesModulo) {
             return self.virtual_nodes.partition_point(|(other, _)| *other < position);
@@ -19,8 +20,8 @@ impl HashRing {
         usize::try_from(remainder).expect("the remainder is less than a vector length")
     }
 
-    /// Returns whether `server` can be added to `replicas`. A server must not appear twice, because both copies would
-    /// be lost together.
+    /// Returns whether `server` can be added to `replicas`. A server must not hold two replicas of the same key,
+    /// because both would be lost if it failed.
     pub(super) fn is_new_replica(
         &self,
         server: &SharedServerName,
@@ -29,8 +30,8 @@ impl HashRing {
         !replicas.contains(server) || self.config.flaw == Some(Flaw::CountsVirtualNodes)
     }
 
-    /// Returns whether a key's replicas have changed. Gaining a replica counts even if none is lost, because the key
-    /// must still be copied.
+    /// Returns whether a key's set of replicas has changed. Adding a replica counts as a change even if no replica was
+    /// removed, because the key must be copied to the new replica.
     pub(super) fn replicas_differ(
         &self,
         was: &[SharedServerName],
@@ -42,7 +43,8 @@ impl HashRing {
 }
 
 impl RingManager {
-    /// Makes a change durable before the reply, because the client relies on it surviving a crash.
+    /// Makes a change durable before the reply is sent, because the client expects an acknowledged change to survive a
+    /// crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, change: Record) {
         cx.write(change);

@@ -1,5 +1,6 @@
-//! Handoff: a node sends the keys that it does not own to their replicas, and drops each key once all of its replicas
-//! have it. A node holds such keys after acting as a fallback, after coordinating a write, or after a ring change.
+//! Hands off keys to the nodes that should store them. A node can end up holding a key for which it is not a replica
+//! after acting as a fallback, after coordinating a write, or after a ring change. It sends the key to the key's
+//! replicas, and deletes its own copy once all of them have it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -66,8 +67,8 @@ impl Dynamo {
         self.merge_copies(cx, &own);
     }
 
-    /// Records that `node` stores `theirs`. If this node does not own the key and every replica is now up to date,
-    /// drops the local copy.
+    /// Records that `node` has stored the copy `theirs` of `key`. If this node is not a replica of the key and all
+    /// replicas are now up to date, this node deletes its own copy.
     pub(super) fn note_holder(
         &mut self,
         cx: &mut Context<Self>,

@@ -1,4 +1,5 @@
-//! The replica, which merges incoming copies into its own and rejects coordinators that use an outdated ring.
+//! A node's role as a replica. It merges the values that it receives for a key into its local copy, and rejects
+//! requests from coordinators whose view of the ring is out of date.
 
 use sim_protocol_parts::prelude::*;
 
@@ -26,7 +27,7 @@ impl Dynamo {
         }
     }
 
-    /// Stores a copy for a coordinator, and acknowledges it.
+    /// Handles a coordinator's write request by storing the value and sending an acknowledgement.
     pub(super) fn on_write(
         &mut self,
         cx: &mut Context<Self>,
@@ -44,7 +45,8 @@ impl Dynamo {
         }
     }
 
-    /// If the coordinator's epoch is outdated, sends it the current ring and returns `true`.
+    /// Returns whether a request must be rejected because the coordinator's ring epoch is out of date. If so, also
+    /// sends the current ring to the coordinator.
     fn refuses(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) -> bool {
         let is_behind = self.is_behind(epoch);
         if is_behind {

@@ -38,8 +38,8 @@ pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f6
     left[1]
 }
 
-/// Returns the hypergeometric distribution: the probabilities of 0, 1, 2, … successes in `drawn` draws without
-/// replacement, from a `population` that contains `successes` of them.
+/// Returns the hypergeometric distribution. Element `k` is the probability of getting exactly `k` successes when
+/// drawing `drawn` items without replacement from `population` items, of which `successes` count as a success.
 fn hypergeometric(population: u32, successes: u32, drawn: u32) -> Vec<f64> {
     let mut chances = vec![1.0];
     for before in 0..drawn {
@@ -58,9 +58,10 @@ fn hypergeometric(population: u32, successes: u32, drawn: u32) -> Vec<f64> {
 /// lockstep. With a fan-out of 1, this is about `log2 n + ln n` for push (Pittel 1987), and `log3 n` for push–pull
 /// (Karp et al. 2000).
 ///
-/// The calculation treats the number of *informed* nodes, which have the update, as a Markov chain. In each round, the
-/// informed nodes first push to some uninformed nodes, and each remaining node then pulls successfully with the same
-/// probability. When many nodes push, the recipients are approximated as independent.
+/// The calculation models the number of *informed* nodes (nodes that have the update) as a Markov chain. In each round,
+/// the informed nodes first push the update to their peers. Each node that is still uninformed then tries to pull it,
+/// and all of these pulls have the same probability of success. When many nodes push, the calculation makes the
+/// approximation that each recipient is reached independently.
 #[must_use]
 pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     const FEW: u32 = 64;
@@ -91,8 +92,8 @@ pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     left[1]
 }
 
-/// Given the distribution of the number of uninformed nodes reached so far, returns the distribution after one more
-/// node has pushed.
+/// Accounts for one more node pushing the update. `marked[k]` is the probability that the pushes so far have reached
+/// `k` of the nodes that lacked the update. Returns the same distribution after the additional push.
 fn after_one_push(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
     let mut next = vec![0.0; marked.len() + fanout as usize];
     for (before, chance) in (0..=lack).zip(marked).filter(|(_, chance)| **chance > 1e-15) {
@@ -103,8 +104,8 @@ fn after_one_push(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
     next
 }
 
-/// Computes a binomial distribution without its negligible tails. Returns the lowest number of successes that is
-/// included, and the probabilities of that number and the following ones.
+/// Computes a binomial distribution, omitting the tails where the probabilities are negligible. Returns
+/// `(first, probabilities)`, where `probabilities[i]` is the probability of `first + i` successes.
 fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     let all = f64::from(trials);
     let (mean, spread) = (all * chance, libm::sqrt(all * chance * (1.0 - chance)));
@@ -113,7 +114,8 @@ fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     if chance >= 1.0 {
         return (trials, vec![1.0]);
     }
-    // Compute each term from its neighbour, starting at the most likely one, to avoid underflow.
+    // To avoid underflow, start at the most likely number of successes and work outwards, computing each probability
+    // from its neighbour.
     let middle = (mean as u32).clamp(first, last);
     let odds = chance / (1.0 - chance);
     let mut shares = vec![1.0; (last - first) as usize + 1];
@@ -132,9 +134,11 @@ fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     (first, shares)
 }
 
-/// Returns the fraction of nodes that a rumour never reaches. If a node stops with probability `1 / k` after each peer
-/// that already knew the rumour, this is the solution of `s = e^(−(k+1)(1−s))`. If it is `blind` and may stop after any
-/// peer, it is the solution of `s = e^(−k(1−s))` (Demers et al. 1987, §1.4).
+/// Returns the fraction `s` of nodes that a rumour never reaches (Demers et al. 1987, §1.4).
+///
+/// Normally, a node stops spreading the rumour with probability `1 / k` each time it contacts a peer that already knows
+/// it. Then `s` is the solution of `s = e^(−(k+1)(1−s))`. If `blind` is set, the node may stop after contacting any
+/// peer, and `s` is the solution of `s = e^(−k(1−s))`.
 #[must_use]
 pub fn residue(k: u32, blind: bool) -> f64 {
     let exponent = f64::from(k) + f64::from(u8::from(!blind));
@@ -195,8 +199,8 @@ fn predicted_residue(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
         .filter(|residue| *residue < 0.9)
 }
 
-/// Returns the configuration that all nodes share, provided that there are no faults and that latency is negligible
-/// compared with a round.
+/// Returns the configuration that all nodes share, if the run meets the assumptions of the formulas: there are no
+/// faults, and the latency is negligible compared with the length of a gossip round.
 fn ideal_config<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {

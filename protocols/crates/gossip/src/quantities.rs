@@ -62,7 +62,7 @@ fn coverages(run: &Run) -> BTreeMap<ItemKey, WriteCoverage> {
     coverages
 }
 
-/// For each write that reached all nodes, returns when the first and the last node obtained it.
+/// For each write that reached all nodes, returns the times at which it reached the first node and the last node.
 fn complete(run: &Run) -> impl Iterator<Item = (Time, Time)> {
     let all = run.processes().count() as u64;
     let coverages = coverages(run).into_values().filter(move |coverage| coverage.nodes == all);
@@ -100,8 +100,9 @@ fn traffic(run: &Run) -> (u64, u64) {
     (sent, run.processes().count() as u64 * coverages(run).len() as u64)
 }
 
-/// Returns the number of messages per node and write, as a numerator and a denominator. Digests are sent at a constant
-/// rate, so they are counted in proportion to the time that each write took to spread.
+/// Returns the average number of messages that each node sends per write, as a (numerator, denominator) pair. Digest
+/// messages are sent at a constant rate regardless of writes, so each write is assigned a share of them in proportion
+/// to the time that it took to spread.
 fn messages_to_all(run: &Run) -> (u64, u64) {
     let digest = Message::Digest { pull: true, push: true, digest: Rc::default() };
     let digests = sent(run, &digest);

@@ -15,12 +15,14 @@
 //! * **Buckets** are ordered by when each contact was last seen. A new contact is appended if there is room, and
 //!   otherwise replaces an unresponsive one. Live contacts are never evicted, because nodes with a long uptime are
 //!   likely to stay up.
-//! * **A lookup** asks the closest known nodes for even closer ones, `alpha` at a time. If that makes no progress, it
-//!   queries all of the `k` closest, and it ends when they have replied. Unresponsive nodes are skipped.
+//! * **A lookup** asks the closest known nodes for nodes that are even closer to the target, with up to `alpha`
+//!   requests in flight. If that finds no closer node, the lookup queries all of the `k` closest nodes, and ends once
+//!   they have replied. Unresponsive nodes are skipped.
 //! * **Finding** a document is a lookup that stops at the first node that holds it. With caching enabled, the closest
 //!   node that did not have the document receives a temporary copy.
-//! * **Republishing**: a node periodically stores its replicas again, unless another node has just done so. A new node
-//!   receives its documents immediately.
+//! * **Republishing**: a node periodically sends each document that it holds to the closest nodes again, unless another
+//!   node has just republished that document. When a new node joins, it is immediately sent the documents that it
+//!   should hold.
 //! * **Joining**: a node looks up its own identifier through a bootstrap node, and then a random identifier in each
 //!   bucket. It repeats this periodically.
 //!
@@ -32,13 +34,13 @@
 //! # Differences from the paper
 //!
 //! * Identifiers have 64 bits, not 160.
-//! * Buckets are not split. Instead, a full bucket still accepts a contact if fewer than `k` others are closer, so that
-//!   a node knows every node in its subtree.
+//! * Buckets are not split. Instead, a node still adds a contact to a full bucket if it knows fewer than `k` closer
+//!   contacts. This ensures that it knows every node in its own subtree of the identifier space.
 //! * Documents are content-addressed, as in later systems, so a key never has two values.
 //! * Replicas do not expire, and the original publisher does not republish them.
 //! * The oldest contact in a full bucket is pinged only if it has not been seen for a whole refresh interval.
-//! * A node without live contacts tries the other nodes in turn, as if it had a bootstrap list. It also tries one at
-//!   each refresh, so that the network merges again after a partition.
+//! * A node that has no live contacts tries each of the other nodes in turn, as if it had a list of bootstrap nodes.
+//!   Every node also contacts one bootstrap node at each refresh, so that the network merges again after a partition.
 //!
 //! # Read first
 //!
@@ -168,8 +170,8 @@ impl Kademlia {
     /// replied.
     fn on_joined(&mut self, cx: &mut Cx, others: usize) {
         if others < self.config.k().min(cx.peers().len()) {
-            // Too few nodes replied, so they may be cut off from the rest of the network. Try the next bootstrap node
-            // after an increasing back-off.
+            // Too few nodes replied, which suggests that this node has joined a group that is cut off from the rest of
+            // the network. Try the next bootstrap node, after a delay that grows with each attempt.
             let pause = self.config.patience.as_nanos().saturating_mul(self.attempts.into());
             cx.set_timer(Timer::Join, Duration::from_nanos(pause).min(self.config.refresh));
         }
@@ -247,8 +249,8 @@ impl Protocol for Kademlia {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         self.begin_step();
         self.note_sender(cx, from);
-        // Leave the sender out of the reply, where it would take the place of a contact that the sender may not know
-        // yet.
+        // Exclude the sender from the list of closest nodes in the reply. The list has a limited size, so including the
+        // sender would displace a contact that could be useful to it.
         let closest = |to| self.table.closest_except(from, to, self.config.k()).into();
         match message {
             Message::FindNode(number, to) => cx.send(from, Message::Nodes(number, closest(to))),

@@ -21,7 +21,8 @@ impl DurableProtocol for LockManager {
         }
     }
 
-    /// Losing a release is safe: the recovered lock is freed again when its lease expires.
+    /// Allows the record of a lock release to be lost in a crash. The lock then appears to be held after recovery, but
+    /// it is released again when its lease expires.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Freed(_))
     }

@@ -23,13 +23,15 @@ impl<M: Machine> DurableProtocol for MultiPaxos<M> {
             .part("last chosen proposal", &(self.chosen.0 > 0).then(|| self.proposal(self.chosen)));
     }
 
-    /// Records of chosen entries need not be durable, because the node can learn them from the leader again.
+    /// Allows the records of chosen entries to be lost in a crash, because the node can learn those entries from the
+    /// leader again.
     fn may_lose(&self, record: &Self::Record) -> bool {
         matches!(record, Record::Fetched(..) | Record::Chosen(_))
     }
 
-    /// Returns whether `effect` may happen before `record` is durable. A promise must be durable only before a
-    /// `Prepare`, `Promise` or `Accepted` message is sent, because no other node relies on it until then.
+    /// Returns whether `effect` may happen before `record` is durable. The record of a promise does not need to be
+    /// durable until the node sends a `Prepare`, `Promise` or `Accepted` message, because no other node relies on the
+    /// promise before then.
     fn may_overtake(effect: &Effect<Self>, record: &Self::Record) -> bool {
         let binds = matches!(
             effect,

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A commit's sequence number. The snapshot at a timestamp includes all commits up to and including it.
+/// A commit's sequence number. The snapshot at timestamp `t` contains every commit whose timestamp is at most `t`.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("@{_0}")]
 pub struct Timestamp(pub u64);

@@ -22,9 +22,9 @@ pub struct BlockTree {
 #[derive(Clone, CustomDebug)]
 struct BlockEntry {
     block: Rc<Block>,
-    /// The work in the block and all its ancestors.
+    /// The total proof of work of this block and all its ancestors.
     total: u64,
-    /// The index of the parent, or `None` if that is the genesis block.
+    /// The index of the parent block, or `None` if the parent is the genesis block.
     #[debug(skip)]
     parent: Option<usize>,
 }
@@ -46,7 +46,7 @@ impl BlockTree {
         self.tip
     }
 
-    /// Returns the block with this ID, or `None` if it is unknown or the genesis block.
+    /// Returns the block with this ID. Returns `None` for an unknown ID and for the genesis block.
     #[must_use]
     pub fn get(&self, id: BlockId) -> Option<&Rc<Block>> {
         self.index(id).map(|index| &self.entries[index].block)
@@ -71,7 +71,7 @@ impl BlockTree {
         self.get(id).map_or(0, |block| block.header().height)
     }
 
-    /// Returns the work in a block and all its ancestors.
+    /// Returns the total proof of work of a block and all its ancestors.
     pub(super) fn work(&self, id: BlockId) -> u64 {
         self.index(id).map_or(0, |index| self.entries[index].total)
     }
@@ -80,8 +80,8 @@ impl BlockTree {
     pub(super) fn spent(&self, coin: Coin, tip: BlockId) -> Option<(Payment, u32)> {
         let spenders = self.spends.get(&coin)?;
         let is_spender = |index: usize| spenders.contains(&self.entries[index].block.id());
-        // Walk back from `tip` only until the branch joins the current chain. Below that point, it is faster to test
-        // each block that spends the coin.
+        // Walk back from `tip`, but stop once the branch joins the node's current chain. For older blocks, it is faster
+        // to go through the blocks that spend the coin and test whether each is on that chain.
         let mut found =
             self.ancestry(tip).find(|&index| self.is_current(index) || is_spender(index))?;
         if !is_spender(found) {
@@ -148,7 +148,8 @@ impl BlockTree {
     }
 }
 
-/// Ignores the blocks' indices, which depend on their order of arrival. `Hash` and `Debug` do the same.
+/// Compares two trees without regard to the blocks' indices, which depend on the order in which the blocks arrived. The
+/// `Hash` and `Debug` implementations ignore the indices too.
 impl PartialEq for BlockTree {
     fn eq(&self, other: &Self) -> bool {
         self.tip == other.tip && self.spends == other.spends && self.blocks().eq(other.blocks())

@@ -11,8 +11,8 @@ use super::{Ballot, Paxos, Proposal, Record, Timer, Value};
 
 /// Rules shared by all roles.
 impl Paxos {
-    /// Returns the quorum size. Any two majorities share an acceptor, through which a later ballot learns what an
-    /// earlier one may have chosen.
+    /// Returns the quorum size, which is a majority of the acceptors. Any two majorities have an acceptor in common, so
+    /// a proposer always finds out about a value that may have been chosen in an earlier ballot.
     pub(super) fn majority(&self) -> usize {
         let acceptors = self.roles.acceptors.len();
         let majority = acceptors / 2 + 1;
@@ -34,7 +34,7 @@ impl Paxos {
     }
 }
 
-/// Returns the flaw under which `record` is not persisted.
+/// Returns the flaw that, when enabled, stops this kind of record from being persisted.
 const fn flaw_that_skips(record: &Record) -> Flaw {
     match record {
         Record::Tried(_) => Flaw::BallotNotDurable,
@@ -45,15 +45,15 @@ const fn flaw_that_skips(record: &Record) -> Flaw {
 
 /// Rules for proposers.
 impl Paxos {
-    /// Returns this proposer's ballot for `round`. The node ID makes the ballot unique, so that only one value is
-    /// proposed in it.
+    /// Returns this proposer's ballot for `round`. Including the node ID ensures that no two proposers share a ballot,
+    /// so at most one value is proposed in each ballot.
     pub(super) fn ballot(&self, round: u32) -> Ballot {
         let proposer = if self.flaw != Some(Flaw::BallotsShared) { self.me } else { NodeId(0) };
         Ballot { round, proposer }
     }
 
-    /// Selects the value to propose. A previously `accepted` value takes precedence over the proposer's `own`, because
-    /// it may already have been chosen. Returns `None` if there is neither.
+    /// Selects the value to propose. A value that an acceptor has already accepted takes precedence over the proposer's
+    /// own value, because it may already have been chosen. Returns `None` if both `accepted` and `own` are `None`.
     pub(super) fn value(&self, accepted: Option<Value>, own: Option<Value>) -> Option<Value> {
         let value = accepted.or(own);
         match self.flaw {
@@ -63,7 +63,8 @@ impl Paxos {
         }
     }
 
-    /// A preempted proposer pauses before it retries. Otherwise, two proposers could preempt each other forever.
+    /// Waits before retrying after this proposer has been preempted by a higher ballot. Without the delay, two
+    /// proposers could keep preempting each other forever.
     #[track_caller]
     pub(super) fn back_off(&mut self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::NoBackOff) {
@@ -94,8 +95,8 @@ pub(super) fn count(
     is_new
 }
 
-/// Returns whichever of two accepted proposals may have been chosen. This is the one with the higher ballot, whose
-/// proposer adopted any value chosen in a lower ballot.
+/// Given two accepted proposals, returns the proposal with the higher ballot. This is safe because if a value was
+/// chosen in a lower ballot, the proposer of the higher ballot must have adopted that same value.
 pub(super) fn may_be_chosen(one: Proposal, other: Proposal, flaw: Option<Flaw>) -> Proposal {
     if flaw != Some(Flaw::AdoptsLowest) { one.max(other) } else { one.min(other) }
 }
@@ -108,14 +109,15 @@ impl Paxos {
         self.promised == Some(ballot) && self.flaw != Some(Flaw::BallotsShared)
     }
 
-    /// Returns the higher promise that forbids accepting `ballot`, if any. Another proposer relies on that promise.
+    /// If this acceptor has promised a ballot higher than `ballot`, returns the promised ballot. The acceptor must then
+    /// reject `ballot`, because another proposer is relying on that promise.
     pub(super) fn conflicting_promise(&self, ballot: Ballot) -> Option<Ballot> {
         let higher = self.promised.filter(|promised| *promised > ballot);
         higher.filter(|_| self.flaw != Some(Flaw::AcceptsAgainstPromise))
     }
 
-    /// Accepts a proposal whose ballot is at least the promised one, and raises the promise to that ballot. Returns
-    /// whether the proposal was accepted.
+    /// Accepts a proposal whose ballot is at least as high as the promised ballot, and updates the promised ballot to
+    /// match. Returns whether the proposal was accepted.
     pub(super) fn accept(&mut self, proposal: Proposal) -> bool {
         let promised = self.promised.replace(proposal.ballot);
         match self.flaw {

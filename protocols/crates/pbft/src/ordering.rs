@@ -54,13 +54,14 @@ impl<M: Machine> Pbft<M> {
         let latest = known.map_or(0, |place| self.waiting[place].id().number);
         let is_past = self.state.is_past(id) && self.recognises_retries();
         if !is_past && latest < id.number {
-            // The client has moved on, and is no longer waiting for its earlier request.
+            // Remove any earlier request from this client. The client has sent a newer request, so it is no longer
+            // waiting for the earlier reply.
             known.map(|place| self.waiting.remove(place));
             self.waiting.push(request);
         }
     }
 
-    /// As the primary, assigns sequence numbers to waiting requests.
+    /// If this replica is the primary, assigns sequence numbers to the waiting requests and proposes them.
     pub(super) fn propose(&mut self, cx: &mut Context<Self>) {
         while let Some(batch) = self.next_batch() {
             let sequence = self.last_assigned().next();
@@ -91,7 +92,7 @@ impl<M: Machine> Pbft<M> {
         (!requests.is_empty()).then(|| Batch::new(requests))
     }
 
-    /// The proposals of this view that are not executed yet.
+    /// Returns the proposals in the current view that have not been executed yet.
     fn proposals(&self) -> impl DoubleEndedIterator<Item = &Proposal<M::Command>> {
         let slots = self.slots.range(self.state.executed().next()..);
         let proposals = slots.filter_map(|(_, slot)| slot.proposal.as_ref());
@@ -127,7 +128,8 @@ impl<M: Machine> Pbft<M> {
             Some(known) if known != vote => cx.reached("two_proposals"),
             Some(_) => {}
             None => {
-                // Without this record, the replica could prepare a different batch after a crash.
+                // Persist the proposal before accepting it. Otherwise, after a crash, the replica could prepare a
+                // different batch for the same sequence number.
                 cx.persist(Record::Accepted(proposal.clone()));
                 self.accept(cx, proposal);
                 self.update_timer(cx);
@@ -135,7 +137,8 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Accepts a proposal: in this view, the replica prepares no other batch at that number.
+    /// Accepts a proposal. From then on, the replica will not prepare any other batch with the same sequence number in
+    /// this view.
     pub(super) fn accept(&mut self, cx: &mut Context<Self>, proposal: Proposal<M::Command>) {
         let about = *proposal.vote;
         for request in proposal.batch.requests() {
@@ -156,8 +159,8 @@ impl<M: Machine> Pbft<M> {
         cx.broadcast(Message::Vote(vote));
     }
 
-    /// Counts a vote. Only the vote from each replica's latest view is kept, so a Byzantine node cannot exhaust the
-    /// memory.
+    /// Counts a vote. For each replica, only its vote from the highest view is kept, so that a Byzantine node cannot
+    /// exhaust this node's memory by voting in many views.
     pub(super) fn on_vote(&mut self, cx: &mut Context<Self>, vote: SignedStatement<Vote>) {
         let Some(author) = self.authenticator.author(&vote) else { return };
         let sequence = vote.sequence;
@@ -198,7 +201,8 @@ impl<M: Machine> Pbft<M> {
         }
         let certificate =
             slot.build_certificate(proposal, Phase::Prepare, |node| preparers.contains(node));
-        // Without this record, a quorum could commit a batch that a later primary does not find.
+        // Persist the certificate before voting to commit. Otherwise, crashes could erase the evidence for a batch that
+        // a quorum has committed, and a later primary would not find that batch.
         cx.persist(Record::Prepared(Rc::clone(&certificate)));
         self.slots.entry(about.sequence).or_default().prepared = Some(certificate);
         self.vote(cx, Phase::Commit, about);

@@ -14,8 +14,9 @@ use super::{
 
 /// Quorums and votes.
 impl<M: Machine> Pbft<M> {
-    /// Returns the quorum size, which is 2f + 1 for 3f + 1 nodes. Any two quorums share more than f nodes, and
-    /// therefore an honest one, and the honest nodes can form a quorum on their own.
+    /// Returns the quorum size, which is 2f + 1 in a cluster of 3f + 1 nodes with at most f Byzantine nodes. Any two
+    /// quorums have more than f nodes in common, so they share at least one honest node. The size is also small enough
+    /// for the honest nodes to form a quorum on their own.
     pub(super) fn quorum(&self) -> usize {
         let quorum = quorum(self.nodes);
         let is_fixed = self.flaw == Some(Flaw::Quorum2fPlus1);
@@ -40,8 +41,8 @@ impl<M: Machine> Pbft<M> {
         preparers
     }
 
-    /// Returns the number of votes needed to commit a batch. With fewer, a later quorum might include none of the
-    /// honest voters.
+    /// Returns the number of votes needed to commit a batch, which is a full quorum. With fewer votes, a later quorum
+    /// might not include any honest node that voted for the batch.
     pub(super) fn commit_quorum(&self) -> usize {
         let quorum = self.quorum();
         if self.flaw == Some(Flaw::CommitQuorumTooSmall) { quorum - 1 } else { quorum }
@@ -71,8 +72,9 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// A replica remembers each client's last request, and answers a retry with the cached reply instead of executing
-    /// it again. Clients retry because they cannot tell a lost reply from a lost request (§4.1).
+    /// Returns whether the replica detects retried requests. A correct replica remembers each client's last request,
+    /// and answers a retry with the cached reply instead of executing it again. Clients have to retry because they
+    /// cannot tell a lost reply from a lost request (§4.1).
     pub(super) fn recognises_retries(&self) -> bool {
         self.flaw != Some(Flaw::ExecutesAgain)
     }
@@ -99,14 +101,16 @@ impl<M: Machine> Pbft<M> {
         self.entered && view.primary(self.nodes) == self.me
     }
 
-    /// Returns whether the replica runs a timer for its pending requests, which it needs in order to detect a crashed
-    /// primary.
+    /// Returns whether the replica runs a timer while it has pending requests. This timer is how it detects that the
+    /// primary has crashed.
     pub(super) fn times_requests(&self) -> bool {
         self.entered && self.flaw != Some(Flaw::NeverSuspects)
     }
 
-    /// Receiving a message must not restart the view-change timer, because a faulty primary can keep sending messages
-    /// without serving requests. Only the execution of a request restarts it (§4.5.2).
+    /// Called when a message arrives from `from`. Does nothing unless the `SignOfLifeSuffices` flaw is enabled.
+    ///
+    /// Only executing a request may restart the view-change timer (§4.5.2). Receiving a message is not enough, because
+    /// a faulty primary can keep sending messages without serving any requests.
     #[track_caller]
     pub(super) fn note_sender(&mut self, cx: &mut Context<Self>, from: NodeId) {
         if self.flaw == Some(Flaw::SignOfLifeSuffices)
@@ -117,14 +121,15 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Executing a request resets the count of consecutive timeouts. Otherwise, each fault would slow down the recovery
-    /// from the next.
+    /// Returns the count of consecutive timeouts after a request has been executed, which must be zero. The view-change
+    /// timeout grows with this count, so without the reset, each fault would make recovery from the next fault slower.
     pub(super) fn timeouts_after_execution(&self) -> u32 {
         if self.flaw != Some(Flaw::StaysPatient) { 0 } else { self.timeouts }
     }
 
-    /// Returns the batches that may have been executed, according to the certificates in `changes`. For each sequence
-    /// number, the batch prepared in the highest view wins, because that view's primary knew about the earlier ones.
+    /// Returns the batches that some replica may already have executed, according to the certificates in `changes`. For
+    /// each sequence number, this picks the batch that was prepared in the highest view, because the primary of that
+    /// view had already taken the earlier views' batches into account.
     pub(super) fn may_be_executed<'a>(
         &self,
         changes: &'a [Rc<SignedStatement<ViewChange<M::Command>>>],

@@ -34,7 +34,8 @@ impl Subject for PrimaryBackupKv {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// Progress needs the primary and either its backup or the view service, which can let it continue alone.
+    /// Returns 2, because progress requires the primary and one other node. That node is either the backup or the view
+    /// service, which can authorise the primary to continue without a backup.
     fn quorum(_: &Cluster<Config>) -> usize {
         2
     }

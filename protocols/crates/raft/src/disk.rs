@@ -33,7 +33,7 @@ pub(super) struct UnsyncedEntries {
 }
 
 impl<M: Machine> Raft<M> {
-    /// Adds an entry to the log, in memory and in the disk's buffer.
+    /// Appends an entry to the in-memory log and writes it to disk, without flushing.
     pub(super) fn append(&mut self, cx: &mut Context<Self>, entry: Entry<M::Command>) {
         self.write_vote(cx);
         let previous = self.log.last();
@@ -43,7 +43,8 @@ impl<M: Machine> Raft<M> {
         self.log.append(entry);
     }
 
-    /// Removes entries from the log, in memory and in the disk's buffer.
+    /// Removes the entries from index `from` onwards from the in-memory log, and records the truncation on disk without
+    /// flushing.
     pub(super) fn truncate(&mut self, cx: &mut Context<Self>, from: Index) {
         self.write_vote(cx);
         cx.write(Record::Truncate { from });
@@ -71,7 +72,7 @@ impl<M: Machine> Raft<M> {
     }
 
     /// Waits until this step's changes are durable. Call this before sending a message, because the receiver relies on
-    /// it even if this node crashes.
+    /// those changes surviving a crash of this node.
     #[inline]
     pub(super) fn flush(&mut self, cx: &mut Context<Self>) {
         if self.vote_unwritten || self.unflushed {
@@ -83,7 +84,8 @@ impl<M: Machine> Raft<M> {
         self.write_vote(cx);
         self.unflushed = false;
         cx.flush();
-        // The flush covers all earlier writes, including the unsynced tail.
+        // The flush makes all earlier writes durable, including any log entries that were still being synced
+        // asynchronously.
         self.tail.first = None;
         self.tail.syncing = None;
     }
@@ -95,7 +97,8 @@ impl<M: Machine> Raft<M> {
         self.flush(cx);
     }
 
-    /// Makes a leader's new entry durable, or starts a sync that will.
+    /// Persists the entry that the leader has just appended. Depending on `config.disk`, this either waits for a flush
+    /// or syncs the entry asynchronously.
     pub(super) fn save(&mut self, cx: &mut Context<Self>) {
         if self.config.disk == DiskWriteMode::Wait {
             return self.flush(cx);
@@ -138,7 +141,7 @@ impl<M: Machine> Raft<M> {
                 self.tail.first = None;
                 self.sync_rest(cx, upto);
             }
-            // A later flush has already covered this sync.
+            // Ignore this sync, because a later flush has already made its entries durable.
             (SyncOutcome::Synced(_), _) => {}
         }
         if let Role::Leader(_) = self.role {
@@ -146,9 +149,9 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Rewrites the whole state after a failed sync. If that fails too, the engine crashes the node. Retrying the sync
-    /// would not help, because the data is already lost (Rebello et al. 2020, *Can Applications Recover from fsync
-    /// Failures?*).
+    /// Rewrites the node's whole state to disk after a failed sync. Simply retrying the sync would not help, because
+    /// the buffered data has already been lost (Rebello et al. 2020, *Can Applications Recover from fsync Failures?*).
+    /// If the rewrite also fails, the engine crashes the node.
     fn write_state_again(&mut self, cx: &mut Context<Self>) {
         cx.reached("disk_lost_entries");
         self.write_all(cx);
@@ -176,8 +179,8 @@ impl<M: Machine> Raft<M> {
             Record::Vote { term, vote } => (self.term, self.vote) = (term, vote),
             Record::Truncate { from } => self.truncate_in_memory(from),
             Record::Append { previous, entry } => {
-                // Skip the entry if the crash lost an earlier record. Neither was flushed, so no other node relies on
-                // them.
+                // Skip this entry if an earlier record that it depends on was lost in the crash. This is safe because
+                // neither record can have been flushed, so no other node relies on them.
                 if self.log.contains(previous) && entry.term <= self.term {
                     self.truncate_in_memory(previous.index.next());
                     self.note_appended(previous.index.next(), &entry.action);

@@ -59,7 +59,8 @@ impl<M: Machine> Raft<M> {
         cx.send(candidate, Message::Vote { term: self.term, granted });
     }
 
-    /// Handles the reply to a vote request, and becomes the leader once a majority has granted its vote.
+    /// Handles the reply to a vote request. This node becomes the leader once a majority of the nodes have voted for
+    /// it.
     pub(super) fn on_vote(
         &mut self,
         cx: &mut Context<Self>,
@@ -98,11 +99,11 @@ impl<M: Machine> Raft<M> {
         self.role = Role::Leader(LeaderState::new(&self.members, before));
         self.reads = ReadState::default();
         self.leader = Some(self.me);
-        // Discard any transfer left over from an earlier term as leader.
+        // Discard any leadership transfer that is left over from the last time this node was the leader.
         self.abort_transfer(cx);
         if self.config.noop {
-            // Entries from earlier terms cannot be committed by counting replicas. Committing this no-op commits them
-            // indirectly (§5.4.2, §8).
+            // Append a no-op entry in the new term. A leader may not commit entries from earlier terms just because a
+            // majority has stored them, but committing this no-op commits them indirectly (Raft §5.4.2, §8).
             self.append(cx, Entry::new(self.term, EntryPayload::Noop));
         }
         self.flush(cx);

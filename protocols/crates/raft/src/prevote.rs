@@ -1,8 +1,9 @@
-//! Pre-votes: a node that would lose an election does not start it (dissertation §9.6), and a node
-//! that hears from a leader ignores candidates (§4.2.3).
+//! Pre-votes, which prevent unnecessary elections. A node only starts an election after checking that it could win
+//! (Raft dissertation §9.6). In addition, a node that has recently heard from a leader ignores candidates (§4.2.3).
 //!
-//! A node that is partitioned, or was removed without knowing it, keeps timing out. Without pre-votes, its higher term
-//! would depose the leader as soon as it reached the cluster.
+//! A node that is partitioned, or that does not know that it was removed from the cluster, keeps timing out. Without
+//! pre-votes, each timeout would increase its term, and that higher term would force the leader to step down as soon as
+//! the node reconnected.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -13,13 +14,14 @@ use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Starts an election, or a pre-vote if those are enabled.
+    /// Starts an election. If pre-votes are enabled, starts a pre-vote round instead.
     pub(super) fn on_election_timeout(&mut self, cx: &mut Context<Self>) {
         if let Role::Candidate { .. } = self.role {
             cx.reached("split_vote");
         }
         if !self.may_campaign(cx) {
-            // Non-voters stay passive. A leader will contact this node if it becomes a voter again.
+            // A node that is not a voter does not start elections. A leader will contact it if it becomes a voter
+            // again.
             return;
         }
         if self.config.pre_vote {
@@ -57,7 +59,8 @@ impl<M: Machine> Raft<M> {
         cx.send(candidate, Message::PreVoted { term: self.term, granted });
     }
 
-    /// Handles the reply to a pre-vote request, and starts a real election once a majority has granted one.
+    /// Handles the reply to a pre-vote request. Starts a real election once a majority of the voters have granted their
+    /// pre-votes.
     pub(super) fn on_pre_voted(
         &mut self,
         cx: &mut Context<Self>,
@@ -79,8 +82,9 @@ impl<M: Machine> Raft<M> {
         matches!(&self.role, Role::PreCandidate { votes } if self.is_quorum(votes))
     }
 
-    /// Returns whether to ignore a vote request, including its term, because this node has a leader (§4.2.3). Requests
-    /// that result from a leadership transfer are never ignored (§3.10).
+    /// Returns whether this node should ignore a vote request because it already has a leader (Raft dissertation
+    /// §4.2.3). The node does not even adopt the term of an ignored request. Requests that result from a leadership
+    /// transfer are never ignored (§3.10).
     pub(super) fn ignores_candidate(&self, cx: &mut Context<Self>, message: &Message<M>) -> bool {
         let from_candidate = match message {
             Message::RequestVote { told, .. } => !told,

@@ -29,7 +29,7 @@ pub(super) fn leaseholder(me: u32, flaw: Option<Flaw>) -> Node {
     node
 }
 
-/// An acknowledgement of `length` log entries.
+/// Builds a message that acknowledges the first `length` entries of a shard's log.
 pub(super) const fn ack(shard: ShardId, length: u64) -> Message {
     let (sent, clock) = (Time::ZERO, Time::ZERO);
     Message::Updated(shard, UpdateAck { epoch: Epoch(1), length, sent, clock })
@@ -44,12 +44,12 @@ pub(super) const fn put(epoch: u64, number: u32) -> Entry {
     Entry { epoch: Epoch(epoch), write: ShardCommand::Put(request(number), X, 7) }
 }
 
-/// The complete log of the leaseholder of `epoch`.
+/// Builds a `LogSuffix` that holds a whole log, as the leaseholder in `epoch` would send it.
 pub(super) fn log(epoch: u64, entries: &[Entry]) -> LogSuffix {
     LogSuffix { epoch: Epoch(epoch), from: 0, entries: entries.to_vec() }
 }
 
-/// An update from the leaseholder of `x`.
+/// Builds a log update message from the leaseholder of the shard that contains row `x`.
 pub(super) fn update(part: LogSuffix, committed: u64) -> Message {
     let (sent, fresh) = (Time::ZERO, Time::ZERO);
     Message::Update(ShardId(0), Rc::new(LogUpdate { part, committed, sent, fresh }))

@@ -1,4 +1,5 @@
-//! The invariants of a shared text, checked against records, replies and copies.
+//! Invariants for the collaborative text editor. They are checked against disk records, replies to clients, and each
+//! node's copy of the text.
 
 use std::borrow::Cow;
 
@@ -10,8 +11,8 @@ use super::edit_map::EditMap;
 use super::wire::{Edit, Reply, TextChange};
 use super::{NodeConfig, SharedText};
 
-/// The view of a collaborative editor that the generic invariants need, so that they can also check other
-/// implementations.
+/// The interface through which the generic invariants inspect a collaborative editor. It allows them to check other
+/// editor implementations too.
 pub trait CollaborativeEditor: ConvergentReplica<Copy = String> {
     /// Returns a version vector, which is equal on two nodes exactly when they have received the same edits.
     fn knows(&self) -> Cow<'_, [u32]>;
@@ -60,7 +61,7 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for UniqueEditIds {
 /// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostEdits {
-    /// For each node, how many edits it had made when it last confirmed one to a user.
+    /// For each node, the number of edits that it had made at the time of its most recent confirmation to a user.
     acknowledged: SortedMap<NodeId, u32>,
 }
 
@@ -98,8 +99,9 @@ impl<E: CollaborativeEditor> Invariant<E> for StrongConvergence {
             return Ok(());
         };
         let (node, known) = (step.node, state.knows());
-        // Checking a long text after every edit would take quadratic time, so check only at certain edit counts. These
-        // are the same on all nodes, and texts that have diverged stay different.
+        // Comparing a long text after every edit would take quadratic time, so only compare it at certain edit counts.
+        // Divergence is still detected, because all nodes are checked at the same counts, and texts that have diverged
+        // stay different.
         let number: u64 = known.iter().map(|edits| u64::from(*edits)).sum();
         if !number.is_multiple_of(1 + number / 2_000) {
             return Ok(());
@@ -131,7 +133,8 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for TextIntegrity {
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
         let (incarnation, typed) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // The node has restarted, so continue from the letters that it recovered.
+            // The node has restarted, so reset the checker's record of its letters to the letters that it recovered
+            // from disk.
             (*incarnation, *typed) = (step.incarnation, EditMap::default());
             for letter in shown() {
                 typed.get_or_insert(letter.name, ());
@@ -181,9 +184,9 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderPreservation {
 /// `words_stay_whole`: consecutively typed letters stay adjacent, unless other letters were inserted at the same
 /// position.
 ///
-/// This is *forward non-interleaving* (Weidner and Kleppmann 2023, Definition 2). It is not guaranteed when tombstones
-/// are collected, because concurrent words are ordered by the letters that they were typed after, which may no longer
-/// exist.
+/// This is *forward non-interleaving* (Weidner and Kleppmann 2023, Definition 2). It is not guaranteed if tombstones
+/// are garbage collected. The order of concurrently typed words depends on the letter after which each word was typed,
+/// and garbage collection may have removed that letter.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoInterleaving;
 
@@ -257,8 +260,8 @@ mod tests {
         [Effect::Write { record: Record { edits: edits.clone(), asked: None } }]
     }
 
-    /// Makes two nodes type a word concurrently. Returns a third node that has received both words, and the message
-    /// that carried the second.
+    /// Makes two nodes each type a word concurrently. Returns a third node that has received both words, along with the
+    /// message that carried the second word.
     fn two_words(flaw: Option<Flaw>) -> (Node, Message) {
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
         let words = [typed(&mut nodes[0], 1, "Hello", 0), typed(&mut nodes[1], 1, "World", 0)];

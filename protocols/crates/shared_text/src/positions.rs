@@ -1,8 +1,9 @@
 //! Orders letters by position identifiers (paths), as Logoot does (Weiss, Urso and Molli 2009).
 //!
-//! Each letter is assigned a path between those of its neighbours, and the text is sorted by path. Users who type at
-//! the same position choose the same digits, so their words interleave letter by letter. In this implementation an edit
-//! contains only the neighbours, from which each node computes the path.
+//! Each letter is assigned a path that sorts between the paths of its two neighbours, and the text is ordered by path.
+//! Users who type concurrently at the same position get paths with the same digits, so their words are interleaved
+//! letter by letter. In this implementation, an edit does not carry the path. It names the letter's neighbours, and
+//! each node computes the path from them.
 
 use sim_protocol_parts::prelude::*;
 
@@ -65,8 +66,9 @@ fn between(
             path.push((digit, site));
             return path;
         }
-        // No digit fits at this level, so descend: follow the left neighbour's path, or else stay below the right
-        // neighbour's.
+        // There is no free digit between the neighbours at this level, so go one level deeper. Copy the left
+        // neighbour's segment if it has one. Otherwise, pick a segment that does not sort after the right neighbour's
+        // segment.
         let step = lower.or_else(|| upper.filter(|(digit, _)| *digit == 0)).unwrap_or((0, site));
         if upper != Some(step) {
             right = None;
@@ -88,7 +90,8 @@ mod tests {
         for _ in 0..2_000 {
             let at = usize::try_from(draw.below(paths.len() as u64 + 1))
                 .expect("the index fits in usize");
-            // Insert at the same position half of the time, to exhaust the digits there.
+            // Half of the time, insert at the same position near the start of the text, so that the free digits at that
+            // position run out.
             let at = if draw.below(2) == 0 { at } else { at.min(1) };
             let site = NodeId(u32::try_from(draw.below(3)).expect("a node"));
             let left = at.checked_sub(1).map_or(&[][..], |left| &paths[left]);

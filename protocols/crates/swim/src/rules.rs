@@ -14,8 +14,8 @@ impl Swim {
         self.config.flaw == Some(flaw)
     }
 
-    /// Returns the peer at `position` in the cycle. Every peer must have a position, so that every crash is
-    /// detected.
+    /// Returns the peer at `position` in the round-robin order in which this node pings its peers. The order must
+    /// include every peer, so that every crash is detected.
     pub(super) fn member_at(&self, cx: &Context<Self>, position: u32) -> NodeId {
         let (peers, position) = (cx.peers(), position as usize);
         let member = peers.get(position);
@@ -32,8 +32,9 @@ impl Swim {
         !(self.has_flaw(Flaw::ForsakesTheDead) && self.dead.contains(member))
     }
 
-    /// Picks members to ping `target` indirectly, excluding those believed to be dead. Otherwise, if most members are
-    /// dead, a single lost ping would be enough to suspect the target.
+    /// Picks the members that will ping `target` on this node's behalf. Members that are believed to be dead are
+    /// excluded. Otherwise, if most members were dead, the indirect pings would probably all fail, and a single lost
+    /// ping would be enough to make `target` a suspect.
     #[track_caller]
     pub(super) fn helpers(&self, cx: &mut Context<Self>, target: NodeId) -> NodeSet {
         let count = self.config.helpers as usize;
@@ -47,15 +48,17 @@ impl Swim {
         drawn
     }
 
-    /// An unresponsive member is only suspected at first. Messages can be lost, so it needs time to refute the
-    /// suspicion.
+    /// Returns the status to give a member that did not answer a ping. The member is marked as suspect rather than
+    /// dead, because the messages may just have been lost. This gives it time to refute the suspicion.
     pub(super) fn health_after_timeout(&self) -> Health {
         if !self.has_flaw(Flaw::NoSuspicion) { Health::Suspect } else { Health::Dead }
     }
 
-    /// Does nothing in a correct member. An acknowledgement alone must not clear a suspicion, because only the
-    /// suspected member may increase its incarnation number. That member learns of the suspicion from the ping, and
-    /// refutes it itself.
+    /// Called when `member` acknowledges a ping. Does nothing unless the `RefutesForOthers` flaw is enabled.
+    ///
+    /// An acknowledgement alone must not clear a suspicion. Clearing it requires a higher incarnation number, and only
+    /// the suspected member may increase its own number. That member learns of the suspicion from the ping, and then
+    /// refutes it.
     #[track_caller]
     pub(super) fn on_answer(&mut self, cx: &mut Context<Self>, member: NodeId) {
         if !self.has_flaw(Flaw::RefutesForOthers) {
@@ -68,8 +71,9 @@ impl Swim {
         }
     }
 
-    /// Returns whether an update replaces the known status. Only a newer one does, regardless of the order of arrival.
-    /// A later incarnation also revives a dead member, which may only have been slow.
+    /// Returns whether the `reported` status of a member should replace the `known` status. It does so only if it is
+    /// newer, regardless of the order in which the updates arrived. A status with a higher incarnation number even
+    /// revives a member that was declared dead, because that member may just have been slow.
     pub(super) fn overrides(&self, reported: MemberStatus, known: MemberStatus) -> bool {
         let is_newer = reported > known;
         match self.config.flaw {
@@ -81,12 +85,13 @@ impl Swim {
         }
     }
 
-    /// Handles an update about this member itself. If it is suspected or declared dead, it refutes that by starting a
-    /// new incarnation.
+    /// Handles an update about this node's own status. If the update says that this node is suspect or dead, the node
+    /// refutes it by increasing its incarnation number.
     pub(super) fn refute(&mut self, reported: MemberStatus) {
         let is_doubted =
             reported.health != Health::Alive && reported.incarnation >= self.incarnation;
-        // A restarted member has forgotten its incarnation number, so it adopts a higher one that a peer reports.
+        // A member loses its incarnation number when it restarts. If a peer reports a higher number for this member,
+        // adopt that number.
         let is_behind = reported.incarnation > self.incarnation;
         if (is_doubted || is_behind) && !self.has_flaw(Flaw::NeverRefutes) {
             self.incarnation = reported.incarnation + u32::from(is_doubted);

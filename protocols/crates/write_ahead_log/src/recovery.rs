@@ -23,8 +23,8 @@ impl WriteAheadLog {
         // the removal.
         self.truncate(cx, self.snapshot);
         self.remove_unapplied(cx);
-        // Truncate again, because removing an empty segment after a gap can reveal that the snapshot also covers the
-        // segment before it.
+        // Remove covered segments once more. The previous call may have deleted an empty segment that followed a gap in
+        // the log, which can reveal that the snapshot also covers the preceding segment.
         self.truncate(cx, self.snapshot);
         self.begin_segment(cx);
         // Take any overdue checkpoint now. Otherwise, the log would grow without bound if the process always crashed
@@ -32,7 +32,7 @@ impl WriteAheadLog {
         self.checkpoint_if_due(cx);
     }
 
-    /// Applies the entries after the snapshot, up to the first missing one.
+    /// Applies the log entries that follow the snapshot, stopping at the first missing entry.
     fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: VerificationMode) {
         let mut has_gap = false;
         for &first in &self.segments {
@@ -70,8 +70,8 @@ impl WriteAheadLog {
         if let Some(&first) = self.segments.last() {
             let file = segment(first);
             cx.write(Call::Truncate { file: file.clone(), length: offset(first, next) });
-            // Without this sync, a crash could preserve both the next segment and this gap, and recovery would stop at
-            // the gap.
+            // Sync the truncation before starting a new segment. Otherwise, a crash could undo the truncation but keep
+            // the new segment, and the next recovery would stop at the incomplete entry before reaching that segment.
             cx.persist(Call::Sync { file });
         }
     }

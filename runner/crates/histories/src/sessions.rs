@@ -1,5 +1,5 @@
-//! Parses the formats used by weak isolation checkers, which list register transactions by session and have no
-//! timestamps:
+//! Parses the history formats of other tools that check weak isolation levels. These formats list each session's
+//! transactions on registers, and have no timestamps:
 //!
 //! - Plume and PolySI (<https://github.com/Plume-Org/Plume>): one line `r(KEY,VALUE,SESSION,TRANSACTION)` or `w(…)` per
 //!   access. Registers start at 0, and transaction -1 marks an aborted write.
@@ -51,7 +51,7 @@ impl SessionHistoryBuilder {
 
     /// Builds the history, interleaving the sessions round-robin.
     fn finish(mut self, format: Format) -> RecordedHistory {
-        // A transaction's accesses need not be contiguous in the file.
+        // Sort the accesses by transaction, because a transaction's accesses may be scattered throughout the file.
         self.accesses.sort_by_key(|(transaction, _)| *transaction);
         // Group the transactions by session.
         let mut sessions = vec![Vec::new(); self.processes.len()];
@@ -113,7 +113,7 @@ pub(super) fn plume(mut stream: InputStream<'_>) -> Result<RecordedHistory, Hist
     let mut indexes: HashMap<u64, u32, FastHasher> = HashMap::default();
     // Maps a transaction's number in the file to its index and session.
     let mut transactions: HashMap<u64, (u32, u32), FastHasher> = HashMap::default();
-    // Cache the previous line's transaction, because most accesses belong to the same one.
+    // Cache the transaction from the previous line, because consecutive lines usually belong to the same transaction.
     let mut last = None;
     while let Some(line) = stream.next_line()? {
         let text = &stream.text()[line.clone()];
@@ -232,7 +232,7 @@ fn kind(line: &[u8]) -> Option<(AccessKind, &[u8])> {
 
 fn digits(written: &[u8]) -> Option<u64> {
     let mut number = 0_u64;
-    // Up to 19 digits cannot overflow a `u64`.
+    // No overflow check is needed here, because any number with at most 19 digits fits in a `u64`.
     if (1..20).contains(&written.len()) {
         for digit in written {
             let digit = digit.wrapping_sub(b'0');

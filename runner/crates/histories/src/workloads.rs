@@ -164,8 +164,8 @@ impl Workload {
         if has("add") && only(&["add", "read"]) {
             let is_counter = match first_read {
                 Some(found) => symbols.integer(found).is_some(),
-                // Without a read, a repeated value indicates a counter, because a set workload never adds the same
-                // element twice.
+                // If the history has no reads, look for a value that is added twice. That indicates a counter, because
+                // a set workload never adds the same element twice.
                 None => adds_again(history),
             };
             return Some(match is_counter {
@@ -225,7 +225,7 @@ pub(crate) struct WorkloadFindings {
     /// The kind of anomaly for each entry in `violations`.
     pub(crate) kinds: Vec<Anomaly>,
     pub(crate) notes: Vec<Explanation>,
-    /// If no object could be checked, the reason.
+    /// The reason why nothing was tested, if none of the objects could be checked.
     untested: Option<&'static str>,
     /// The objects that could not be checked, each with the reason.
     pub(crate) unchecked: Vec<(String, &'static str)>,
@@ -244,8 +244,8 @@ impl WorkloadFindings {
         workload: Workload,
         known: InitialState,
     ) -> Result<Self, HistoryError> {
-        // Objects are checked independently. A log counts as one object, since its partitions are named inside its
-        // messages.
+        // Group the calls by object, because each object is checked independently. A Kafka log counts as a single
+        // object, because its partitions are identified inside the messages rather than by the call's key.
         let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
         for (index, call) in history.calls.iter().enumerate() {
             let single = history.decode_single(call).map_err(|error| call.error(error))?;
@@ -390,8 +390,8 @@ impl CheckerAdapter<'_> {
     fn bank(&mut self, calls: &[usize], allows_overdrafts: bool) -> Result<Report, HistoryError> {
         let mut bank = Bank::default();
         let mut accounts: BTreeSet<u32> = BTreeSet::new();
-        // Compare accounts as text, because JSON quotes map keys. A transfer in an unknown format may involve any
-        // account.
+        // Track which accounts are involved in transfers. Accounts are compared as text, because JSON turns numeric map
+        // keys into strings. If a transfer's format is not recognised, assume that it may involve any account.
         let (mut involved, mut is_unclear) = (BTreeSet::new(), false);
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
@@ -529,7 +529,7 @@ fn read(call: &Call, single: SingleObjectCall<'_>) -> Option<Symbol> {
     }
 }
 
-/// The elements of a set or list that a function returned.
+/// Returns the elements of `found`, which is the set or list that a call to `function` returned.
 fn elements_of(
     symbols: &SymbolTable,
     found: Symbol,
@@ -591,7 +591,7 @@ fn messages(symbols: &SymbolTable, value: Symbol) -> Option<[Vec<Message>; 2]> {
                 };
                 sent.push(Message { key: key.bits(), offset, value: value.bits() });
             }
-            // An invocation has no messages yet.
+            // This is only the invocation of a poll, so there are no returned messages to record.
             ("poll", []) => {}
             ("poll", &[found]) => {
                 for (key, messages) in symbols.entries(found)? {

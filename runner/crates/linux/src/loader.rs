@@ -16,7 +16,7 @@ use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
 
-/// The number of leading bytes from which Linux recognises an executable's format.
+/// The number of bytes at the start of an executable that Linux reads to determine its format.
 const HEAD: usize = 256;
 
 /// The maximum nesting depth of `#!` interpreters.
@@ -32,7 +32,7 @@ pub(crate) fn is_x86_64(head: &[u8]) -> bool {
         && field(head, 18, 2) == libc::EM_X86_64.into()
 }
 
-/// The interpreter in the first line of a script, followed by its argument if it has one.
+/// Parses the `#!` line of a script. Returns the interpreter's path, followed by its argument if there is one.
 pub(crate) fn interpreter_line(head: &[u8]) -> Option<Vec<String>> {
     let line = head.strip_prefix(b"#!")?.split(|byte| *byte == b'\n').next()?;
     let blanks = [' ', '\t'];
@@ -46,7 +46,7 @@ struct ElfFile {
     entry: u64,
     headers_offset: u64,
     header_count: u64,
-    /// The loadable segments in order of address, of which there is at least one.
+    /// The loadable segments, sorted by address. There is always at least one.
     segments: Vec<ElfSegment>,
     interpreter: Option<String>,
 }
@@ -68,7 +68,8 @@ impl ElfFile {
 }
 
 impl Guest {
-    /// Replaces the current process's program. If this fails with an error number, the old program is intact.
+    /// Replaces the program that the current process is running, as `execve` does. If this fails with an errno, the old
+    /// program is left intact.
     pub(crate) fn execute(
         &mut self,
         path: &str,
@@ -93,7 +94,8 @@ impl Guest {
         })
     }
 
-    /// Follows `#!` lines until it reaches an ELF file, adjusting the arguments on the way.
+    /// Finds the ELF file to execute for `path`. If `path` is a script, follows the chain of `#!` interpreters, and
+    /// updates `arguments` for each interpreter.
     fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> SyscallResult<ElfFile> {
         let mut path = path.to_owned();
         for _ in 0..=MAX_SCRIPTS {

@@ -21,11 +21,11 @@ pub enum ResourceLimit {
     LogLines,
     /// Bytes of standard error per second.
     LogBytes,
-    /// Bytes read from files, and random bytes, per second.
+    /// The number of bytes per second that are read from files or from the random number generator.
     ReadBytes,
     /// Bytes written to the disk per second.
     WrittenBytes,
-    /// Wake-ups from a sleep or a disk sync per second.
+    /// The number of times per second that the program wakes up from a sleep or a disk sync.
     WakeUps,
     /// The total size of all files in bytes, excluding sparse holes.
     DiskBytes,
@@ -122,7 +122,8 @@ impl ResourceUsage {
         if self.is_limited { self.applicable(limit).check(amount) } else { Ok(()) }
     }
 
-    /// Maps a limit to the one that applies on this machine.
+    /// Returns the limit to enforce in place of `limit` on this machine. Machines that run a real server have a larger
+    /// disk limit.
     pub(crate) const fn applicable(&self, limit: ResourceLimit) -> ResourceLimit {
         match limit {
             ResourceLimit::DiskBytes
@@ -136,7 +137,7 @@ impl ResourceUsage {
         }
     }
 
-    /// Charges an amount against a per-second limit.
+    /// Adds `amount` to the usage in the current second, and returns an error if the total exceeds `limit`.
     pub(crate) const fn add(
         &mut self,
         limit: ResourceLimit,

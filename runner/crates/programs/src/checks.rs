@@ -1,5 +1,5 @@
-//! The correctness properties that are checked for each workload. Those for Maelstrom's workloads use the same checkers
-//! as `sim check`.
+//! The correctness properties that are checked for each workload. The properties of Maelstrom's workloads use the same
+//! checkers as `sim check`.
 
 mod events;
 mod finals;
@@ -183,7 +183,8 @@ fn check(property: fn(&[HistoryEntry]) -> HistoryVerdict) -> BoxedChecker {
     checker(move |history| property(history.operations()))
 }
 
-/// Creates a checker for a property of the final state, which also needs to know when the last fault ended.
+/// Creates a checker for a property of the final state. The `property` function receives the history and the time at
+/// which the last fault ended.
 fn final_state(
     property: fn(&[HistoryEntry], finals::LastFaultEnd) -> HistoryVerdict,
 ) -> BoxedChecker {
@@ -268,7 +269,7 @@ mod tests {
         (1..).zip(lines.split(';')).map(operation).collect()
     }
 
-    /// Returns the name of the anomaly, or `holds`.
+    /// Returns the name of the anomaly that a check reported, or the string `holds` if the check passed.
     pub(super) fn verdict(verdict_of: Result<(), String>) -> String {
         verdict_of.map_or_else(|why| why.split(':').next().unwrap().into(), |()| "holds".into())
     }

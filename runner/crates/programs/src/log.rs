@@ -24,7 +24,8 @@ const CAUSES: [&str; 7] = [
     "Fatal Python error: ",
 ];
 
-/// Phrases which show that a program needs a feature that WASI lacks, each with an explanation.
+/// Log messages that indicate that the program needs a feature that WASI does not support. Each is paired with an
+/// explanation for the user.
 const UNSUPPORTED: [(&str, &str); 4] = [
     ("failed to spawn thread", NO_THREADS),
     ("can't spawn worker thread", NO_THREADS),
@@ -39,7 +40,7 @@ const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead
 /// The parts of a program's log that are kept for failure messages.
 #[derive(Clone, Debug)]
 pub(crate) struct LogExcerpt {
-    /// The number of lines that `last` keeps.
+    /// The maximum number of recent log lines to keep in `last`.
     quoted: usize,
     last: VecDeque<String>,
     /// The lines of the most recent error message. They are cleared if the program keeps running afterwards.
@@ -52,10 +53,10 @@ pub(crate) struct LogExcerpt {
 enum ParseState {
     #[default]
     Nothing,
-    /// A Rust panic, whose message follows its location.
+    /// A Rust panic. Its source location has been read, and its message comes next.
     Panic,
-    /// A Python traceback, which ends with the exception. Holds the innermost frame so far, or the frame that uses an
-    /// unsupported feature.
+    /// A Python traceback, whose last line is the exception. Holds the stack frame to quote. This is the frame that
+    /// uses an unsupported feature if there is one, and otherwise the innermost frame read so far.
     Traceback(Option<String>),
 }
 
@@ -66,14 +67,16 @@ impl Default for LogExcerpt {
 }
 
 impl LogExcerpt {
-    /// Creates a log that quotes its last `lines` lines if it contains no recognised error.
+    /// Creates an empty excerpt. If no error message is recognised in the log, the excerpt shows the last `lines` lines
+    /// instead.
     pub(crate) const fn quoting(lines: usize) -> Self {
         Self { quoted: lines, last: VecDeque::new(), cause: Vec::new(), state: ParseState::Nothing }
     }
 
     pub(crate) fn add(&mut self, line: &str) {
         let line = clipped(line);
-        // Skip Java stack frames, which would push the exception out of the quoted lines.
+        // Skip Java stack frames. Only the last few lines are kept, so a long stack trace would displace the exception
+        // message.
         if line.is_empty() || line.starts_with("\tat ") {
             return;
         }
@@ -84,7 +87,8 @@ impl LogExcerpt {
         self.last.push_back(line);
     }
 
-    /// Returns a copy of the log with an unterminated last line appended.
+    /// Returns a copy of this excerpt with `line` appended. This is for a final line that the program did not end with
+    /// a newline.
     pub(crate) fn with(&self, line: &str) -> Self {
         let mut log = self.clone();
         log.add(line);
@@ -107,7 +111,8 @@ impl LogExcerpt {
                 ParseState::Panic
             }
             _ if line == "Traceback (most recent call last):" => {
-                // An exception in a destructor does not end the program.
+                // Skip tracebacks that Python labels "Exception ignored". They come from exceptions in destructors,
+                // which do not terminate the program.
                 let is_ignored =
                     self.last.back().is_some_and(|it| it.starts_with("Exception ignored"));
                 if is_ignored { ParseState::Nothing } else { ParseState::Traceback(None) }

@@ -47,17 +47,18 @@ pub(crate) struct WasiModule {
     #[cfg(feature = "compiler")]
     pub(crate) compiled: compiler::CompiledModule,
     pub(crate) packed: PackedSections,
-    /// Whether the program needs non-blocking standard input. Go does, because a blocking read would stop all
-    /// goroutines.
+    /// Whether the program needs non-blocking standard input. This is true for Go programs, in which a blocking read
+    /// would stop all goroutines.
     pub(crate) polls: bool,
 }
 
-/// A cache of loaded programs by path, because one command may prepare the same scenario several times.
+/// The programs that have been loaded, keyed by path. They are cached because one command may prepare the same scenario
+/// several times.
 static LOADED: LazyLock<Mutex<BTreeMap<String, Arc<LoadedProgram>>>> =
     LazyLock::new(Mutex::default);
 
 impl Program {
-    /// Loads a program file. With the form `file#hash`, the contents must match the hash.
+    /// Loads a program from a file. If `named` has the form `file#hash`, the file's contents must match the hash.
     ///
     /// # Errors
     ///
@@ -136,7 +137,8 @@ impl Program {
 impl WasiModule {
     fn new(path: &str, bytes: &[u8]) -> Result<Self, String> {
         require_wasm_module(path, bytes)?;
-        // The interpreter validates the module for both runtimes, so that they accept the same programs.
+        // Always validate the module with the interpreter, even if it will be compiled, so that both runtimes accept
+        // the same programs.
         let interpreted = interpreter::InterpretedModule::new(bytes).map_err(|error| {
             format!(
                 "{path} is not a WebAssembly module that nodes can run: {error}; rebuild it for \
@@ -194,7 +196,8 @@ fn check_interface(module: &Module) -> Result<(), String> {
     }
 }
 
-/// Rejects a file that is not a WebAssembly module, explaining what it is and how to build one.
+/// Returns an error if the file is not a WebAssembly module. The error says what kind of file it is, and how to build a
+/// module instead.
 fn require_wasm_module(path: &str, bytes: &[u8]) -> Result<(), String> {
     let build = "build it for WASI, for example with `GOOS=wasip1 GOARCH=wasm go build`";
     match bytes {
@@ -213,7 +216,7 @@ fn is_hash(text: &str) -> bool {
     text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Formats the program as `path#hash`, which a scenario accepts.
+/// Formats the program as `path#hash`. A scenario can use this syntax to refer to the program.
 impl fmt::Display for Program {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}#{}", self.loaded.path, self.loaded.hash)

@@ -1,8 +1,9 @@
 //! Estimates a quantity's value, error and distribution over a sweep.
 //!
-//! Runs are independent, but events within a run are not. A fraction or mean is therefore treated as a ratio of two
-//! sums over the runs, with the error of a ratio estimator (Cochran 1977, §2.11 and §6.4). Runs are added in seed
-//! order, so that rounding does not depend on the number of threads.
+//! Runs are statistically independent, but the events within a run are not. A fraction or mean is therefore treated as
+//! the ratio of two sums over all runs, and its standard error is computed with the formula for a ratio estimator
+//! (Cochran 1977, §2.11 and §6.4). Runs are added in seed order, so that floating-point rounding does not depend on the
+//! number of threads.
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
@@ -21,8 +22,9 @@ pub struct Estimate {
     /// The distribution of the measured durations or, for a coverage point, of the times at which it was first reached.
     pub lengths: Histogram,
     runs: f64,
-    /// This field and the next four are sums over all runs: of the numerators, the denominators, the squares of each,
-    /// and their products.
+    /// Each run contributes a numerator and a denominator to the estimate. `part` is the sum of the numerators, and
+    /// `whole` is the sum of the denominators. The next three fields are the sums of their squares and of their
+    /// products.
     part: f64,
     whole: f64,
     part_squared: f64,
@@ -73,7 +75,8 @@ impl Estimate {
         self.product += part * whole;
     }
 
-    /// The fraction, number or mean duration in seconds, or `None` if there is no data.
+    /// Returns the estimated value, or `None` if there is no data. Depending on the quantity, the value is a fraction,
+    /// a plain number, or a mean duration in seconds.
     #[must_use]
     pub fn value(&self) -> Option<f64> {
         (self.whole > 0.0).then(|| self.part / self.whole)
@@ -106,16 +109,17 @@ impl Estimate {
         (error > 0.0).then_some((self.value()? - law) / error)
     }
 
-    /// Returns the deviation from the prediction if it would occur by chance less than once in 100,000 sweeps. Returns
-    /// `None` if there are too few runs for a reliable standard deviation.
+    /// Returns the deviation from the theoretical prediction, but only if it is so large that it would occur by chance
+    /// in fewer than 1 in 100,000 sweeps. Always returns `None` if there are too few runs to estimate the standard
+    /// deviation reliably.
     pub(crate) fn contradiction(&self) -> Option<f64> {
         const FAR: f64 = 5.0;
         const ENOUGH: f64 = 50.0;
         self.deviation().filter(|deviation| deviation.abs() > FAR && self.runs >= ENOUGH)
     }
 
-    /// The cumulative distribution, as pairs of a duration in seconds and a fraction. For a coverage point, this is the
-    /// fraction of runs that reached it within that time.
+    /// Returns the cumulative distribution as (duration in seconds, fraction) pairs. For a coverage point, each pair
+    /// gives the fraction of runs that reached the point within that duration.
     pub fn within(&self) -> impl Iterator<Item = (f64, f64)> + '_ {
         let steps = self.lengths.steps();
         steps.map(|(length, upto)| (seconds(length), upto as f64 / self.whole))
@@ -131,7 +135,7 @@ impl Estimate {
     }
 }
 
-/// Formats the value with a precision that matches its error. Prints nothing if there is no data.
+/// Formats the estimate with as many digits as its margin of error justifies. Prints nothing if there is no data.
 impl fmt::Display for Estimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(value) = self.value() else { return Ok(()) };
@@ -247,7 +251,8 @@ mod tests {
         let lengths = |secs: &[u64]| {
             MeasuredValue::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
         };
-        // Each run has the same duration twice: four durations, but only two independent ones.
+        // Each of the two runs measures the same duration twice, so there are four measurements but only two
+        // independent samples.
         let found = estimate(QuantityKind::Lengths, 1.0, [lengths(&[1, 1]), lengths(&[3, 3])]);
         assert_close(found.value(), 2.0);
         assert_close(found.deviation(), 1.0);

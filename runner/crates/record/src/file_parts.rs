@@ -56,12 +56,12 @@ impl fmt::Display for BuildInfo {
 }
 
 impl StoredViolation {
-    /// The seed of the run.
+    /// Parses the run's seed, which is stored as a string.
     pub(crate) fn seed(&self) -> anyhow::Result<u64> {
         self.seed.parse().context("its seed is not a number")
     }
 
-    /// The violation of a failing run, in the form that result files use.
+    /// Converts the violation of a failing run to the format used in result files.
     pub fn new(failure: &Failure) -> Self {
         let violation = &failure.violation;
         Self {

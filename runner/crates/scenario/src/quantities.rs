@@ -6,7 +6,7 @@
 use sim_core::Duration;
 use sim_yaml::{Node, Value};
 
-/// Normalises every quantity in a tree. Keys are not changed.
+/// Normalises every quantity among the values of a YAML tree. Map keys are left unchanged.
 pub(super) fn normalise(tree: &mut Node) {
     match &mut tree.value {
         Value::Scalar { text, .. } => {
@@ -23,7 +23,8 @@ pub(super) fn normalise(tree: &mut Node) {
 /// Normalises a quantity or range to have no spaces and an ASCII unit. Returns `None` if `text` is already canonical or
 /// is not a quantity.
 pub fn plain(text: &str) -> Option<String> {
-    // Fast path: the first character rules out almost all strings.
+    // As a fast path, check the first character. Almost all strings can be rejected because they do not start with a
+    // digit or sign.
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || c == '+' || c == '-');
     let has_parts = || {
         text.as_bytes()
@@ -39,7 +40,8 @@ pub fn plain(text: &str) -> Option<String> {
     Some(format!("{}..{}", end(from)?, end(to)?))
 }
 
-/// Accepts a string that starts like a number and contains no whitespace, such as `1_000` or `50/s`.
+/// Returns `text` if it starts with a digit or sign and contains no whitespace, as in `1_000` or `50/s`. Otherwise,
+/// returns `None`.
 fn number(text: &str) -> Option<String> {
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || c == '+' || c == '-');
     (begins && !text.contains(char::is_whitespace)).then(|| text.to_owned())

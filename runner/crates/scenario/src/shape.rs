@@ -1,7 +1,7 @@
 //! Discovers which values a type accepts by probing its `Deserialize` implementation.
 //!
-//! That implementation is the only record of a type's keys. We run it against a deserializer that offers each kind of
-//! value in turn, and record which keys and kinds it accepts.
+//! A type's `Deserialize` implementation is the only place where its keys are listed. We call it with a deserializer
+//! that supplies a sample of each kind of value in turn, and record which keys and kinds of values the type accepts.
 
 use std::fmt;
 
@@ -15,7 +15,7 @@ use super::de::{ONE_OR_MORE, SPANNED};
 /// Describes the YAML values that a type's `Deserialize` implementation accepts.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub(super) struct InferredSchema {
-    /// The type's own description of its values, if it has one.
+    /// The type's description of the values that it expects, if it provides one.
     pub(super) about: Option<String>,
     /// Whether any value is accepted.
     pub(super) is_any: bool,
@@ -27,11 +27,11 @@ pub(super) struct InferredSchema {
     pub(super) is_bool: bool,
     /// The variant names, if the type is an enum.
     pub(super) words: Vec<&'static str>,
-    /// The shape of the items, if the type accepts a list.
+    /// The schema of the list items, if the type accepts a list.
     pub(super) items: Option<Box<Self>>,
-    /// The known keys of a map, with the shapes of their values.
+    /// The known keys of a map, each with the schema of its value.
     pub(super) keys: Vec<(&'static str, Self)>,
-    /// The shape of the values, if the type is a map with arbitrary keys.
+    /// The schema of the map's values, if the type is a map with arbitrary keys.
     pub(super) any_key: Option<Box<Self>>,
 }
 
@@ -52,8 +52,8 @@ pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'
     shape.keys.into_iter().map(|(key, _)| key)
 }
 
-/// Determines which YAML values the type-erased deserializer `read` accepts. It stops at its first error, so each key
-/// is probed separately.
+/// Determines which YAML values the type-erased deserialization function `read` accepts. Each key is probed in a
+/// separate call, because `read` stops at the first error.
 pub(super) fn shape_read_by(mut read: impl FnMut(ProbingDeserializer<'_>)) -> InferredSchema {
     let mut shape = traced(None, &mut read);
     for place in 0..shape.keys.len() {
@@ -75,7 +75,8 @@ fn traced(only: Option<usize>, mut read: impl FnMut(ProbingDeserializer<'_>)) ->
                 }
             }
         }
-        // Repeat until nothing changes, because some maps only reveal their keys when they reject an unknown one.
+        // Keep probing until the inferred schema stops changing. One pass is not enough, because some types only list
+        // their valid keys in the error for an unknown key.
         if shape == before {
             return shape;
         }
@@ -93,7 +94,8 @@ enum ValueKind {
 
 const KINDS: [ValueKind; 4] = [ValueKind::Text, ValueKind::Number, ValueKind::List, ValueKind::Map];
 
-/// A deserializer that offers a sample value and records what the type asks for.
+/// A deserializer that supplies a sample value to the type being probed, and records what kind of value that type
+/// requests.
 pub(super) struct ProbingDeserializer<'s> {
     /// Receives the results of the probe.
     shape: &'s mut InferredSchema,
@@ -157,7 +159,8 @@ impl<'de> de::Deserializer<'de> for ProbingDeserializer<'_> {
             }
             ValueKind::Number => {
                 let read = visitor.visit_u64(1);
-                // Require success, because some types handle a bare number only to report that its unit is missing.
+                // Only record that the type accepts integers if deserialization succeeds. Some types implement
+                // `visit_u64` only to report that the number is missing its unit.
                 self.shape.is_whole_number |= read.is_ok();
                 read
             }
@@ -276,8 +279,8 @@ impl InferredSchema {
     }
 }
 
-/// Supplies sample list items. For a type that also accepts a single value instead of a list, `left` starts at 2, and
-/// the first item probes that form.
+/// Supplies sample list items to the type being probed. Some types accept either a list or a single value. For these
+/// types, `left` starts at 2, and the first sample is used to probe the single-value form.
 struct ListAccess<'s> {
     shape: &'s mut InferredSchema,
     kinds: &'s [ValueKind],

@@ -18,7 +18,8 @@ pub(crate) const ALL: &str = "all";
 /// The key with which a `swarm` section inherits the defaults of the [`ALL`] preset.
 pub(crate) const EXTENDS: &str = "extends";
 
-/// The relative frequency of an operation in the default workload. Administrative operations get a lower one.
+/// Returns the weight that determines how often the default workload picks an operation. Administrative operations have
+/// a lower weight than ordinary operations.
 pub(crate) const fn weight(facts: &ProtocolMetadata, operation: usize) -> u32 {
     if operation < facts.usual_operations { 8 } else { 1 }
 }
@@ -56,12 +57,13 @@ pub(crate) fn expanded(tree: &Node, facts: &ProtocolMetadata) -> Option<Node> {
     Some(expanded)
 }
 
-/// The value at a path of keys.
+/// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.
 pub(crate) fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
     path.iter().try_fold(tree, |node, key| node.get(key))
 }
 
-/// Adds the entries of `defaults` that `written` lacks, at any depth. A `~` removes the default.
+/// Recursively copies into `written` the entries of `defaults` that it does not already have. If `written` sets a key
+/// to `~` (null), that key is removed instead of getting its default.
 fn overlay(written: &mut Node, defaults: &Node) {
     let Value::Map(entries) = &mut written.value else { return };
     for (key, default) in defaults.entries() {
@@ -133,8 +135,8 @@ impl ScenarioDefaults<'_> {
         at(self.written, path).is_none()
     }
 
-    /// Returns `hundredths` percent of the latency in the protocol's fault model. With the default latency, that is
-    /// `hundredths` milliseconds.
+    /// Returns `hundredths` percent of the latency in the protocol's fault model. The default latency is 100 ms, so by
+    /// default the result is `hundredths` milliseconds.
     const fn time(&self, hundredths: u64) -> Duration {
         percent(self.model.latency, hundredths)
     }
@@ -159,7 +161,8 @@ impl ScenarioDefaults<'_> {
         (written("chaos").unwrap_or_else(|| self.time(10_000)), calm)
     }
 
-    /// Whether clients send random requests. A scenario with a script only has them if it also has a `clients` section.
+    /// Returns whether clients should send random requests. If the scenario scripts its client requests, random
+    /// requests are only sent if it also has a `clients` section.
     fn has_clients(&self) -> bool {
         let is_scripted = || {
             let lines = self.written.get("script").map_or(&[][..], Node::items);
@@ -173,8 +176,9 @@ impl ScenarioDefaults<'_> {
 
     /// Builds the default `clients` section.
     ///
-    /// `calm` is the fault-free phase at the end of a run. The cluster has its first quarter to recover, and must
-    /// answer the requests sent shortly after that. The clients then stop, giving the cluster time to settle.
+    /// `calm` is the length of the fault-free phase at the end of a run. The cluster is given the first quarter of this
+    /// phase to recover. Clients keep sending requests for a short while after that, and these must be answered. The
+    /// clients then stop, so that the cluster has time to settle.
     fn clients(&self, chaos: Duration, calm: Duration) -> Node {
         let length = |length: Duration| Some(scalar(length.to_string()));
         let weighted = |(index, name): (usize, &&'static str)| {
@@ -200,8 +204,8 @@ impl ScenarioDefaults<'_> {
         }
         for property in &self.facts.properties {
             match (property.tense == PropertyKind::Eventually, is_guaranteed(property.name)) {
-                // `converges` gets a shorter limit, because it counts from the last request and must still expire
-                // within the run.
+                // Give `converges` a shorter time limit than the other properties. Its limit is measured from the last
+                // request rather than the last fault, and must still expire before the run ends.
                 (true, true) if property.name == "converges" => {
                     goals.push((property.name, scalar(percent(calm, 55).to_string())));
                 }
@@ -265,7 +269,8 @@ impl ScenarioDefaults<'_> {
         !is_removed(&["swarm", "faults"]) && !is_removed(&["swarm", "faults", kind])
     }
 
-    /// The possible cluster sizes. None is smaller than the scenario's node list, since it may refer to those nodes.
+    /// Returns the cluster sizes to choose from. Sizes smaller than the scenario's node list are excluded, because the
+    /// scenario may refer to any of the listed nodes.
     fn sizes(&self) -> Vec<u32> {
         let written = self.written.get("nodes").and_then(|nodes| match nodes.text() {
             Some(count) => count.replace('_', "").parse().ok(),
@@ -287,8 +292,9 @@ impl ScenarioDefaults<'_> {
         map_of([
             ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
             ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
-            // Only use a random subset of the operations if nodes start quickly. Otherwise runs are too expensive to
-            // waste on a subset that has writes but no reads.
+            // Restrict each run to a random subset of the operations only if nodes start quickly. Some subsets test
+            // very little, such as writes without any reads, and runs with a slow startup are too expensive to waste on
+            // them.
             ("mix", self.model.startup.is_zero().then(|| scalar("some"))),
         ])
     }

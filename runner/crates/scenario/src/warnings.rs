@@ -1,7 +1,7 @@
 //! Warnings about settings that are ignored or replaced. These are not errors because earlier releases accepted them.
 //!
-//! Warnings are printed only once each time a file is read, because a command may compile the same scenario repeatedly
-//! and a search compiles thousands of variants.
+//! A file's warnings are printed once when it is read, rather than each time it is compiled. A command may compile the
+//! same scenario repeatedly, and a search compiles thousands of variants of it.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};
@@ -16,12 +16,12 @@ use super::error::ScenarioDiagnostic;
 /// The files that have been read but not yet compiled.
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
-/// Notes that a file was read, so that its warnings are printed.
+/// Records that a file has just been read, so that its warnings are printed the next time it is compiled.
 pub(super) fn mark_as_read(path: &Path) {
     READ.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
 }
 
-/// Prints a scenario's warnings to standard error, at most once each time that its file is read.
+/// Prints a scenario's warnings to standard error, but only on the first call since its file was read.
 pub(super) fn print(source: &Source, warnings: Vec<ScenarioDiagnostic>) {
     let is_first_time = READ.lock().unwrap_or_else(PoisonError::into_inner).remove(&source.path);
     if is_first_time && !warnings.is_empty() {
@@ -30,8 +30,9 @@ pub(super) fn print(source: &Source, warnings: Vec<ScenarioDiagnostic>) {
     }
 }
 
-/// Returns a warning for each override that has no effect, because a later override or a random value from
-/// `swarm.config` replaces it. The values of a `matrix` count as overrides that follow those on the command line.
+/// Returns a warning for each override that has no effect because it is replaced by a later override, or by a random
+/// value from `swarm.config`. The values of a `matrix` count as overrides that are applied after the command-line
+/// overrides.
 pub(super) fn of_overrides(overrides: &[String], tree: &Node) -> Vec<String> {
     let key =
         |given: &'_ str| given.split_once('=').map_or(given, |(key, _)| key).trim().to_owned();

@@ -1,11 +1,12 @@
 //! Shrinks a failing run to the smallest scenario that fails in the same way.
 //!
-//! Each candidate is written as scenario text, read by the ordinary loader, and run. The shrinker is therefore
-//! independent of any protocol, and every result can be saved to a file. A candidate is accepted if it violates the
-//! same property and a correct system would still pass it, which the `control` and `preconditions` modules ensure.
+//! Each smaller candidate is written out as scenario text, loaded like any other scenario, and run. The shrinker is
+//! therefore independent of any protocol, and every result can be saved to a file. A candidate is accepted if it
+//! violates the same property as the original, and if a correct implementation would still pass it. The `control` and
+//! `preconditions` modules check the second condition.
 //!
 //! Shrinking has three phases:
-//! 1. Remove large parts of the scenario, using few runs.
+//! 1. Remove large parts of the scenario at once, which takes only a few runs.
 //! 2. Remove everything else that is not needed. A removal may change the remaining random choices, so each candidate
 //!    is also tried with a few other seeds.
 //! 3. Replace the random choices with a fixed schedule, so that the run fails on every seed, and try all removals
@@ -60,7 +61,8 @@ pub use self::size::CounterexampleSize;
 pub struct ShrinkOptions<'a> {
     /// The protocols with which candidate scenarios are compiled.
     pub catalogue: &'a Catalogue,
-    /// The scenario that reproduces the failing run, with the seed's environment and faults written out.
+    /// The text of a scenario that reproduces the failing run. It explicitly lists the settings and faults that were
+    /// generated from the seed.
     pub text: String,
     /// The seed of the failing run.
     pub seed: u64,
@@ -70,11 +72,12 @@ pub struct ShrinkOptions<'a> {
     pub property: &'a str,
     /// Whether the faults were generated from the seed rather than written by the user.
     pub has_drawn_faults: bool,
-    /// The correct implementation that must pass the result.
+    /// A correct implementation of the protocol, which must still pass the shrunk scenario.
     pub control: &'a ReferenceImplementation,
     /// The number of threads.
     pub jobs: usize,
-    /// Whether the shrunk scenario must pass when its faults are removed, provided that the original does.
+    /// Whether the failure must keep depending on faults. If this is set and the original scenario passes without its
+    /// faults, the shrunk scenario must also pass without its faults.
     pub needs_faults: bool,
     /// The wall-clock time limit.
     pub time: Duration,
@@ -110,12 +113,13 @@ pub struct ShrinkResult {
     pub elapsed: Duration,
     /// Why the search ended.
     pub ending: StopReason,
-    /// How many of the first [`SAMPLE`] seeds fail the shrunk scenario. `None` if the failure does not depend on random
-    /// choices, or there was no time to count.
+    /// The number of seeds, out of the first [`SAMPLE`], on which the shrunk scenario fails. `None` if the failure does
+    /// not depend on random choices, or if there was no time left to run those seeds.
     pub failing_seeds: Option<u64>,
     /// The result of running the shrunk scenario against a correct implementation (the control).
     pub control: ReferenceRunResult,
-    /// Whether the clients still generate random requests, because a script cannot express them.
+    /// Whether the shrunk scenario still uses randomly generated client requests. This happens when the requests cannot
+    /// be written as a script.
     pub has_unwritten_requests: bool,
 }
 
@@ -125,8 +129,9 @@ pub const SAMPLE: u64 = 40;
 /// The number of seeds on which the final scenario is tested against a correct implementation.
 const CONTROL_SEEDS: u64 = 20;
 
-/// The search stops at `SEARCH_ENDS` percent of the time limit, and rounding the numbers in its result stops at
-/// `ROUNDING_ENDS` percent. The remaining time is for the final checks.
+/// Deadlines for the phases of shrinking, as percentages of the time limit. The search runs until `SEARCH_ENDS`. The
+/// numbers in the resulting scenario are then rounded until `ROUNDING_ENDS`, which leaves the remaining time for the
+/// final checks.
 const SEARCH_ENDS: u64 = 85;
 const ROUNDING_ENDS: u64 = 95;
 
@@ -146,7 +151,7 @@ struct Counterexample {
 pub enum StopReason {
     /// Nothing more can be removed.
     Smallest,
-    /// The time or the number of runs is used up.
+    /// The search reached its time limit or its maximum number of runs.
     BudgetSpent,
     /// The user interrupted the search.
     Interrupted,
@@ -158,7 +163,7 @@ struct ShrinkStrategy {
     is_coarse_first: bool,
     /// Whether random ranges are replaced with constants before anything else is removed.
     fixes_first: bool,
-    /// The first of the alternative seeds to try.
+    /// The start of the range of other seeds with which each candidate scenario is also tried.
     others_from: u64,
 }
 
@@ -173,7 +178,8 @@ const STRATEGIES: [ShrinkStrategy; 5] = [
 /// The number of alternative seeds to try for each candidate while it still has random choices.
 const ALTERNATIVE_SEEDS: u64 = 24;
 
-/// Shrinks a run. Tries the strategies until one leads to a small scenario, and returns the smallest.
+/// Shrinks a failing run. Tries each strategy in turn until one produces a small enough scenario, and returns the
+/// smallest scenario found.
 pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
     let mut search = Shrinker::of(options);
     prepare(&mut search);
@@ -227,8 +233,9 @@ impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
         let mut first = CandidateScenario::new(&options.text, options.seed);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
-        // The preconditions are unnecessary if candidates can be tested against the same code without the bug. They
-        // always apply to real servers, whose config must not be simplified.
+        // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
+        // candidates can instead be tested against the same code with the bug disabled. Always keep them for real
+        // servers, whose config must not be simplified.
         let preconditions = match options.control.is_same_code() && !servers::are_used_by(&first) {
             true => Preconditions::waived(property),
             false => {
@@ -302,8 +309,9 @@ impl<'a> Shrinker<'a> {
         known.cloned().unwrap_or(found)
     }
 
-    /// Returns the result for a search that ends early. The search may have switched to a seed with more requests than
-    /// the original, in which case this falls back to an earlier scenario.
+    /// Chooses the result of a search that ended early. This is normally `found`. However, the search may have switched
+    /// to a seed with more requests than the original run, in which case an earlier scenario that is no larger than the
+    /// original is returned.
     fn unfinished(&self, found: Counterexample) -> Counterexample {
         if found.size.is_within(&self.before) { found } else { self.no_larger.clone() }
     }
@@ -326,7 +334,7 @@ impl<'a> Shrinker<'a> {
         *self.known.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(known);
     }
 
-    /// Ends the search with this result.
+    /// Finishes the search, and builds its final result from `found`.
     fn end(&mut self, found: Counterexample) -> ShrinkResult {
         let ending = match (self.deadline.is_interrupted(), self.is_over()) {
             (true, _) => StopReason::Interrupted,
@@ -344,7 +352,8 @@ impl<'a> Shrinker<'a> {
             true => ReferenceRunResult::Unsuitable,
             false => self.oracle.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
         };
-        // Skip sampling other seeds for real servers, where it would take as long as the search itself.
+        // Estimate how many seeds fail the shrunk scenario. Skip this for real servers, because it would take as long
+        // as the search itself.
         let failing_seeds = match found.fails_on_every_seed || servers::are_used_by(&found.draft) {
             true => None,
             false => self.oracle.failing_seeds(&found.draft, SAMPLE, &self.deadline),
@@ -364,9 +373,9 @@ impl<'a> Shrinker<'a> {
         }
     }
 
-    /// Marks the scenario's schedule as optional, so that the scenario can pass once the bug is fixed. A fix may remove
-    /// the very message that a scheduled decision delays, or that triggers a fault. This is skipped if the fixed code
-    /// is available and is known to use the whole schedule.
+    /// Marks the scenario's schedule as optional, so that the scenario can pass once the bug is fixed. This is needed
+    /// because the fixed code may no longer send a message that the schedule delays or uses to trigger a fault. The
+    /// schedule is left unchanged if the fixed code is available and is known to use all of it.
     fn as_regression_test(&self, draft: CandidateScenario) -> CandidateScenario {
         let is_applied = || {
             let result = self.oracle.try_control(&draft, 1, &self.deadline);
@@ -378,8 +387,8 @@ impl<'a> Shrinker<'a> {
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)
     }
 
-    /// Rounds the times and quantities in the result of a search that ran out of budget, using runs reserved for this
-    /// purpose.
+    /// Rounds the times and quantities in `found` after the search has run out of budget. A few runs are held in
+    /// reserve for this step.
     fn rounded(&mut self, found: Counterexample) -> Counterexample {
         self.oracle.deadline = self.deadline.after_percent(ROUNDING_ENDS);
         self.budget.release_reserve(self.oracle.deadline);
@@ -409,7 +418,8 @@ impl Counterexample {
         }
     }
 
-    /// A sort key in which lower is better. Scenarios that fail on every seed come first, and ties are ordered by size.
+    /// Returns a sort key for comparing counterexamples, where lower is better. Scenarios that fail on every seed come
+    /// first, and ties are broken by size.
     const fn weight(&self) -> (bool, u64) {
         (!self.fails_on_every_seed, self.size.weight())
     }
@@ -448,7 +458,8 @@ impl ShrinkResult {
         self.found.draft.flaw().is_some()
     }
 
-    /// Returns the shrunk scenario as YAML. It expects the property to hold or, if `is_lesson` is set, to be violated.
+    /// Returns the shrunk scenario as YAML. If `is_lesson` is set, the scenario expects the property to be violated.
+    /// Otherwise, it expects the property to hold.
     pub fn text(&self, about: &str, is_lesson: bool) -> String {
         let mut draft = self.found.draft.with("about", Some(scalar(about)));
         if is_lesson && let Some(expect) = draft.get("expect").cloned() {
@@ -469,7 +480,8 @@ fn prepare(search: &mut Shrinker<'_>) {
     pins::resolve_traps(search);
 }
 
-/// Removes everything that the run does not need in order to fail, on this seed or on others.
+/// Removes every part of the scenario that is not needed for the failure. A removal is kept if the scenario still fails
+/// with the current seed or with one of several other seeds.
 fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
     times::end_sooner(search);
     search.seeds = SeedPolicy::Any { from: strategy.others_from, others: ALTERNATIVE_SEEDS };
@@ -501,8 +513,8 @@ const SHORTEST_OF: u64 = 200;
 fn pin_random_choices(search: &mut Shrinker<'_>) {
     pins::pin_crashes(search);
     if !search.oracle.must_recover() && !search.oracle.preconditions.needs_progress() {
-        // Do not fix the delays if the property has a deadline. A scheduled delay may be longer than any random one,
-        // and could make a correct system miss that deadline.
+        // Only replace random delays with scheduled delays if the property has no deadline. A scheduled delay may be
+        // longer than any random delay, so it could make even a correct system miss the deadline.
         pins::pin_decisions(search);
     }
     loop {
@@ -530,7 +542,8 @@ fn pin_random_choices(search: &mut Shrinker<'_>) {
     recovery::leave_time(search);
 }
 
-/// Removes all expectations except the violated property, because a smaller scenario may violate others first.
+/// Removes all expectations except for the violated property. Otherwise, a smaller scenario might violate a different
+/// property first.
 fn expect_only_the_property(search: &mut Shrinker<'_>) {
     let property = search.oracle.property;
     let Some(expect) = search.best.get("expect").cloned() else { return };
@@ -545,8 +558,9 @@ fn expect_only_the_property(search: &mut Shrinker<'_>) {
     };
     alone.set("schedule", expect.get("schedule").cloned());
     let mut alone = search.best.with("expect", Some(alone));
-    // Remove the script's expected results, because they may depend on a request that is later removed. Keep them if
-    // they are what failed, and for `reply` and `answered_within`, where they exempt a request from the deadline.
+    // Remove the expected results from the script, because they may depend on a request that the shrinker removes
+    // later. There are two exceptions. Keep them if the failure is itself an unexpected result. Also keep them for
+    // `reply` and `answered_within`, where an expected result exempts a request from the deadline.
     if ![builtin::SCRIPT, builtin::REPLY, builtin::ANSWERED_WITHIN].contains(&property) {
         let mut script = alone.list("script").to_vec();
         script.iter_mut().for_each(|line| line.set("expect", None));

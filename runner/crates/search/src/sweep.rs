@@ -50,19 +50,20 @@ pub use self::SweepSettings as Plan;
 pub enum SummaryDetail {
     /// Record only totals for whole runs.
     Totals,
-    /// Also record the requests and faults in each time interval, which costs a second pass over each history.
+    /// Also record the requests and faults in each interval of simulated time. This requires a second pass over each
+    /// run's history.
     OverTime,
 }
 
-/// The number of seeds that a thread claims at a time: small enough that threads finish together, and large enough that
-/// the synchronisation cost is negligible.
+/// The number of seeds that a thread claims at a time. It is small enough for all threads to finish at about the same
+/// time, and large enough to make the cost of synchronisation negligible.
 const BLOCK: u64 = 8;
 
 /// The maximum number of blocks of seeds, per thread, that may be running or waiting to be added to the summary.
 const AHEAD: usize = 32;
 
-/// The longest time for which a thread buffers outcomes, and the interval between progress events when no seed
-/// finishes.
+/// The maximum time that a thread holds on to finished outcomes before sending them. This is also the interval between
+/// progress events while no seed is finishing.
 const TICK: Duration = Duration::from_millis(100);
 
 /// A seed that runs for this long is reported as slow.
@@ -70,8 +71,8 @@ const LONG: Duration = Duration::from_secs(1);
 
 /// Runs every seed and summarises the outcomes. `seen` is called with each outcome in seed order.
 ///
-/// The sweep ends early if `plan.stop` is set or `seen` returns `Break`. The summary then covers all seeds before the
-/// first one that did not run.
+/// The sweep ends early if `plan.stop` is set or `seen` returns `Break`. In that case, the summary stops at the first
+/// seed that did not run, even if later seeds did.
 pub fn sweep(
     scenario: &dyn PreparedScenario,
     plan: &SweepSettings<'_>,
@@ -145,8 +146,8 @@ pub fn watched(
     collect_outcomes(scenario, &SharedSweepState::new(plan, detail, false), on_event)
 }
 
-/// Runs a sweep until its budget runs out, and then stops the seeds that are still running. The first seed gets an
-/// extra [`TimeBudget::GRACE`]. The summary covers all seeds before the first one that did not finish.
+/// Runs a sweep until its time budget is used up, and then aborts the seeds that are still running. The first seed is
+/// allowed to exceed the budget by [`TimeBudget::GRACE`]. The summary stops at the first seed that did not finish.
 #[doc(hidden)]
 pub fn within(
     budget: TimeBudget,
@@ -159,7 +160,7 @@ pub fn within(
     let mut summary = collect_outcomes(scenario, &work, |summary, event| {
         on_event(summary, event);
         if budget.ends_after(summary.ran) {
-            // Stop the threads, but keep counting the seeds that they have already finished.
+            // Stop the threads, but continue to add the seeds that they have already finished to the summary.
             work.is_out_of_time.store(true, Ordering::Relaxed);
         }
         ControlFlow::Continue(())
@@ -257,7 +258,7 @@ struct SharedSweepState<'a> {
     blocks: u64,
     /// Set to tell the threads to stop.
     over: AtomicBool,
-    /// Whether the sweep has a budget. If it does, `is_out_of_time` also stops the seeds that are running.
+    /// Whether the sweep has a time budget. If so, setting `is_out_of_time` also aborts the runs that are in progress.
     has_budget: bool,
     is_out_of_time: Arc<AtomicBool>,
     unfinished: Mutex<UnfinishedSeeds>,
@@ -266,7 +267,8 @@ struct SharedSweepState<'a> {
     moved: Condvar,
 }
 
-/// The seed that a thread is running, and when it started, in nanoseconds since the start of the sweep.
+/// The status of a worker thread: which seed it is running, and when that run started. The start time is in nanoseconds
+/// since the start of the sweep.
 struct ThreadStatus {
     /// The current seed, or [`NONE`](Self::NONE) between runs.
     seed: AtomicU64,
@@ -289,11 +291,13 @@ impl AtomicRunProgress {
 }
 
 impl ThreadStatus {
-    /// Marks an idle thread. No seed has this value, because a half-open range cannot contain it.
+    /// The value of `seed` while a thread is idle. It cannot be a real seed, because seeds come from a half-open range,
+    /// which never contains `u64::MAX`.
     const NONE: u64 = u64::MAX;
 }
 
-/// The outcomes of consecutive seeds, which a thread sends to the collector together.
+/// The outcomes of several consecutive seeds. A worker thread sends them in one message to the thread that builds the
+/// summary.
 struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
@@ -362,7 +366,8 @@ impl<'a> SharedSweepState<'a> {
                     SummaryDetail::OverTime => worker.over_time(),
                 };
                 outcomes.push((outcome, over_time));
-                // Send the outcomes of slow runs without waiting for the rest of the block.
+                // Send the outcomes at the end of each block of seeds. If the runs are slow, send them earlier, once
+                // `TICK` has elapsed.
                 now = self.clock.elapsed();
                 if seed + 1 == end || now >= sent.saturating_add(TICK) {
                     let count = outcomes.len() as u64;
@@ -377,7 +382,8 @@ impl<'a> SharedSweepState<'a> {
         std::mem::forget(stops_others);
     }
 
-    /// Runs a seed. Returns `None` if the sweep has ended, or if its time runs out during the run.
+    /// Runs the scenario with the given seed. Returns `None` if the sweep has already ended, or if the sweep's time
+    /// budget expires during the run.
     fn run_seed(
         &self,
         worker: &mut dyn Worker,
@@ -431,7 +437,8 @@ impl<'a> SharedSweepState<'a> {
         from..from.saturating_add(BLOCK).min(self.plan.seeds.end)
     }
 
-    /// Blocks a thread that is far ahead of the slowest one, to limit the memory used by out-of-order outcomes.
+    /// Blocks the calling thread while it is too far ahead of the slowest thread. Outcomes must be added to the summary
+    /// in seed order, so this limits how many have to wait in memory.
     fn wait_for_the_slowest(&self, block: u64) {
         let ahead = (self.plan.jobs * AHEAD) as u64;
         let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);

@@ -45,7 +45,8 @@ impl PlannedScenario {
     }
 }
 
-/// Loads the scenarios in command-line order. Those within a folder are sorted by path.
+/// Loads the scenarios in the order in which they appear on the command line. If an argument is a folder, its scenarios
+/// are sorted by path.
 ///
 /// # Errors
 /// Fails if any scenario is invalid, after printing the errors of all scenarios.
@@ -99,7 +100,8 @@ pub(super) fn all(
     Ok(planned)
 }
 
-/// Expands a path into scenario files, each with the folder that its name is relative to.
+/// Returns the scenario files that `path` refers to. A file that was found in a folder is paired with that folder,
+/// because the scenario's name is its path relative to the folder.
 fn files(path: &Path, built_in: BuiltInScenarios) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
     if path.is_dir() {
         let files = files_below(path).with_context(|| format!("cannot read {}", path.display()))?;

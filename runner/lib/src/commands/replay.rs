@@ -1,4 +1,5 @@
-//! `sim replay`: prints the trace of one seed, or writes it as a scenario, HTML timeline or export.
+//! The `sim replay` command, which runs a single seed and prints its trace. It can also write the run as a scenario, as
+//! an HTML timeline, or in an export format.
 
 mod excerpt;
 mod export;
@@ -84,14 +85,14 @@ pub(super) struct ReplayTarget {
 }
 
 impl ReplayTarget {
-    /// The recorded decisions, if there are any.
+    /// Returns the random decisions that were recorded in the saved failure, if there are any.
     fn recording(&self) -> Option<&Recording> {
         self.kept.as_ref()?.run.as_ref().map(|(_, recording)| recording)
     }
 }
 
-/// Checks that this build reproduces a saved failure from its seed alone. The interactive views need this, because they
-/// rerun the seed without the recorded random decisions after each edit.
+/// Checks that this build can reproduce a saved failure from its seed alone. The interactive views require this: after
+/// each edit, they rerun the seed without using the recorded random decisions.
 pub(super) fn ensure_reproducible_from_seed(run: &ReplayTarget) -> anyhow::Result<()> {
     if let (Some(kept), Some(recording)) = (&run.kept, run.recording())
         && (retrace(run, recording)?.changed > 0 || !recording.is_complete)
@@ -145,7 +146,8 @@ pub(super) fn find_run(
     let kept = saved_failure::read(path)?;
     let changed = apply_overrides(kept.source.clone(), &given.changes)?;
     let seed = seed.unwrap_or(kept.seed);
-    // With a different seed or overrides, the run is expected to differ from the saved one.
+    // Only compare with the saved run if the seed is the same and no settings are overridden. Otherwise, the two runs
+    // are expected to differ.
     let is_same = seed == kept.seed && changed.overrides.is_empty();
     let source = match &kept.run {
         Some((plan, _)) if is_same => plan.clone(),
@@ -155,8 +157,9 @@ pub(super) fn find_run(
     Ok(ReplayTarget { scenario, source, seed, kept: is_same.then_some(kept) })
 }
 
-/// Prints a scenario that reproduces the run. If this build would make different random decisions from those in a saved
-/// failure, the recorded ones are pinned in the scenario's `schedule` section where possible.
+/// Prints a scenario that reproduces the run. When replaying a saved failure, this build may make different random
+/// decisions than were recorded. In that case, the recorded decisions are written into the scenario's `schedule`
+/// section where possible.
 fn as_scenario(
     run: &ReplayTarget,
     out: &mut BufferedStdout,
@@ -269,7 +272,7 @@ fn print_saved_failure(
     };
     let retraced = retrace(run, recording)?;
     if let Some(departure) = retraced.departure.as_ref().filter(|_| options.is_default()) {
-        // If the run diverges, only show the events leading up to the divergence.
+        // If the replay diverges from the saved run, only show the events just before the divergence.
         let until = departure.time();
         let from = until.as_nanos().saturating_sub(CONTEXT_BEFORE_DIVERGENCE.as_nanos());
         (options.from, options.until) = (Some(Time::from_nanos(from)), Some(until));
@@ -290,7 +293,7 @@ fn print_saved_failure(
     Ok((outcome, difference))
 }
 
-/// How much simulated time to show before a divergence.
+/// How much of the trace to show before the point where a replay diverges from the saved run, in simulated time.
 const CONTEXT_BEFORE_DIVERGENCE: Duration = Duration::from_millis(50);
 
 /// Describes how a replay differs from the saved run, if it does.
@@ -315,7 +318,8 @@ fn difference(kept: &SavedFailure, retraced: &ReplayResult) -> Option<String> {
     })
 }
 
-/// Converts the `--state` arguments to a filter. An empty name, from a bare `--state`, selects all nodes.
+/// Converts the `--state` arguments to a filter that selects whose state to print. Passing `--state` without a value
+/// produces an empty name, which selects all nodes.
 fn states(given: &[String]) -> StateFilter {
     match given {
         [] => StateFilter::None,

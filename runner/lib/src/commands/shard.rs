@@ -23,7 +23,8 @@ use sim_view::invocation::SimCommandLine;
 use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, human};
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
-/// Runs a shard. The exit code only says whether it completed, because the verdict is left to `sim merge`.
+/// Runs one shard of a sweep. The exit code only indicates whether the shard ran to completion. Whether the scenario
+/// passed is decided later, by `sim merge`.
 pub(super) fn run(
     args: &RunArgs,
     shard: Shard,

@@ -94,7 +94,7 @@ pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
         .join(format!("{}-{}.yaml", run.property, run.seed))
 }
 
-/// Writes the shrunk scenario, with a comment on where it came from.
+/// Writes the shrunk scenario to a file, with a header comment that identifies the original failure.
 pub(super) fn write(
     run: &FailingRun,
     shrunk: &ShrinkResult,
@@ -210,8 +210,9 @@ fn summary(
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {
-        // Warn that shrinking may have switched to a different bug. That cannot have happened if the same code passes
-        // the scenario with the original bug switched off.
+        // Warn that the shrunk scenario may expose a different bug than the original run. Omit the warning if the
+        // scenario is known to pass on the same code with the original bug disabled, because that rules out a different
+        // bug.
         let doubt = if control.is_same_code() { "" } else { "; this may be a different bug" };
         let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));

@@ -39,8 +39,10 @@ impl OpenOptions {
     /// Opens the file.
     ///
     /// # Errors
-    /// Returns `NotFound`, `AlreadyExists`, `IsADirectory` if a directory is opened for writing, or `InvalidInput` if
-    /// the path is not UTF-8 or the options contradict each other.
+    ///
+    /// Returns `NotFound` if a required file or directory is missing, and `AlreadyExists` if `create_new` is set and
+    /// the file exists. Returns `IsADirectory` if a directory is opened for writing, and `InvalidInput` if the path is
+    /// not UTF-8 or the options contradict each other.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
         let creates = self.create || self.create_new;

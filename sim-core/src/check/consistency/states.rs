@@ -1,8 +1,9 @@
-//! Searches for a serial order that explains every read, without first matching reads to writers.
+//! Searches for a serial order of transactions that is consistent with every read, without first working out which
+//! write each read observed.
 //!
-//! This search does not need unique values. It applies one transaction at a time, and memoises the set of applied
-//! transactions together with the values of the objects. A read-only transaction is applied as soon as its reads match,
-//! since that never rules out an order.
+//! This search does not require written values to be unique. It applies one transaction at a time, and remembers each
+//! state that it visits: the set of applied transactions and the values of the objects. A read-only transaction is
+//! applied as soon as its reads match the current values, because applying it early never rules out a valid order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,7 +41,7 @@ pub(super) fn search(
     }
 }
 
-/// The step limit for minimising a counterexample, which amounts to a few seconds.
+/// The maximum number of search steps to spend on minimising a counterexample. This many steps take a few seconds.
 const PROOF_STEPS: u64 = 1 << 24;
 
 /// A transaction's reads and final writes, as (object index, value) pairs.
@@ -49,7 +50,8 @@ struct TransactionAccesses {
     reads: Vec<(usize, Option<u32>)>,
     writes: Vec<(usize, u32)>,
     invoked: u64,
-    /// The earliest return time of this transaction or any later one in its sequence.
+    /// The earliest return time among this transaction and the transactions that follow it in its sequence (see
+    /// `SerialOrderSearch::sequences`).
     returned: u64,
 }
 
@@ -58,14 +60,16 @@ struct SerialOrderSearch {
     steps: Vec<TransactionAccesses>,
     /// The committed transactions, grouped into sequences that must each be applied in order.
     sequences: Vec<Vec<usize>>,
-    /// Transactions with an unknown outcome, as (transaction, sequence, position that it must follow).
+    /// The transactions whose outcome is unknown, which the search may apply or skip. Each entry is (transaction,
+    /// sequence, position), where the transaction can only be applied once that sequence has reached that position.
     optional: Vec<(usize, usize, usize)>,
     keeps_time: bool,
     /// The initial value of each object.
     initial: Vec<Option<u32>>,
 }
 
-/// The position in each sequence, which optional transactions have been applied, and the value of each object.
+/// A state of the search. It holds the current position in each sequence of committed transactions, which of the
+/// transactions with unknown outcomes have been applied, and the value of each object.
 type SearchState = (Vec<usize>, Vec<bool>, Vec<Option<u32>>);
 
 impl SerialOrderSearch {
@@ -194,7 +198,8 @@ impl SerialOrderSearch {
         found.is_some()
     }
 
-    /// Returns the earliest return time of any pending transaction. No transaction invoked after that can go next.
+    /// Returns the earliest return time among the transactions that have not been applied yet. To respect real-time
+    /// order, a transaction that was invoked after this time cannot be applied next.
     fn earliest(&self, (next, ..): &SearchState) -> u64 {
         if !self.keeps_time {
             return u64::MAX;

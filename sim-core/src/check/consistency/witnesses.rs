@@ -1,14 +1,15 @@
-//! Finds the transactions that justify the edges of a cycle.
+//! Given a cycle in the dependency graph, finds the transactions that are needed to show why each of its edges exists.
 
 use std::collections::BTreeSet;
 
 use super::graph::{AdjacencyLists, DependencyGraph, DependencyKind, NONE, Vertex};
 use super::reads::VersionHistory;
 
-/// Returns the transactions in a cycle and those that justify its edges. The result is not necessarily minimal.
+/// Returns the transactions in a dependency cycle, along with the transactions that show why each of its edges exists.
+/// The result is not necessarily minimal.
 ///
-/// A list's order is justified by its longest read. An inferred edge is justified by a path of earlier edges, which may
-/// themselves be inferred.
+/// The evidence for the order of appends to a list is the read that returned the longest version of that list. The
+/// evidence for an inferred edge is a path of edges that were added earlier, which may themselves have been inferred.
 pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]) -> Vec<u32> {
     let mut paths =
         PathFinder { all, graph: None, reached_by: Vec::new(), walk: 0, left: MAX_EDGE_VISITS };
@@ -20,7 +21,8 @@ pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]
             continue;
         }
         let edge = all.edges[number as usize];
-        // Session and real-time order are transitive, so intermediate transactions are not needed.
+        // Skip session and real-time edges that are not part of the cycle. Both orders are transitive, so the
+        // transactions in the middle of such a path are not needed as evidence.
         if matches!(edge.kind, None | Some(DependencyKind::Session | DependencyKind::Time))
             && !cycle.contains(&number)
         {
@@ -35,7 +37,8 @@ pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]
             found.push(edge.since);
             open.extend(paths.before(number, edge.from, all.layout.start(edge.since)));
         } else if edge.kind == Some(DependencyKind::Missed) && !object.is_list {
-            // Show that the version that was read precedes the one that was missed, which in turn precedes the read.
+            // The reader missed a write. Add evidence that the missed write came after the write that was read, and
+            // before the read itself.
             let reader = all.transaction(edge.from);
             let read = object.reads.iter().find(|(it, _)| Some(*it) == reader);
             if let Some(source) = read.and_then(|(_, source)| *source) {
@@ -54,14 +57,15 @@ pub(super) fn of(all: &DependencyGraph, versions: &VersionHistory, cycle: &[u32]
 struct PathFinder<'a> {
     all: &'a DependencyGraph,
     graph: Option<AdjacencyLists>,
-    /// For each vertex, the edge by which it was last reached and the search that reached it.
+    /// For each vertex, the edge through which it was last reached, and the number (`walk`) of the search that reached
+    /// it.
     reached_by: Vec<(u32, u32)>,
     walk: u32,
     /// The number of edges that may still be visited.
     left: u64,
 }
 
-/// The total number of edges to visit. This takes a fraction of a second.
+/// The maximum number of edges to visit across all path searches. Visiting this many takes a fraction of a second.
 const MAX_EDGE_VISITS: u64 = 20_000_000;
 
 impl PathFinder<'_> {

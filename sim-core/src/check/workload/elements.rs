@@ -8,9 +8,12 @@ use crate::check::consistency::CommitStatus;
 
 /// Checks a grow-only set, like Jepsen's `set` and `set-full` and Maelstrom's `broadcast` and `g-set`.
 ///
-/// An element is lost if it was acknowledged or read, but is missing from the last read that should have seen it. Reads
-/// that miss an element only temporarily are stale, which eventual consistency allows. Unlike `set-full`, this checker
-/// reports elements that were never added, and requires every final read to be complete rather than only the last.
+/// An element counts as lost if its addition was acknowledged or a read returned it, but it is missing from the last
+/// read that should have seen it. If the element is only missing temporarily, the affected reads count as stale, which
+/// eventual consistency allows.
+///
+/// This checker differs from `set-full` in two ways. It reports elements that were read but never added, and it
+/// requires all of the reads at the end of the test to be complete, not just the very last read.
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
@@ -58,7 +61,8 @@ struct ReadOperation {
 #[derive(Clone, Copy)]
 struct ElementSummary {
     element: u32,
-    /// When the element was first known to be present, and the operation that showed this.
+    /// The earliest time at which the element was known to be in the set, and the index of the operation that proves
+    /// it.
     since: Option<(u64, u32)>,
     /// How many consecutive reads, counting back from the latest, contain the element.
     found_by: usize,
@@ -90,7 +94,7 @@ impl GrowOnlySetChecker {
         self.operations += 1;
     }
 
-    /// Checks that no element was lost or made up.
+    /// Checks that no element was lost, and that no read returned an element that was never added.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();
@@ -187,14 +191,15 @@ impl GrowOnlySetChecker {
         report.violations.extend(missing.map(|(_, finding)| finding));
     }
 
-    /// Checks that a read which contains an element also contains everything acknowledged before that element was
-    /// written. This is Jepsen's `causal-reverse`, also known as the *comments* workload.
+    /// Checks that additions become visible in real-time order. If adding A was acknowledged before adding B began,
+    /// every read that contains B must also contain A. This is Jepsen's `causal-reverse` check, also known as the
+    /// *comments* workload.
     ///
     /// ```
     /// use sim_core::check::consistency::CommitStatus;
     /// use sim_core::check::workload::{Anomaly, GrowOnlySetChecker};
     ///
-    /// // A comment, its correction, and a reader who sees only the latter.
+    /// // A user posts a comment and then a correction, but a reader sees only the correction.
     /// let mut comments = GrowOnlySetChecker::default();
     /// comments.add(CommitStatus::Committed, 0..1, 1);
     /// comments.add(CommitStatus::Committed, 2..3, 2);
@@ -239,12 +244,14 @@ fn see(since: &mut Option<(u64, u32)>, when: u64, by: u32) {
     }
 }
 
-/// Returns an element's anomaly, if any, and whether it is only a note. `reads` must be sorted from newest to oldest.
+/// Returns the anomaly that affects an element, if any. The boolean is `true` if the anomaly is only informational
+/// rather than a violation. `reads` must be sorted from newest to oldest.
 fn outcome(known: &ElementSummary, reads: &[&ReadOperation]) -> Option<(bool, Finding)> {
     let ElementSummary { element: value, since, found_by, is_read } = *known;
     let (since, witness) = since?;
     let absent = reads.get(found_by)?;
-    // A concurrent read may have taken effect before the addition.
+    // The element does not count as lost if the read that missed it began before the element was known to be present.
+    // That read may have taken effect before the addition.
     if absent.invoked <= since {
         return (!is_read).then(|| (true, Finding::new(Anomaly::NeverRead { value }, [witness])));
     }

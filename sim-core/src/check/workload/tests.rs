@@ -10,7 +10,7 @@ use crate::values::rng::{Key, KeyedRng};
 /// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];
 
-/// Returns the distinct anomaly names among the violations and among the notes.
+/// Returns two lists of distinct anomaly names: one for the report's violations, and one for its notes.
 fn names(report: &Report) -> [Vec<&'static str>; 2] {
     [&report.violations, &report.notes].map(|found| {
         let names: BTreeSet<&str> = found.iter().map(|finding| finding.anomaly.name()).collect();
@@ -107,7 +107,7 @@ fn each_set_anomaly_is_reported() {
     assert_eq!(names(&set(&[(2, &[], false), (4, &[1], false)])), [vec![], vec!["stale read"]]);
     assert_eq!(names(&set(&[(2, &[1, 7], false)])), [vec!["unexpected element"], vec![]]);
     assert_eq!(names(&set(&[(2, &[1, 1], false)])), [vec![], vec!["duplicate"]]);
-    // The last read contains the element, but another final read does not.
+    // There are two end-of-test reads. The later read contains the element, but the earlier read does not.
     let last = set(&[(2, &[], true), (4, &[1], true)]);
     assert_eq!(names(&last), [vec!["element missing at the end"], vec!["stale read"]]);
     assert_eq!(set(&[]).untested, Some("the set was never read"));
@@ -187,7 +187,8 @@ fn counter_verdicts_match_brute_force() {
         let open = 8..12;
         let value = i64::from(small(&mut draw, 11)) - 5;
         counter.read(open.clone(), value, true);
-        // Enumerates the sums of all definite additions plus any subset of the possible ones.
+        // Lists every value that the counter could have. Each value is the sum of all additions that definitely took
+        // effect, plus some subset of the additions that may have.
         let sums = |certain: &dyn Fn(&Range<u64>) -> bool,
                     possible: &dyn Fn(&Range<u64>) -> bool| {
             let mut sums = vec![0];
@@ -258,8 +259,9 @@ fn messages(text: &str) -> Vec<Message> {
     text.split_whitespace().map(message).collect()
 }
 
-/// Checks a sequential history of (client, outcome, sent, polled). With the outcome `a` (assign) or `s` (subscribe),
-/// the last field is a partition instead.
+/// Checks a history of operations that run one after another. Each operation is a tuple of (client, outcome, messages
+/// sent, messages polled). The special outcomes `a` and `s` stand for assign and subscribe operations, whose last field
+/// is a partition.
 fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
     let mut log = Log::default();
     for (moment, &(client, fate, sent, polled)) in (0..).step_by(2).zip(operations) {
@@ -333,7 +335,7 @@ fn a_log_that_works_has_no_anomalies() {
             let (client, moment) = (small(&mut draw, 3), 2 * u64::from(step));
             let key = small(&mut draw, 2);
             let partition = &mut partitions[key as usize];
-            // The last ten steps poll to the end of a partition.
+            // In the last ten steps, nothing more is sent, and each poll reads up to the end of its partition.
             let (mut sent, mut polled) = (Vec::new(), Vec::new());
             if step < 50 && draw.below(2) == 0 {
                 partition.push(step);

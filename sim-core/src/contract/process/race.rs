@@ -23,7 +23,8 @@ pub enum Either<L, R> {
     Right(R),
 }
 
-/// Waits for the first of two futures, and drops the other. If both are ready, the left one wins.
+/// Waits until either of two futures completes, and drops the other. If both are ready at once, the result of `left` is
+/// returned.
 ///
 /// ```
 /// use sim_core::Duration;

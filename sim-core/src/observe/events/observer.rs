@@ -41,13 +41,14 @@ pub trait Observer {
     /// Called for each event.
     fn happened(&mut self, time: Time, event: &Event<'_>);
 
-    /// Reports the source locations responsible for the next events at `place`. See
-    /// [`Trace::caused_by`](crate::trace::Trace::caused_by).
+    /// Called with the source code locations that caused the next events to be reported for the node or client `place`.
+    /// See [`Trace::caused_by`](crate::trace::Trace::caused_by).
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         let _ = (place, lines);
     }
 
-    /// Called after each entry in the event queue has been processed. `fingerprint` covers the run so far.
+    /// Called after each entry in the event queue has been processed. `fingerprint` is a hash of the run up to this
+    /// point.
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         let _ = (number, time, fingerprint);
     }

@@ -12,7 +12,7 @@ use crate::run::timers::{Deadline, TimerEntryAction};
 use crate::values::hash::content;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Runs to the end, or to the first violation. A panic in a handler is a violation too.
+    /// Runs the simulation until it ends or a property is violated. A panic in a handler also counts as a violation.
     ///
     /// ```
     /// use sim_core::check::builtin;
@@ -116,8 +116,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         true
     }
 
-    /// Handles queue entries that are only bookkeeping, and returns `true` for those: a change of seed, or a timer that
-    /// was cancelled or postponed. They are neither counted nor traced. A postponed timer is queued again.
+    /// Handles `event` and returns `true` if it is only internal bookkeeping: a change of seed, or the queue entry of a
+    /// timer that was cancelled or postponed. A postponed timer is requeued with its new deadline. These entries are
+    /// not counted as events and do not appear in the trace.
     #[inline(always)]
     fn handle_internal(&mut self, event: &Event<P>, due: Deadline) -> bool {
         let action = match *event {
@@ -139,7 +140,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         !matches!(action, TimerEntryAction::Fires)
     }
 
-    // The handlers called from here are `#[inline(never)]`, to leave more registers for the delivery of messages.
+    // The handlers called from here are marked `#[inline(never)]`. This leaves more CPU registers free for message
+    // delivery, which is the hot path of the event loop.
     #[inline(always)]
     fn dispatch(&mut self, arrival: ArrivalNumber, event: Event<P>) {
         match event {
@@ -213,7 +215,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     fn count_event(&mut self) -> bool {
         count(&mut self.state.counters.events);
-        // This can only wrap if the limit is `u32::MAX`. With any lower limit, the run stops as soon as it is exceeded.
+        // The counter can only wrap around if `events_at_one_instant` is `u32::MAX`. With any lower limit, the run
+        // stops before the counter gets that high.
         self.state.at_this_instant = self.state.at_this_instant.wrapping_add(1);
         let limits = &self.state.world.limits;
         let within = self.state.at_this_instant <= limits.events_at_one_instant

@@ -95,7 +95,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    // If the process has had no step to interrupt since the fault began, crash it now.
+                    // A mid-step crash waits for a step that it can interrupt. If there has been no such step by the
+                    // time the fault ends, crash the process now.
                     if *mid_step && self.nodes[seat.index()].has_pending_crash() {
                         self.crash(seat);
                     }
@@ -167,8 +168,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.state.counters.fault(FaultCategory::Crash);
         if mid_step {
-            // The key depends on the time and the node rather than the fault's index, so that removing another fault
-            // does not change it.
+            // Derive the random key from the time and the node rather than from the fault's index. This keeps the crash
+            // point the same if another fault is removed from the schedule.
             let about = self.state.keys.nemesis.about(MID_STEP).about(self.state.now.as_nanos());
             self.nodes[seat.index()].pending_crash = Some(about.about(u64::from(seat.0)).draw());
         } else {
@@ -194,7 +195,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Removes a reason for which a process is down, and restarts it if that was the last one.
+    /// Removes `cause` from the reasons why a process is down. If no other reason remains, restarts the process.
     pub(super) fn release(&mut self, seat: MachineId, cause: FaultCause) {
         let node = &mut self.nodes[seat.index()];
         if node.down_by.release(cause) && node.status == Status::Down {

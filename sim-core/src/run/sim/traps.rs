@@ -74,17 +74,19 @@ impl TrapStates {
         }
     }
 
-    /// Returns the role of a machine's process, if the role has changed or the process has restarted since the last
-    /// check.
+    /// Returns the role of the process on machine `seat` if its role has changed or it has restarted since the last
+    /// check. Otherwise, returns `None`.
     fn new_role<P: Protocol>(&self, seat: MachineId, node: &Node<P>) -> Option<&'static str> {
         let role = node.process.as_ref()?.role();
         let (incarnation, last) = self.roles[seat.index()];
-        // Roles are string literals, so equal ones usually have the same address.
+        // Compare addresses first, as a fast path. Roles are string literals, so equal roles usually have the same
+        // address.
         let is_same = incarnation == node.incarnation && (std::ptr::eq(last, role) || last == role);
         (!is_same).then_some(role)
     }
 
-    /// Counts an occurrence of a trap's trigger, and returns its ordinal if the trap is allowed to fire.
+    /// Records that the trigger of an event-triggered fault has occurred. If the fault is allowed to fire now, returns
+    /// how many times the trigger has occurred so far.
     fn count(&mut self, number: usize, trap: &Trap, now: Time) -> Option<u64> {
         if now < trap.from || now >= trap.until {
             return None;
@@ -106,8 +108,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.notice(seat, None, TriggerEvent::Role(role));
     }
 
-    /// Injects a role-triggered fault on the node that currently has the role, choosing at random if there are several.
-    /// If there is none, the next node to take the role triggers it.
+    /// Injects a role-triggered fault on the node that currently has the role. If several nodes have the role, one is
+    /// chosen at random. If no node has it, the fault is triggered by the next node to take on the role.
     #[cold]
     pub(super) fn fire_for_current_role(&mut self, number: usize) {
         let role_of = |seat: MachineId| self.nodes[seat.index()].process.as_ref().map(P::role);
@@ -147,8 +149,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         fate
     }
 
-    /// Injects any faults that are triggered by this step, after its handler has returned. If one interrupts the step,
-    /// returns the crash and the time by which the process must restart.
+    /// Injects any faults that this step triggers. Called after the step's handler has returned. If one of the faults
+    /// crashes the process partway through the step, returns that crash and the time by which the process must restart.
     #[inline(always)]
     pub(super) fn notice_step(
         &mut self,
@@ -195,7 +197,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Traces and queues the triggered faults that have been appended to the schedule, starting at index `first`.
+    /// Queues the triggered faults that were just appended to the fault schedule, and reports them to the trace.
+    /// `first` is the index of the first new fault.
     #[cold]
     fn queue_trap_faults(&mut self, seat: MachineId, first: usize) {
         for index in first..self.state.world.faults.len() {
@@ -268,8 +271,9 @@ impl RunState {
         (fate, times)
     }
 
-    /// Triggers a trap that interrupts a step, either `after` some of its effects or at a random point. If the trap fires,
-    /// returns the crash and the time by which the process must restart.
+    /// Tries to fire a triggered fault that crashes a process partway through a step. The crash happens after the
+    /// number of effects given by `after`, or at a random point if that is `None`. If the fault fires, returns the
+    /// crash and the time by which the process must restart.
     fn cut_step(
         &mut self,
         number: usize,
@@ -284,7 +288,8 @@ impl RunState {
         Some((MidStepCrash { after, lasting }, last_moment(trap)))
     }
 
-    /// Counts an occurrence of a trap's trigger. If the trap fires, returns the generator for the details of its fault.
+    /// Records that a fault's trigger has occurred, and decides whether the fault fires. If it does, returns the random
+    /// number generator for choosing the fault's details.
     fn try_fire(&mut self, number: usize) -> Option<KeyedRng> {
         let trap = &self.world.traps[number];
         let seen = self.traps.count(number, trap, self.now)?;
@@ -342,7 +347,8 @@ fn effects_until_trigger<P: Protocol>(
     found.map(|index| index + 1)
 }
 
-/// Picks the start and end of the fault for a trap that fires now, or returns `None` if it would start too late.
+/// Picks the start and end times of a fault that has just been triggered. Returns `None` if the fault would not start
+/// before the time by which it must end.
 fn interval(trap: &Trap, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option<Time>)> {
     let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
     let last = last_moment(trap);
@@ -353,13 +359,14 @@ fn interval(trap: &Trap, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option
     Some((at, end.map(|end| end.min(last).max(at.saturating_add(NEXT)))))
 }
 
-/// Returns the time by which a triggered fault must end. This is just before its trigger expires, so that everything
-/// has recovered by then.
+/// Returns the time by which a triggered fault must end. This is just before `trap.until`, so that the affected nodes
+/// and links have recovered when the trigger expires.
 fn last_moment(trap: &Trap) -> Time {
     Time::from_nanos(trap.until.as_nanos() - NEXT.as_nanos())
 }
 
-/// The minimum delay of a triggered fault, which makes it start after all events at the instant of its trigger.
+/// The minimum delay between a trigger and its fault. It ensures that the fault starts after all other events that
+/// happen at the same simulated time as the trigger.
 const NEXT: Duration = Duration::from_nanos(1);
 
 fn tampered(tampering: Tampering, fate: DeliveryOutcome, draw: &mut KeyedRng) -> DeliveryOutcome {
@@ -377,7 +384,7 @@ fn tampered(tampering: Tampering, fate: DeliveryOutcome, draw: &mut KeyedRng) ->
     }
 }
 
-/// Whether the input of a step matches a step name.
+/// Returns whether `step` describes the input that caused the current step (`cause`).
 #[inline]
 fn is_step_named(step: &StepName, cause: &StepCause<'_>) -> bool {
     match (step, cause) {

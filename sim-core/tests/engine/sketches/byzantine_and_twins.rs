@@ -1,5 +1,6 @@
-//! Two forms of equivocation: a stateful adversary that sends conflicting votes and delays messages, and twins, which
-//! are two correct processes with one identity (Bano et al. 2021).
+//! Tests two ways to make a node send conflicting messages (equivocate). The first is a stateful adversary that sends
+//! conflicting votes and delays messages. The second is to run twins, which are two correct processes with the same
+//! node ID (Bano et al. 2021).
 
 use sim_core::adversary::Adversary;
 use sim_core::context::{Destination, Effect};
@@ -7,7 +8,7 @@ use sim_core::{Context, MachineId, NodeId, Simulation};
 
 use crate::common::*;
 
-/// Each node broadcasts a random vote once, and a heartbeat (zero) every ten milliseconds.
+/// Each node broadcasts one random vote at startup. It then broadcasts the number 0 every 10 ms as a heartbeat.
 fn votes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => {

@@ -5,7 +5,8 @@ use sim_protocol_parts::prelude::*;
 use super::received::UpdateTracker;
 use crate::{Command, Register, Replica};
 
-/// A summary of a replica's visible values and received updates, which can be maintained incrementally.
+/// A summary of the values that a replica exposes and the updates that it has received. The summary can be updated
+/// incrementally.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct ReplicaSummary {
     /// The number of updates received.
@@ -73,8 +74,8 @@ impl ReplicaSummaries {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StrongEventualConsistency {
     replicas: ReplicaSummaries,
-    /// Maps the hash of a set of updates to the first replica that received exactly that set, and its summary at the
-    /// time.
+    /// For each set of updates, identified by its hash, this stores the first replica to have received exactly those
+    /// updates, along with that replica's summary at the time.
     first: BTreeMap<u64, (NodeId, ReplicaSummary)>,
 }
 

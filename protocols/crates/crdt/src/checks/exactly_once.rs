@@ -7,7 +7,8 @@ use crate::{Command, Dot, DotSet, Replica, Reply};
 
 /// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
 ///
-/// Duplicate IDs mean that two replicas update the same counter entry, in which case a merge discards the lower count.
+/// If two updates have the same dot, two replicas are writing to the same entry of the counter. Merging their states
+/// then keeps only the higher count, so updates are lost.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UniqueUpdateIds {
     updates: BTreeMap<Dot, RequestId>,
@@ -86,7 +87,8 @@ struct CounterBoundsChecker;
 
 impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
     fn judge(&mut self, history: &History<Command, Reply>) -> HistoryVerdict {
-        // The history is ordered by invocation, but reads must be checked in order of completion.
+        // Collect the reads and sort them by completion time. They must be checked in that order, but the history is
+        // ordered by invocation time.
         let operations = history.operations();
         let mut reads: Vec<_> = operations
             .iter()

@@ -13,7 +13,8 @@ pub struct FullReplication {
     placement: Option<Rc<ReplicaPlacement>>,
     up: SortedMap<NodeId, u32>,
     copies: BTreeMap<Key, SortedMap<NodeId, Rc<Siblings>>>,
-    /// The keys whose copies differ, are missing from a replica, or are on a node that is not a replica.
+    /// The keys that are not correctly replicated, either because their replicas disagree, a replica lacks the key, or
+    /// a node that is not a replica has it.
     misplaced: BTreeSet<Key>,
     since: Option<Time>,
 }
@@ -120,7 +121,7 @@ impl LivenessChecker<Dynamo> for FullReplication {
 
 /// `members_are_up`: every member of the ring is up, so each key has all of its replicas.
 ///
-/// In addition, no membership change may be in progress.
+/// The property also requires that no membership change is in progress.
 #[derive(Clone, Default, Debug, Described)]
 pub struct NoDeadMembers {
     up: NodeSet,

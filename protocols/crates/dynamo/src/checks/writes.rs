@@ -6,8 +6,8 @@ use sim_protocol_parts::replica::ObservationTable;
 
 use crate::{ConsistencyLevel, Dynamo, Record, ReplicaPlacement, Reply, Siblings, WriteMetadata};
 
-/// Records the node's incarnation (restart count), and returns whether `step` is its first since it started or
-/// restarted.
+/// Returns whether `step` is the node's first step since it started or restarted. Also records the node's incarnation
+/// (restart count) for the next call.
 fn has_just_started(
     incarnations: &mut ObservationTable<Option<u32>>,
     step: &Step<'_, Dynamo>,
@@ -26,8 +26,8 @@ pub struct WriteDurability {
     incarnations: ObservationTable<Option<u32>>,
     /// For each client, the latest write to which a coordinator has assigned a version.
     assigned_versions: SortedMap<ClientId, (Key, WriteMetadata)>,
-    /// The key placement of the latest ring. It is tracked because a node with an older ring may not know a key's
-    /// current replicas.
+    /// The assignment of keys to replicas in the newest ring that any node knows. The checker needs it because a node
+    /// with an older ring may not know a key's current replicas.
     latest: Option<Rc<ReplicaPlacement>>,
 }
 
@@ -45,8 +45,8 @@ impl WriteDurability {
         copy.is_some_and(|copy| copy.seen().covers(seen))
     }
 
-    /// Returns whether enough replicas to satisfy `level` have the writes in `seen` on disk. With sloppy quorums, any
-    /// node counts.
+    /// Returns whether the writes in `seen` are on the disks of enough replicas to satisfy `level`. With sloppy
+    /// quorums, nodes that are not replicas of the key count too.
     fn is_sufficiently_stored(
         &self,
         placement: &ReplicaPlacement,
@@ -67,7 +67,8 @@ impl WriteDurability {
         if level == ConsistencyLevel::One { lists.any(|held| held) } else { lists.all(|held| held) }
     }
 
-    /// Returns the key placement known to the node that took `step`, followed by the latest one known to any node.
+    /// Returns the assignments of keys to replicas to check against: first the assignment used by the node that took
+    /// `step`, and then the newest assignment known to any node.
     fn placements<'a>(
         &'a self,
         step: &Step<'a, Dynamo>,
@@ -75,7 +76,8 @@ impl WriteDurability {
         step.state.map(Dynamo::placement).into_iter().chain(&self.latest)
     }
 
-    /// Returns whether, on at least one ring, every replica of `key` has the writes in `seen` on disk.
+    /// Returns whether every replica of `key` has the writes in `seen` on disk. Several versions of the ring may be in
+    /// use, and it is enough for this to hold for one of them.
     fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &DotSet) -> bool {
         let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
         lists.any(|list| list.iter().all(|node| self.has_stored(*node, key, seen)))
@@ -96,7 +98,8 @@ impl Invariant<Dynamo> for WriteDurability {
                 self.latest = Some(placement.clone());
             }
         }
-        // A step interrupted by a crash has no state, so we cannot tell which ring the node used.
+        // If a crash interrupted the step, the node's state is not available, so we cannot tell which ring the node was
+        // using.
         let knows_the_ring = step.state.is_some();
         for effect in step.effects {
             match effect {
@@ -156,7 +159,8 @@ impl Invariant<Dynamo> for MonotonicReplicaState {
             match record {
                 Record::Copy { key, copy, .. } => {
                     let before = self.copies.insert((node, *key), (incarnation, copy.clone()));
-                    // A crash may legitimately lose a copy that had not been flushed.
+                    // Do not compare with a copy from before a restart, because a crash may legitimately lose a copy
+                    // that had not been flushed.
                     let before = before.filter(|(earlier, _)| *earlier == incarnation);
                     if let Some((_, before)) = before
                         && !copy.seen().covers(before.seen())
@@ -185,7 +189,7 @@ pub struct NoLostUpdates {
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
-    /// The writes that have been overwritten by a client that had seen them.
+    /// The writes that were legitimately overwritten, meaning that the overwriting client had already seen them.
     replaced: DotSet,
     /// The writes whose values have not been overwritten.
     live: SortedSet<Dot>,
@@ -199,8 +203,8 @@ impl KeyHistory {
         self.live.retain(|dot| !self.replaced.contains(*dot));
         let is_value = copy.values().contains_key(&write.dot);
         let before = self.written.insert(write.dot, write.id);
-        // A different request with a reused version is a new write: a client that overwrote the first value has not
-        // seen this one.
+        // If a different request reuses a version, treat it as a new write. A client that overwrote the earlier value
+        // with that version has not seen the new value.
         let is_second = before.is_some_and(|before| before != write.id);
         let is_first = before.is_none() && !self.replaced.contains(write.dot);
         if is_value && (is_second || is_first) {
@@ -214,8 +218,8 @@ impl Invariant<Dynamo> for NoLostUpdates {
         if let Some(state) = step.state
             && has_just_started(&mut self.incarnations, step)
         {
-            // After a restart, record the recovered writes. One may have reached the disk even though a crash
-            // interrupted its step.
+            // After a restart, record the writes that the node recovered. The checker may not have seen them all,
+            // because a write can reach the disk even if a crash interrupts the step that made it.
             for (key, write, copy) in state.open_writes() {
                 self.keys.entry(key).or_default().note(write, copy);
             }

@@ -1,4 +1,5 @@
-//! System and process information. The results are the same on every host.
+//! System calls that return information about the system and the process. Their results do not depend on the host
+//! machine.
 
 use sim_os::ResourceLimit;
 
@@ -15,7 +16,7 @@ pub(crate) const MEMORY: u64 = 2 << 30;
 const NAME_SIZE: usize = 16;
 
 impl Guest {
-    /// Writes zeros unless the pointer is null.
+    /// Writes `length` zero bytes to the guest's memory at address `to`. Does nothing if `to` is null.
     pub(super) fn put_zeros(&self, to: u64, length: usize) -> SyscallResult {
         self.tracee.put(to, StructBuilder::default().pad_to(length))
     }
@@ -75,14 +76,15 @@ impl Guest {
                 let name = StructBuilder::default().bytes(self.thread().name.as_bytes());
                 self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
             }
-            // These only affect performance and core dumps.
+            // Accept and ignore these options, because they only affect performance and core dumps.
             libc::PR_SET_TIMERSLACK | libc::PR_SET_THP_DISABLE | libc::PR_SET_DUMPABLE => Ok(0),
             libc::PR_SET_PDEATHSIG if argument > 64 => fail(libc::EINVAL),
             libc::PR_SET_PDEATHSIG => {
                 self.process.orphan_signal = (argument > 0).then_some(argument as i32);
                 Ok(0)
             }
-            // libcap counts the capabilities in this way when it is loaded. Linux 6.1 has 41.
+            // When libcap is loaded, it probes with `PR_CAPBSET_READ` to find out how many capabilities exist. Report
+            // 41 (numbered 0 to 40), as Linux 6.1 does.
             libc::PR_CAPBSET_READ if argument <= 40 => Ok(1),
             libc::PR_CAPBSET_READ => fail(libc::EINVAL),
             libc::PR_GET_SECUREBITS | libc::PR_GET_NO_NEW_PRIVS | libc::PR_GET_SECCOMP => Ok(0),

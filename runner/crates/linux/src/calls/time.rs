@@ -11,7 +11,7 @@ use crate::thread::WaitCondition;
 /// The machine's uptime at the start of a run. It is not 0, because some runtimes treat a time of 0 as unset.
 const UPTIME: u64 = 1_000 * SECOND;
 
-/// The number of clock ticks per second, in which the `times` system call reports its results.
+/// The number of clock ticks per second. The `times` system call reports its results in these ticks.
 pub(crate) const TICKS_PER_SECOND: u64 = 100;
 
 #[derive(Default)]
@@ -19,7 +19,7 @@ pub(crate) struct GuestClock {
     /// The node's monotonic time in nanoseconds, including the time that system calls have taken in the current
     /// simulation step.
     pub(crate) now: u64,
-    /// The wall clock minus the monotonic one, modulo 2^64.
+    /// The difference between the wall-clock time and the monotonic time, in nanoseconds, modulo 2^64.
     wall_offset: u64,
 }
 

@@ -8,13 +8,14 @@ use serde_json::Value;
 use super::{HistoryEntry, result};
 use crate::operation::Operation;
 
-/// The number of failed attempts needed before a request type is reported. Fewer are tolerated, because a test may
-/// deliberately send a request during a partition.
+/// The minimum number of failed attempts before a request type is reported as never succeeding. A smaller number of
+/// failures is tolerated, because a test may deliberately send a request during a partition.
 const ATTEMPTS: usize = 3;
 
 /// Returns an error message if some request type was tried several times and never succeeded.
 pub(super) fn missing(operations: &[&HistoryEntry]) -> Option<String> {
-    // For each type of request, the number that failed or are still waiting; `None` after a success.
+    // Maps each request type to the number of its requests that have failed or are still pending, or to `None` once any
+    // request of that type has succeeded.
     let mut kinds: BTreeMap<String, Option<usize>> = BTreeMap::new();
     for entry in operations {
         let kind = Value::from(&entry.asked)["type"].as_str().unwrap_or_default().to_owned();
@@ -29,8 +30,8 @@ pub(super) fn missing(operations: &[&HistoryEntry]) -> Option<String> {
     ))
 }
 
-/// Returns whether a correct store could have accepted the request. Most random `cas` requests fail, so one only counts
-/// if it expects the last acknowledged value.
+/// Returns whether a correct store could have accepted the request. Most random `cas` requests are supposed to fail, so
+/// this is only true of a `cas` whose expected value is the last value that was successfully written.
 fn could_succeed(entry: &HistoryEntry, operations: &[&HistoryEntry]) -> bool {
     let Operation::Cas(key, expected, _) = entry.asked else { return true };
     let written = operations.iter().filter_map(|write| match (&write.asked, write.ended) {

@@ -1,8 +1,9 @@
 //! Handles termination signals.
 //!
-//! The first signal (Ctrl-C, SIGTERM or SIGHUP) stops a sweep or search and reports the partial results. A second
-//! signal exits immediately. Both list any long-running seeds. Work that has no partial results, such as a replay,
-//! exits on the first signal. Unless it is writing results, the process always exits within `EXIT_DEADLINE`.
+//! On the first signal (Ctrl-C, SIGTERM or SIGHUP), a sweep or search stops and reports its partial results. On a
+//! second signal, the process exits immediately. In both cases, it lists any seeds that have been running for a long
+//! time. A command that has no partial results, such as a replay, exits on the first signal. Unless it is writing
+//! results, the process always exits within `EXIT_DEADLINE`.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -25,7 +26,8 @@ static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
 /// A description of the long-running seeds.
 static SLOW_SEEDS: Mutex<String> = Mutex::new(String::new());
 
-/// If the current work should exit on the first signal, its description and start time.
+/// The description and start time of the current task, if that task has no partial results to report. While this is
+/// set, the process exits on the first signal.
 static WITHOUT_RESULT: Mutex<Option<(String, Stopwatch)>> = Mutex::new(None);
 
 /// Set while the command is writing its results.
@@ -34,11 +36,11 @@ static IS_WRITING: AtomicBool = AtomicBool::new(false);
 /// How long an interrupted command waits for running seeds before writing its results.
 pub const GRACE: Duration = Duration::from_secs(3);
 
-/// How soon the process must exit after a signal. This is shorter than the time after which CI runners and containers
-/// kill a process. It may only be exceeded while results are being written.
+/// The time within which the process must exit after a signal. It is shorter than the time that CI runners and
+/// container runtimes wait before killing a process. It may only be exceeded while results are being written.
 const EXIT_DEADLINE: Duration = Duration::from_millis(4_500);
 
-/// How long to wait after a signal before explaining the delay.
+/// How long to wait after a signal before telling the user why the process has not exited yet.
 const EXPLAIN_AFTER: Duration = Duration::from_secs(2);
 
 /// The exit code after Ctrl-C.
@@ -47,7 +49,7 @@ pub(crate) const INTERRUPTED: u8 = 130;
 /// The exit code after SIGHUP.
 const HUNG_UP: u8 = 129;
 
-/// Makes signals set the returned flag instead of ending the process.
+/// Installs signal handlers that set a flag instead of terminating the process, and returns that flag.
 pub fn install_handlers() -> &'static AtomicBool {
     static LISTENS: Once = Once::new();
     // If a handler is already installed, leave it in place.
@@ -55,8 +57,8 @@ pub fn install_handlers() -> &'static AtomicBool {
     &STOP
 }
 
-/// Makes the first signal exit immediately, until the guard is dropped. Use this for work without partial results.
-/// `work` describes it in the exit message, as in `replay of seed 3`.
+/// Makes the process exit immediately on the first signal, until the returned guard is dropped. Use this for tasks that
+/// have no partial results to report. `work` describes the task in the exit message, for example `replay of seed 3`.
 pub fn exit_on_signal(work: String) -> ExitOnSignalGuard {
     *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) =
         Some((work, Stopwatch::start()));
@@ -74,8 +76,9 @@ impl Drop for ExitOnSignalGuard {
     }
 }
 
-/// Runs a search, which checks for signals between runs, on a separate thread. If it is still busy [`GRACE`] after a
-/// signal, calls `leave` to print any partial result and then exits.
+/// Runs the search `work` on a separate thread. A search only checks for signals between runs, so it may be slow to
+/// stop. If it has not finished within [`GRACE`] of a signal, this function calls `leave` to print any partial result,
+/// and then exits the process.
 pub fn run_interruptibly<T: Send>(
     search: &str,
     work: impl FnOnce() -> T + Send,
@@ -115,7 +118,7 @@ pub fn run_interruptibly<T: Send>(
     done.unwrap_or_else(|panic| resume_unwind(panic))
 }
 
-/// Prints what an interrupted process was doing, if it has no result.
+/// Tells the user that the process was interrupted before it had a result, and what it was doing at the time.
 fn report_interrupted(work: &str, since: Stopwatch) {
     let since = in_seconds(since.elapsed());
     let _ = writeln!(io::stderr(), "INTERRUPTED: no result; still running: {work}, for {since}");
@@ -165,7 +168,8 @@ pub fn set_slow_seeds(seeds: String) {
 /// When the first signal was received.
 static FIRST: OnceLock<Stopwatch> = OnceLock::new();
 
-/// Signals within this interval count as one, because `timeout` signals both the process and its group.
+/// Signals that arrive within this interval are treated as a single signal. This is needed because the `timeout`
+/// command sends its signal twice: to the process, and to its process group.
 const DEBOUNCE: Duration = Duration::from_millis(200);
 
 /// Handles a signal that asks this process to end.
@@ -189,11 +193,13 @@ fn on_signal(code: u8) {
         report_interrupted(work, *since);
         exit(code);
     }
-    // Ignore a failure to start this thread. The signal still stops the work, only without a message or deadline.
+    // Ignore a failure to start this thread. The signal still stops the work, but the exit deadline is not enforced and
+    // no message explains a slow exit.
     let _ = thread::Builder::new().name("explain-wait".into()).spawn(enforce_deadline);
 }
 
-/// Explains the delay if the process is slow to exit, and forces an exit at the deadline.
+/// Tells the user what the process is waiting for if it is slow to exit after a signal, and forces it to exit at
+/// `EXIT_DEADLINE`.
 #[expect(clippy::disallowed_methods, reason = "the deadline is in wall-clock time")]
 fn enforce_deadline() {
     thread::sleep(real(EXPLAIN_AFTER));

@@ -53,9 +53,10 @@ pub(crate) struct RunRecorder {
     clients: Vec<Option<EventId>>,
     /// The number of the last completed engine event.
     number: u64,
-    /// The latest trace event within the current engine event. Subsequent effects are attached to it.
+    /// The most recent trace event that was recorded while handling the current engine event. Any effects that follow
+    /// are attached to this trace event.
     now: Option<EventId>,
-    /// The message that was just sent, kept until the network decides whether to deliver it.
+    /// The message that was just sent. It is held here until the engine reports whether the network will deliver it.
     sent: Option<OutgoingMessage>,
     open: BTreeMap<RequestId, OpenOperation>,
     lines: SourceLocationRecorder,
@@ -85,7 +86,8 @@ struct ProcessTraceState {
     syncs: BTreeMap<Tag, EventId>,
     /// The step that is waiting for a flush.
     waiting: Option<EventId>,
-    /// If the node is Byzantine and deviates in this step, the messages that an honest node would have sent.
+    /// The messages that an honest node would have sent in this step. Only set if the node is Byzantine and deviates
+    /// from the protocol in this step.
     honest: Option<HonestMessages>,
 }
 
@@ -163,8 +165,8 @@ impl RunRecorder {
                 operation.is_blamed = blamed.contains(&operation.id);
             }
             if self.violation.is_none() {
-                // Histories are checked after the run, so attribute the violation to the completion of the last
-                // operation that it names.
+                // The client history is checked after the run, so no event was recorded for this violation. Use the
+                // completion of the last operation mentioned in the violation message as its cause.
                 let blamed = operations.iter().filter(|operation| operation.is_blamed);
                 self.now = blamed.filter_map(|operation| operation.completed).max();
                 self.number = violation.event.saturating_sub(1);
@@ -230,7 +232,7 @@ impl RunRecorder {
         }
     }
 
-    /// Records an event. The effects that follow belong to it.
+    /// Records a new event. Effects that are recorded afterwards are attached to this event.
     fn record_event(
         &mut self,
         time: Time,
@@ -262,7 +264,8 @@ impl RunRecorder {
     fn add(&mut self, effect: Effect) {
         let Some(now) = self.now else { return };
         let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
-        // Log messages have no source location here: the current location belongs to the next real effect.
+        // Do not assign a source location to a log message. The pending location belongs to the next effect that is not
+        // a log message.
         if !matches!(effect, Effect::Note(_)) {
             self.lines.causes(now, effects.len());
         }
@@ -274,7 +277,8 @@ impl RunRecorder {
         self.trace_buffer.begin(time, place, displayed_role(self.role(place)), line);
     }
 
-    /// Adds a line to the current engine event's block, starting a new block if there is none.
+    /// Adds a line to the text trace, in the block of lines for the current engine event. Starts a new block if that
+    /// event does not have one yet.
     fn write(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
         match self.trace_buffer.open() {
             Some(_) => self.trace_buffer.add(line),
@@ -317,7 +321,8 @@ impl RunRecorder {
         self.violation = Some(self.record_event(time, place, what, self.now));
     }
 
-    /// Attaches pending log messages to the current event. If there is none, they are left for the next one.
+    /// Attaches pending log messages to the current event. If there is no current event, the messages are kept until
+    /// the next event.
     fn attach_log_messages(&mut self) {
         if self.now.is_none() {
             return;

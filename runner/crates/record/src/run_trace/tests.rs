@@ -75,7 +75,8 @@ fn delivery_statuses_match_the_counters() {
                     - clients.filter(|message| message.end == DeliveryStatus::Lost).count() as u64
             }
         );
-        // The engine counts a message as delivered even while it is queued at a busy process, which may crash first.
+        // The engine's counter treats a message as delivered as soon as it is queued at a busy process. Messages that
+        // were still queued, or were lost because that process crashed, must therefore be counted here too.
         let received = count(&|message| matches!(message.end, DeliveryStatus::Received(_)));
         let lost_waiting = count(&|message| matches!(message.end, DeliveryStatus::Forgotten(_)));
         let waits = |message: &Message| {

@@ -27,7 +27,8 @@ pub(crate) struct TraceHeader {
 const SHOWN: usize = 12;
 
 impl TraceHeader {
-    /// Renders the header for a finished run. Faults scheduled after the run ended are only counted.
+    /// Renders the header for a finished run. Faults that were scheduled for after the end of the run are not listed,
+    /// but the header says how many there were.
     pub(super) fn render(&self, run: &TraceBuffer, is_violated: bool) -> Vec<String> {
         let ended = run.ended;
         let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
@@ -51,7 +52,8 @@ impl TraceHeader {
     }
 }
 
-/// Builds the header of a text trace. It only describes the environment if the seed randomised some of its settings.
+/// Builds the header of a text trace. The header only describes the environment if some of its settings were chosen at
+/// random for this seed.
 pub(crate) fn build_header(
     seed: u64,
     environment: &NamedEnvironment,
@@ -86,7 +88,8 @@ fn differs(world: &World, base: &World) -> bool {
         || world.clients.mix != base.clients.mix
 }
 
-/// Describes the settings that the seed chose. `asked` lists the client operations, if only a subset is used.
+/// Describes the settings that were chosen at random for this seed. If the clients only use a subset of the operations,
+/// `asked` lists that subset.
 fn describe_random_settings(
     environment: &NamedEnvironment,
     constants: &str,

@@ -1,5 +1,6 @@
-//! Identifies how a run failed. A scripted request can fail for many reasons, and a history can contain anomalies from
-//! several bugs, so a smaller scenario is only accepted if it fails in the same way.
+//! Determines whether two runs failed in the same way. The shrinker only accepts a smaller scenario if its failure
+//! matches the original. Violating the same property is not enough, because a scripted request can fail for many
+//! reasons, and a history can contain anomalies from several different bugs.
 
 use sim_core::check::builtin;
 use sim_core::hash::content;
@@ -7,8 +8,8 @@ use sim_core::hash::content;
 use sim_record::anomaly;
 use sim_record::outcome::{Outcome, Verdict};
 
-/// A hash of how a run failed, such as the result of a scripted request or the anomaly in its history. All violations
-/// of one invariant have the same hash.
+/// A hash of the details of a failure, such as the result of a scripted request or the kind of anomaly in the run's
+/// history. All violations of the same invariant have the same hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct FailureMatcher {
     pub(super) strictness: MatchStrictness,
@@ -18,13 +19,14 @@ pub(super) struct FailureMatcher {
 /// How closely a candidate's failure must match the original.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum MatchStrictness {
-    /// Match only whether the request was answered, refused, timed out or still pending. This is enough if the request
-    /// succeeds without the faults.
+    /// Compare only whether the failing request was answered, was refused, timed out or was still pending. This is
+    /// enough if the request succeeds when the scenario's faults are removed.
     Kind,
-    /// Match the expected and the actual result. Used if the request fails differently without the faults.
+    /// Compare the request's expected and actual results. This is used if the request still fails when the scenario's
+    /// faults are removed, but in a different way.
     Result,
-    /// Also match the time of the failure and the nodes' final roles. Used if the request fails in the same way without
-    /// the faults.
+    /// Like `Result`, but also compare the time of the failure and the nodes' final roles. This is used if the request
+    /// fails in the same way even when the scenario's faults are removed.
     Moment,
     /// For a liveness property, match the wording of the violation message, ignoring names and numbers.
     Wording,
@@ -62,7 +64,7 @@ impl FailureMatcher {
         Self { strictness, hash }
     }
 
-    /// Whether `outcome` failed in the same way.
+    /// Returns whether `outcome` is the same kind of failure as the failure that this matcher was created from.
     pub(super) fn matches(self, outcome: &Outcome) -> bool {
         Self::of(outcome, self.strictness) == self
     }

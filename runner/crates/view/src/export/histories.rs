@@ -1,8 +1,9 @@
 //! Exports a history in the formats that `sim check` reads. Each export is checked before it is written, to make sure
 //! that `sim check` cannot reach a different verdict than the simulation did.
 //!
-//! The `jepsen` and `elle` formats are only useful as input to checkers, so the export fails if it would mislead them.
-//! The `history` format is also useful as plain data, so it is always written.
+//! The `jepsen` and `elle` formats are only useful as input to a checker, so exporting to them fails if the output
+//! would lead a checker to the wrong verdict. The `history` format is also useful as plain data, so exporting to it
+//! always succeeds.
 
 use sim_histories::{Model, NO_CHECK};
 
@@ -18,7 +19,8 @@ use sim_text::words::{clipped, many};
 const ALTERNATIVES: &str =
     "Use --export history for the operations as plain data, or --export events for the whole run";
 
-/// The operations of a run, and the verdict that their export must agree with.
+/// Exports the client operations of a run. It also holds the run's outcome, because checking the exported history must
+/// give the same verdict.
 pub(super) struct HistoryExporter<'a> {
     operations: Vec<Operation>,
     is_maelstrom: bool,
@@ -71,7 +73,8 @@ impl<'a> HistoryExporter<'a> {
             .iter()
             .cloned()
             .partition(|operation| self.expresses(notation, operation));
-        // A custom model can parse the printed form of operations that have no structured representation.
+        // If a user-defined model applies to this history, export all of the operations. Such a model can parse an
+        // operation from its printed text, even if the operation has no structured representation.
         if notation == ExportFormat::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
             let text = jepsen::text(&self.operations);
             if read_back::has_user_model(&text, self.models) {
@@ -178,8 +181,8 @@ pub(super) fn quoted(operation: &Operation) -> String {
     format!("`{}` ({})", clipped(&operation.asked, 60), operation.id)
 }
 
-/// Records which check `sim check` should use, as an extra key in the first operation. Other tools ignore an extra key,
-/// whereas a comment or header could break them.
+/// Adds an extra key to the first operation in the export, to tell `sim check` which check to run. A key is used
+/// because other tools ignore unknown keys, whereas a comment or header could break their parsers.
 fn with_check_name(mut text: String, notation: ExportFormat, check: Option<&str>) -> String {
     if let (Some(check), Some(end)) = (check, text.find("}\n")) {
         let field = match notation {

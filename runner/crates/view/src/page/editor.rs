@@ -43,13 +43,14 @@ pub enum SaveMethod {
     Browser,
 }
 
-/// The result of applying a URL's changes, some of which may have been rejected.
+/// The result of applying the user's changes, as listed in the URL, to a run. Some of the changes may have been
+/// rejected.
 pub struct EditResult {
     seed: u64,
     /// The scenario with the accepted changes applied.
     pub played: EditedRun,
     changes: Vec<AddedEntry>,
-    /// The changes that were left out, each with the reason.
+    /// One message for each rejected change, explaining why it was rejected.
     refused: Vec<String>,
 }
 
@@ -77,7 +78,8 @@ impl TimelineEditor<'_> {
         };
         let mut about = origin.about(&run);
         if !changes.is_empty() || self.path.is_none() {
-            // No replay command can reproduce this run until the scenario has been saved.
+            // Hide the replay command, because this run cannot be reproduced from the command line until its scenario
+            // has been saved to a file.
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
@@ -101,7 +103,8 @@ impl TimelineEditor<'_> {
         Ok(page)
     }
 
-    /// Applies the changes in a URL, dropping the most recent ones until the scenario is valid.
+    /// Applies the changes listed in a URL. If they make the scenario invalid, they are dropped one at a time, newest
+    /// first, until it is valid.
     pub fn change(&self, address: &PageQuery) -> anyhow::Result<EditResult> {
         let seed = address.seed.unwrap_or(self.seed);
         let playable = self.playable(seed);
@@ -123,7 +126,8 @@ impl TimelineEditor<'_> {
 }
 
 impl EditResult {
-    /// The file name for saving the run, without an extension: `partition-7`.
+    /// Returns the file name under which to save the run, without an extension. It consists of the scenario name and
+    /// the seed, as in `partition-7`.
     pub fn stem(&self) -> String {
         let scenario = &self.played.source.name;
         format!("{}-{}", scenario.rsplit(['/', '\\']).next().unwrap_or(scenario), self.seed)

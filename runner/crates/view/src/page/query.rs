@@ -1,4 +1,5 @@
-//! The URL of an interactive timeline. It encodes the seed and all changes, so the browser's Back button acts as undo.
+//! The URL of an interactive timeline. It encodes the seed and every change that the user has made to the run, so the
+//! browser's Back button undoes the last change.
 
 use sim_scenario::{AddedEntry, LISTS};
 

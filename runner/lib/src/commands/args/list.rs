@@ -18,7 +18,7 @@ pub(crate) struct ListArgs {
 }
 
 impl ListArgs {
-    /// The topic and the protocol filter, which can be given in either order.
+    /// Returns the topic to list and the protocol to filter by. The user may give these two arguments in either order.
     pub(crate) fn topic_and_filter(&self) -> (Option<ListTopic>, Option<&str>) {
         match (&self.what, self.of.as_deref()) {
             (Some(ListTarget::Name(name)), Some(topic))
@@ -40,7 +40,8 @@ enum ListTarget {
     Name(String),
 }
 
-/// Parses a topic or a protocol name. Only the topics are known statically, so only they appear in the help.
+/// Parses an argument that is either a topic or a protocol name. The help text only lists the topics, because the
+/// protocol names are not known at compile time.
 #[derive(Clone)]
 struct ListTargetParser;
 

@@ -27,7 +27,8 @@ pub(super) fn check(
     let (first, lacks_results) = check_file(catalogue, args, &file)?;
     if lacks_results && path.is_dir() {
         for other in jepsen_folder::alternatives(&file) {
-            // Compare the operation counts, so that a truncated log is not mistaken for the whole history.
+            // Only use the alternative file if it has as many operations as the first file, so that a truncated log is
+            // not mistaken for the whole history.
             if let Ok((mut judged, false)) = check_file(catalogue, args, &other)
                 && judged.history.operations() == first.history.operations()
             {
@@ -98,8 +99,8 @@ fn check_file(
     Ok((judged, checked.lacks_results))
 }
 
-/// Selects the data model and the consistency guarantee to check. If they come from the history file instead of the
-/// command line, also returns an assumption that tells the user so.
+/// Selects the data model and the consistency guarantee to check. If they are taken from the history file rather than
+/// the command line, this also returns an `Assumption`, which is a note that tells the user what was chosen.
 fn select_settings(
     catalogue: &Catalogue,
     args: &CheckArgs,
@@ -144,7 +145,8 @@ fn all(
     should_continue: ShouldContinue<'_>,
 ) -> ModelsByVerdict {
     let mut promises = ModelsByVerdict::default();
-    // Skip this for workloads such as Jepsen's `bank`, which define their own guarantee and support no others.
+    // Do not check any of these guarantees for a workload such as Jepsen's `bank`, which can only be checked against
+    // its own specific guarantee.
     for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {
         let list = match verdict(history, settings, guarantee, should_continue) {
             Some(Verdict::Holds) => &mut promises.kept,
@@ -173,8 +175,8 @@ impl ResourceLimits {
         Self { watch: Stopwatch::start(), budget: args.budget, memory }
     }
 
-    /// Returns tighter limits for an optional follow-up check. That check may take as long as the work so far, or one
-    /// second if that is longer.
+    /// Returns tighter limits for an optional follow-up check. The follow-up is allowed as much time as has been spent
+    /// so far, or one second if that is longer.
     fn for_follow_up(&self) -> Self {
         let spent = self.watch.elapsed();
         let until = spent.saturating_add(spent.max(Duration::from_secs(1)));

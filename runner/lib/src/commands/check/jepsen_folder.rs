@@ -10,8 +10,8 @@ use sim_text::paths::shown;
 /// The history files that Jepsen writes, in order of preference.
 const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 
-/// Finds the history in a folder such as `store/etcd/20240302T100000`, following `latest` if there are several tests. A
-/// path to a file is returned unchanged.
+/// Finds the history file in a Jepsen folder such as `store/etcd/20240302T100000`. If the folder contains several
+/// tests, follows Jepsen's `latest` link. If `path` is already a file, it is returned unchanged.
 pub(super) fn history(path: &Path) -> Result<PathBuf, HistoryError> {
     let mut folder = path.to_owned();
     // Limit the depth, because symbolic links can form a cycle.

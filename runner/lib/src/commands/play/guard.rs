@@ -1,7 +1,8 @@
-//! Restricts access to a local browser that has been given the URL.
+//! Ensures that the local web server only serves a browser on this machine that knows the secret URL.
 //!
-//! Any web page can send requests to localhost. Such a page does not know the secret in the path, and a DNS rebinding
-//! attack is detected from the `Host` header.
+//! Listening only on localhost is not enough, because any web page can make the browser send requests there. The URL's
+//! path therefore contains a secret that other pages do not know. The `Host` header is also checked, to block DNS
+//! rebinding attacks.
 
 use anyhow::anyhow;
 

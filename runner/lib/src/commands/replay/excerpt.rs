@@ -15,10 +15,11 @@ use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
-/// The maximum number of events to record. This many take about a gigabyte of memory and produce a 90 MB timeline.
+/// The maximum number of events to record. At this limit, the trace uses about 1 GB of memory and the HTML timeline is
+/// about 90 MB.
 const MAX_EVENTS: usize = 1_000_000;
 
-/// The part of the run selected by `--from` and `--until`.
+/// Builds the options for recording the part of the run that `--from` and `--until` select.
 pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> TraceCaptureOptions {
     let mut excerpt = TraceCaptureOptions::default();
     excerpt.from = args.from.map_or(Time::ZERO, at);
@@ -28,7 +29,7 @@ pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> TraceCaptureOption
     excerpt
 }
 
-/// Records the excerpt while showing progress.
+/// Records a trace of the selected part of the run, and shows a progress indicator while doing so.
 pub(super) fn record(
     run: &ReplayTarget,
     excerpt: &TraceCaptureOptions,
@@ -59,7 +60,7 @@ pub(super) fn record(
     Ok(recorded)
 }
 
-/// A round duration slightly shorter than `time`.
+/// Returns a duration slightly shorter than `time`, rounded down to two significant digits.
 fn round_down(time: Duration) -> Duration {
     let nanos = time.as_nanos() / 100 * 99;
     let unit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(1));

@@ -1,4 +1,4 @@
-//! Random bytes.
+//! Replacements for the C library functions that generate random bytes.
 
 use std::ffi::{c_int, c_void};
 
@@ -12,7 +12,8 @@ use crate::with_system;
 pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
     let into = into.cast::<u8>();
     let mut filled = 0;
-    // Libraries probe for support with an empty buffer, which must not consume randomness.
+    // If the buffer is empty, no random bytes are drawn. Libraries pass an empty buffer to test whether the call is
+    // supported, and this must not advance the simulated generator.
     while filled < length {
         let Some(bytes) = with_system(|system| system.random()) else { return false };
         let count = bytes.len().min(length - filled);
@@ -25,7 +26,7 @@ pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
     length > 0
 }
 
-/// getentropy(3)
+/// Intercepts `getentropy(3)` to return simulated random bytes.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn getentropy(into: *mut c_void, length: usize) -> c_int {
     // SAFETY: getentropy(3) requires a buffer of this length.
@@ -41,7 +42,7 @@ pub(super) mod linux {
 
     use super::{fill, original};
 
-    /// getrandom(2)
+    /// Intercepts `getrandom(2)` to return simulated random bytes.
     #[unsafe(no_mangle)]
     pub(in super::super) unsafe extern "C" fn getrandom(
         into: *mut c_void,
@@ -62,7 +63,7 @@ pub(super) mod macos {
 
     use super::{fill, original};
 
-    /// CommonCrypto's `CCRandomGenerateBytes`, which the standard library uses to seed hash maps.
+    /// Intercepts CommonCrypto's `CCRandomGenerateBytes`, which the standard library uses to seed hash maps.
     #[unsafe(no_mangle)]
     #[expect(non_snake_case, reason = "the name must match the C function")]
     pub(in super::super) unsafe extern "C" fn CCRandomGenerateBytes(

@@ -140,7 +140,8 @@ impl RunRecorder {
             Outcome::Ok(told) => {
                 let told = self.environment.print(told);
                 let text = format!("{id} {asked} = {told} after {after}");
-                // If the reply is also the operation's result, merge the two lines.
+                // If the previous trace line shows a reply that is identical to the operation's result, merge the reply
+                // and the completion into one line.
                 if let Some(block) = self.trace_buffer.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
                     && line.text == format!("{id} {told}")

@@ -20,7 +20,8 @@ const FAULTS: [(&str, &[FaultCategory]); 4] = [
     ),
 ];
 
-/// The faults, messages and coverage points that never occurred, by category. Empty categories are omitted.
+/// Returns the faults, messages and coverage points that never occurred in any run, grouped by category. Empty
+/// categories are omitted.
 pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
     let (totals, words) = (&summary.totals, &summary.expectations.words);
     let injected = |families: &[FaultCategory]| {

@@ -1,5 +1,5 @@
-//! Two HTTP services built on common libraries: durable counters, and an audit service with a copy of their log. They
-//! contain no simulation-specific code.
+//! Two HTTP services built on common libraries. The first stores durable counters, and the second is an audit service
+//! that keeps a copy of the first service's log. Neither contains any simulation-specific code.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -87,7 +87,8 @@ async fn add(
     Path(counter): Path<String>,
     Json(AddRequest { by }): Json<AddRequest>,
 ) -> Result<Json<Entry>, StatusCode> {
-    // A client disconnect cancels this handler, so use a separate task to avoid leaving the addition half done.
+    // Perform the addition in a separate task. This handler is cancelled if the client disconnects, which could
+    // otherwise leave the addition half done.
     let added = tokio::spawn(async move { tally.add(counter, by).await });
     match added.await {
         Ok(Ok(entry)) => Ok(Json(entry)),
@@ -109,7 +110,7 @@ impl CounterService {
         }
         counters.insert(entry.counter.clone(), value);
         info!(id = %entry.id, counter = entry.counter, value, "added");
-        // Sending only fails if the service is shutting down.
+        // Ignore the error, because sending only fails if the service is shutting down.
         let _ = self.copies.send(entry.clone());
         Ok(entry)
     }

@@ -71,7 +71,8 @@ impl LogStore {
         let (purged, vote) = (read("purged").await?, read("vote").await?);
         let (mut entries, mut length) = (BTreeMap::new(), 0);
         for line in text.split_inclusive('\n') {
-            // A crash may have truncated the last lines, which were never acknowledged.
+            // Stop at the first line that cannot be parsed. A crash may have truncated the last lines, and it is safe
+            // to drop them because they were never acknowledged.
             let Ok(entry) = serde_json::from_str::<Entry<TypeConfig>>(line) else { break };
             entries.insert(entry.log_id.index, (length, entry));
             length += line.len() as u64;
@@ -147,7 +148,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         Ok(())
     }
 
-    /// Removes an entry and those after it.
+    /// Removes the entry `from` and all later entries.
     async fn truncate(&mut self, from: LogId<u64>) -> Result<(), StoreError> {
         let mut lines = self.0.lock().await;
         let removed = lines.entries.split_off(&from.index);
