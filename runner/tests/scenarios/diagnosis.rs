@@ -68,9 +68,11 @@ fn diagnose(protocol: &str, flaw: &Flaw, budget: &str) -> Diagnosis {
     let failed = runs.iter().find(|run| !run.status.success());
     let unfair = failed.map(|run| String::from_utf8_lossy(&run.stdout).into_owned());
 
-    let explain = ["explain", "small.yaml", "--format=json", budget];
-    let faulty = &json(&sim(&explain))["first_difference"]["event"];
-    let blind = json(&sim(&[&explain[..], &["--no-control"]].concat()));
+    let explain = ["explain", "small.yaml", "--format=json"];
+    // The first difference is found before any of the searches that use up the budget.
+    let faulty =
+        &json(&sim(&[&explain[..], &["--budget=3s"]].concat()))["first_difference"]["event"];
+    let blind = json(&sim(&[&explain[..], &["--no-control", budget]].concat()));
     let is_shown = |step: &&Value| step["rank"].as_u64() < blind["evidence_shown"].as_u64();
     let mut shown = blind["evidence"].as_array().expect("a list of steps").iter().filter(is_shown);
     let shows_faulty_step = shown.any(|step| step["step"] == *faulty);
@@ -99,9 +101,9 @@ fn selected() -> Vec<(&'static str, &'static Flaw)> {
 #[expect(clippy::print_stdout, reason = "the counts are the result of the benchmark")]
 fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
     let (flaws, next, results) = (selected(), AtomicUsize::new(0), Mutex::new(Vec::new()));
-    // A time limit would make the percentage depend on the machine's load, so only samples, which ignore it, have one.
+    // The percentage is measured with the default budget of `sim explain`. A small sample only checks the shrinking.
     let is_measured = flaws.iter().filter(|(_, flaw)| is_held_out(flaw)).count() >= MIN_FLAWS;
-    let budget = if is_measured { "--budget=24h" } else { "--budget=5s" };
+    let budget = if is_measured { "--budget=60s" } else { "--budget=2s" };
     let work = || {
         while let Some((protocol, flaw)) = flaws.get(next.fetch_add(1, Ordering::Relaxed)) {
             let diagnosis = diagnose(protocol, flaw, budget);
