@@ -216,3 +216,13 @@ fn an_acknowledgement_that_was_sent_before_the_sync_is_not_denied() {
         expect(sim(&scenario, "replay", &[]), 1, "B has both written to disk and acknowledged");
     }
 }
+
+#[test]
+fn the_report_counts_the_runs_in_which_no_reply_could_be_checked() {
+    let scenario = "protocol: quorum_store\nnodes: [A, B, C]\nnetwork: { latency: 1ms..100ms }\n\
+                    script: [{ at: 1ms, through: A, do: put x 1 }]\n\
+                    run: { for: 150ms, seeds: 0..100 }\nexpect: { always: [linearizable] }\n";
+    expect(sim(scenario, "run", &[]), 0, " runs, not checked in ");
+    let longer = sim(scenario, "run", &["--set", "run.for=2s"]).assert_code(0);
+    assert!(!longer.words().contains("not checked"), "{}", longer.out);
+}

@@ -123,7 +123,10 @@ fn result_cell(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> 
             .into()
         }
         (_, ExpectationStatus::NotJudged) => Cell::styled("NEVER CHECKED", DOUBTFUL),
-        (ExpectationKind::Eventually, _) if row.runs < summary.ran => {
+        (kind, _)
+            if row.runs < summary.ran
+                && (kind == ExpectationKind::Eventually || summary.broken_runs() == 0) =>
+        {
             let others = grouped(summary.ran - row.runs);
             format!("held in {runs}, not checked in {others}").into()
         }
