@@ -116,7 +116,12 @@ fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
     for budget in [["--runs", "1"], ["--runs", "60"], ["--budget", "1ms"]] {
         let output = shrunk(&sandbox, &budget);
         let end = "SHRUNK: it may get smaller with a higher --budget or --runs";
-        assert_eq!(output.last_line(), end, "{budget:?}: {}", output.out);
+        match budget[1] {
+            "1" => assert_eq!(output.last_line(), format!("NOT {end}"), "{}", output.out),
+            "60" => assert_eq!(output.last_line(), end, "{}", output.out),
+            // How much is removed within a time limit depends on the machine.
+            _ => assert!(output.last_line().ends_with(end), "{}", output.out),
+        }
         let text = sandbox.read(FILE);
         assert!(text.contains("# Shrunk (stopped early) from seed 3 of "), "{text}");
         let runs = output

@@ -223,6 +223,10 @@ fn summary(
              a\n            different bug, and --needs-faults shrinks the original one",
         ));
     }
+    if shrunk.outcome().ended > run.outcome.ended {
+        let why = "longer than before, so that a correct system has time to answer or recover";
+        lines.extend(labelled("duration", why));
+    }
     if shrunk.has_unwritten_requests {
         lines.push(String::from("requests    not shrunk: they cannot be written as a script"));
     }
@@ -230,6 +234,9 @@ fn summary(
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
         StopReason::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
+        StopReason::BudgetSpent if !shrunk.after().is_simpler_than(&shrunk.before) => {
+            (DOUBTFUL, "NOT SHRUNK", "it may get smaller with a higher --budget or --runs")
+        }
         StopReason::BudgetSpent => {
             (GOOD, "SHRUNK", "it may get smaller with a higher --budget or --runs")
         }

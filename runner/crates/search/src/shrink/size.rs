@@ -60,6 +60,11 @@ impl CounterexampleSize {
         1_000 * (4 * actions + 2 * drawn + self.nodes) + self.events
     }
 
+    /// Returns whether this run is easier to follow than `other`, by the measure that the shrinker minimises.
+    pub const fn is_simpler_than(&self, other: &Self) -> bool {
+        self.weight() < other.weight()
+    }
+
     /// Returns the rows of a comparison table: each measure's name, and its value before and after shrinking.
     pub fn rows(&self, after: &Self) -> Vec<(&'static str, String, String)> {
         let mut rows = vec![
